@@ -14,7 +14,7 @@ export interface DocumentAnalysis {
   readonly summary?: FileSummary;
   /** Set if Kustomize may change the file's labels or selectors: the folders whose builds show how. */
   readonly buildFolders?: readonly string[];
-  /** Only in the editor. */
+  /** Set by `checkFile`. */
   readonly inWorkspace?: WorkspaceVerdicts;
 }
 

@@ -13,6 +13,7 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import type { HoverText } from '../../server/protocol/model';
+import { connectMcp } from '../support/mcpClient';
 import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';
 import { query, useServer } from './client';
@@ -206,8 +207,15 @@ function lint(folder: string): Promise<LintFinding[]> {
 }
 
 describe('closed files', () => {
-  it('have the errors and warnings of lint', async () => {
-    const { open, folder, published } = await editor({
+  it('have the same errors and warnings as open files, lint and MCP', async () => {
+    const files = {
+      'shop/command.yaml': 'script: kubectl get pods -l app=catrs\n',
+      'shop/affinity.yaml': `${pod('other').replace('cart', 'other')}spec:
+  affinity:
+    podAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - {topologyKey: zone, labelSelector: {matchLabels: {app: catrs}}}
+`,
       'shop/pod.yaml': pod('carts'),
       'shop/service.yaml': SERVICE.replaceAll('\n', '\r\n'),
       'shop/ignored.yaml': SERVICE.replace('  selector', '  # etcd-list-ignore selects-no-pod\n$&'),
@@ -228,7 +236,8 @@ describe('closed files', () => {
       'other/typo.etcdlist': "kubectl get pods -A -l 'app in (a'\n",
       'z/crd.yaml':
         'kind: CustomResourceDefinition\nspec:\n  group: example.com\n  names: {plural: gadgets}\n  versions: [{selectableFields: [{jsonPath: .spec.color}]}]\n',
-    });
+    };
+    const { open, folder, published, uriOf } = await editor(files);
     await open('shop/pod.yaml', pod('carts'));
     const all = await lint(folder);
     const findings = all.filter(({ severity }) => ['error', 'warning'].includes(severity));
@@ -238,6 +247,8 @@ describe('closed files', () => {
       'no-effect',
       'operator',
       'operator',
+      'probably-misspelled',
+      'probably-misspelled',
       'selects-no-pod',
       'syntax',
       'unsupported-field',
@@ -255,6 +266,20 @@ describe('closed files', () => {
         }),
       );
     await expect.poll(() => shown().sort(), { timeout: 20_000 }).toEqual(expected.sort());
+
+    // The editor shows a syntax error in any open file, as `lint` does in a file that is named.
+    const opened = Object.entries(files).filter(([name]) => !/syntax|pod\.yaml/.test(name));
+    for (const [name] of opened) published.delete(uriOf(name));
+    for (const [name, text] of opened) await open(name, text);
+    const severe = () => shown().filter((line) => /^\S+ \d+ \d+ (?:error|warning) /.test(line));
+    await expect.poll(() => severe().sort(), { timeout: 20_000 }).toEqual(expected);
+
+    const { client, call } = await connectMcp(['mcp'], { roots: [folder] });
+    const { json } = await call('lint', { paths: [folder], rows: 50 }).finally(() =>
+      client.close(),
+    );
+    const codes = (some: LintFinding[]) => some.map(({ code }) => code).sort();
+    expect(codes(json.findings as LintFinding[])).toEqual(codes(all));
   });
 
   it('follow unsaved edits, and files that are changed, deleted and added', async () => {

@@ -1,17 +1,15 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isBelow } from '../../common/localPath';
-import { isTemplate } from '../../helm/find';
+import { checkFile, withComments } from '../../checks/checkFile';
 import type { CheckedTemplate } from '../../helm/model';
-import { withRendered } from '../../helm/withRendered';
-import { withChecksAcross } from '../../language/across/checkAcross';
 import {
   diagnostic,
-  totalCount,
   withoutCodes,
+  type Diagnostic,
   type DiagnosticCode,
 } from '../../language/diagnostics';
-import { codesOf, withoutIgnored } from '../../language/ignoreComments';
+import { codesOf } from '../../language/ignoreComments';
 import { KustomizeContext } from '../../language/across/kustomizeContext';
 import { openDocument } from '../../language/openDocument';
 import type { LintPlan } from '../args/lint';
@@ -118,19 +116,15 @@ async function lintFile(
     warn(context, 'standard input is empty: did the command before the pipe fail?');
   const rendered = templates.get(resolve(path));
   templates.delete(resolve(path));
-  const analysis = await interruptible(
-    () => analyze({ path, isNamed, text }, project, rendered),
-    context.signal,
-    text.length,
-  );
-  const built =
-    path === STDIN
-      ? analysis
-      : await kustomize.apply(analysis, { index: project.index, path: resolve(path) });
-  const { omitted, selectorCount, isFullyChecked, summary, buildFolders } = built;
-  // A comment in a template may be meant for what only its rendered form shows.
-  const isComplete = totalCount(omitted) === 0 && !isTemplate(resolve(path));
-  const diagnostics = withoutIgnored(isText(text) ? text : '', built.diagnostics, isComplete);
+  const analyze = (): DocumentAnalysis => analyzeAlone({ path, isNamed, text }, project);
+  const built = await checkFile(await interruptible(analyze, context.signal, text.length), {
+    place: { index: project.index, path: resolve(nameOf(path)) },
+    kustomize: path === STDIN ? undefined : kustomize,
+    rendered,
+  });
+  const { omitted, selectorCount, summary, buildFolders } = built;
+  const isFullyChecked = isText(text) && !built.diagnostics.some(isUnchecked);
+  const diagnostics = withComments(isText(text) ? text : '', resolve(path), built);
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
   const checked = {
     name: nameOf(path),
@@ -168,27 +162,13 @@ function isText(text: string): boolean {
 
 const NOWHERE = { start: 0, end: 0 };
 
-function analyze(
-  { path, isNamed, text }: FoundFile & { text: string },
-  project: Project,
-  rendered: CheckedTemplate | undefined,
-): DocumentAnalysis & Pick<LintedFile, 'isFullyChecked'> {
-  if (!isText(text)) {
-    const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
-    const found =
-      isUtf16 && isNamed
-        ? diagnostic('syntax', 'Save this file as UTF-8: it is UTF-16 without its mark.', NOWHERE)
-        : diagnostic('not-checked', 'Not checked: this is a binary file.', NOWHERE);
-    return { ...EMPTY_ANALYSIS, diagnostics: [found], isFullyChecked: false };
-  }
-  const { index } = project;
-  const place = { index, path: resolve(nameOf(path)) };
-  const analysis = withChecksAcross(analyzeAlone({ path, isNamed, text }, project), place);
-  const diagnostics = rendered
-    ? withRendered(analysis.diagnostics, rendered).concat(rendered.note ?? [])
-    : analysis.diagnostics;
-  const isFullyChecked = !diagnostics.some(({ code }) => code === 'not-checked');
-  return { ...analysis, diagnostics, isFullyChecked };
+const isUnchecked = ({ code }: Diagnostic): boolean => code === 'not-checked';
+
+function binaryFile(text: string, isNamed: boolean): Diagnostic {
+  const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
+  return isUtf16 && isNamed
+    ? diagnostic('syntax', 'Save this file as UTF-8: it is UTF-16 without its mark.', NOWHERE)
+    : diagnostic('not-checked', 'Not checked: this is a binary file.', NOWHERE);
 }
 
 /** Analyzes a file, and indexes it if it was not read before, such as standard input. */
@@ -196,6 +176,7 @@ function analyzeAlone(
   { path, isNamed, text }: FoundFile & { text: string },
   { customResources, index, analyses }: Project,
 ): DocumentAnalysis {
+  if (!isText(text)) return { ...EMPTY_ANALYSIS, diagnostics: [binaryFile(text, isNamed)] };
   const known = analyses.get(path);
   if (known !== undefined) return known;
   const document = { uri: path, languageId: '', text, isNamed };

@@ -2,6 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isVersionWarning } from '../../language/across/checkAcross';
+import { unmetSelectors } from '../../language/across/compareWithWorkspace';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
 import { mergeDefinitions } from '../../language/knownResources';
@@ -18,7 +19,7 @@ export interface Project {
   /** The custom resources that the files define. */
   readonly customResources: readonly KnownCustomResource[];
   readonly index: ObjectIndex;
-  /** By path, without their selectors: the analyses that need no definitions from other files. */
+  /** By path, without most selectors: the analyses that need no definitions from other files. */
   readonly analyses: ReadonlyMap<string, DocumentAnalysis>;
 }
 
@@ -43,7 +44,7 @@ export async function readProject(paths: readonly string[], context: Context): P
     definitions.push(defined);
     if (analysis === undefined) continue;
     // The copy does not keep the file's text in memory.
-    const kept = structuredClone({ ...analysis.alone, selectors: [] });
+    const kept = structuredClone({ ...analysis.alone, selectors: unmetSelectors(analysis.alone) });
     index.set(resolve(file.path), kept.summary);
     const isKept = analysis.isFinal && kept.diagnostics.length <= MAX_KEPT_DIAGNOSTICS;
     if (isKept && !index.isLeftOut(resolve(file.path))) analyses.set(file.path, kept);

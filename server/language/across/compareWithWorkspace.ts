@@ -5,7 +5,7 @@ import { contains } from '../../common/sourceText/span';
 import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../diagnostics';
 import { ruleOf } from '../rules';
 import { CONTROLLER_LABEL } from '../manifest/roles';
-import { isLostLabel, isTarget, type Target } from '../manifest/summary';
+import { isLostLabel, isTarget, type ObjectSummary, type Target } from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { findTypo, isSlip } from '../selectors/typos';
 import type { IndexedPath } from './checkAcross';
@@ -13,7 +13,7 @@ import { MISSED } from './checkSelection';
 import type { IndexedObject } from './objectIndex';
 import { relatedTo } from './places';
 import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from './search';
-import type { WorkspaceVerdicts } from '../documentAnalysis';
+import type { DocumentAnalysis, WorkspaceVerdicts } from '../documentAnalysis';
 
 /** Comparing two spellings takes as long as so many comparisons of labels. */
 const SPELLING_COST = 20;
@@ -30,10 +30,7 @@ export function compareWithWorkspace(
   const { objects = [], overlay } = places[0]?.index.summaryOf(places[0].path) ?? {};
   // `checkPatchTargets` judges these.
   if (overlay) return verdicts;
-  // `checkSelection` judges these, and knows what patches and operators may add.
-  const judged = new Set(
-    objects.flatMap(({ selections, offset }) => selections.map((it) => it.anchor.start + offset)),
-  );
+  const judged = judgedAnchors(objects);
   unlessTooMany(() => {
     for (const selector of selectors) {
       const { target, requirements, anchor, isComplete } = selector;
@@ -48,6 +45,37 @@ export function compareWithWorkspace(
     }
   });
   return verdicts;
+}
+
+/** The typos of those selectors whose miss no diagnostic explains. */
+export function typosOf(
+  selectors: readonly SelectorInfo[],
+  verdicts: WorkspaceVerdicts,
+  diagnostics: readonly Diagnostic[],
+): Diagnostic[] {
+  return selectors.flatMap((selector) => {
+    const all = selector.requirements.map((each) => verdicts.get(each));
+    const typos = all.filter((verdict) => typeof verdict === 'object');
+    return typos.length === 0 || isMissExplained(selector, diagnostics) ? [] : typos;
+  });
+}
+
+/** The selectors in which other files may show a typo: the file's own objects do not meet them. */
+export function unmetSelectors({ selectors, summary }: DocumentAnalysis): SelectorInfo[] {
+  const objects = summary?.objects ?? [];
+  const judged = judgedAnchors(objects);
+  return selectors.filter(({ target: { resource }, requirements, anchor }) => {
+    if (!isTarget(resource) || judged.has(anchor.start)) return false;
+    const own = objects.findLast(({ offset }) => offset <= anchor.start);
+    return own?.role !== resource || !requirements.every((each) => isMet(each, own));
+  });
+}
+
+/** `checkSelection` judges these selectors, and knows what patches and operators may add. */
+function judgedAnchors(objects: readonly ObjectSummary[]): Set<number> {
+  return new Set(
+    objects.flatMap(({ selections, offset }) => selections.map((it) => it.anchor.start + offset)),
+  );
 }
 
 /** Whether a diagnostic that is shown says already why the selector matches nothing. */

@@ -1,5 +1,6 @@
 /** The analyses of open documents, one for each version. */
-import { withRendered } from '../../helm/withRendered';
+import { checkFile } from '../../checks/checkFile';
+import type { CheckedTemplate } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
 import type { DocumentWorker, HeldDocument, WorkerResult } from './documentWorker';
 import type { OpenCharts } from './openCharts';
@@ -13,8 +14,12 @@ interface CachedAnalysis {
   /** The analysis of the document alone, without the checks across files. */
   readonly result: Promise<AnalysisResult>;
   place?: IndexedPath;
-  /** With the checks across files, for one version of the index. */
-  checked?: { readonly indexVersion: string; readonly result: Promise<DocumentAnalysis> };
+  /** The result of `checkFile`, for one version of the index and one render. */
+  checked?: {
+    readonly indexVersion: string;
+    readonly rendered: CheckedTemplate | undefined;
+    readonly result: Promise<DocumentAnalysis>;
+  };
 }
 
 export class AnalysisCache {
@@ -38,16 +43,16 @@ export class AnalysisCache {
     if (!result.answered || this.byUri.get(uri) !== cached) return result;
     const place = (cached.place ??= this.objects.setOpen(uri, result.value.summary));
     const indexVersion = this.objects.versionAt(place);
-    if (cached.checked?.indexVersion !== indexVersion) {
-      const inWorkspace = this.objects.compare(result.value.selectors, place);
-      const analysis = { ...this.objects.checkAcross(result.value, place), inWorkspace };
-      cached.checked = { indexVersion, result: this.objects.applyKustomize(analysis, place) };
+    const rendered = this.charts?.templateOf(document);
+    if (cached.checked?.indexVersion !== indexVersion || cached.checked.rendered !== rendered) {
+      // A code lens shows the note of a template.
+      const known = {
+        ...this.objects.knownAt(place),
+        rendered: rendered && { ...rendered, note: undefined },
+      };
+      cached.checked = { indexVersion, rendered, result: checkFile(result.value, known) };
     }
-    const analysis = await cached.checked.result;
-    const template = this.charts?.templateOf(document);
-    if (template === undefined) return { answered: true, value: analysis };
-    const diagnostics = withRendered(analysis.diagnostics, template);
-    return { answered: true, value: { ...analysis, diagnostics } };
+    return { answered: true, value: await cached.checked.result };
   }
 
   /** Where the document is in the index, once it is analyzed. */

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import { isTemplate } from '../../helm/find';
+import { checkFile, withComments } from '../../checks/checkFile';
 import {
   chosenLevel,
   totalCount,
@@ -107,14 +107,11 @@ export class ClosedProblems {
     }
   }
 
-  /** The same steps as in `lint`. */
   private async check(path: string, { text, analysis }: AnalyzedFile): Promise<Diagnostic[]> {
     const { objects } = this.parts;
-    const place = { index: objects.index, path };
-    const built = await objects.applyKustomize(objects.checkAcross(analysis, place), place);
-    const isComplete = totalCount(built.omitted) === 0 && !isTemplate(path);
-    const kept = withoutIgnored(text, built.diagnostics, isComplete);
-    if (kept.length === 0 && isComplete) return [];
+    const built = await checkFile(analysis, objects.knownAt({ index: objects.index, path }));
+    const kept = withComments(text, path, built);
+    if (kept.length + totalCount(built.omitted) === 0) return [];
     const severities = this.parts.severities();
     const isLeftOut = (found: Classified): boolean =>
       !['error', 'warning'].includes(chosenLevel(found, severities)) ||

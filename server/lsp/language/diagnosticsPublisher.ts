@@ -7,7 +7,7 @@ import {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import { isTemplate } from '../../helm/find';
+import { withComments } from '../../checks/checkFile';
 import {
   diagnostic,
   type Diagnostic,
@@ -23,7 +23,6 @@ import {
 } from '../../language/diagnostics';
 import { ruleOf } from '../../language/rules';
 import { shownMessage } from '../../language/firstSentence';
-import { withoutIgnored } from '../../language/ignoreComments';
 import type { StoredLabels } from '../../language/stored/storedLabels';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
@@ -125,9 +124,7 @@ export class DiagnosticsPublisher {
     const found = await documentDiagnostics(result, this.parts, isCurrent);
     if (!isCurrent()) return;
     open.tookMs = this.parts.now() - startedAt;
-    // A comment in a template may be meant for what only its rendered form shows.
-    const isComplete = totalCount(found.omitted) === 0 && !isTemplate(localPath(uri) ?? '');
-    const kept = withoutIgnored(document.getText(), found.diagnostics, isComplete);
+    const kept = withComments(document.getText(), localPath(uri) ?? '', found);
     const severities = this.parts.severities();
     const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);
     this.parts.publish({ uri, version, diagnostics });

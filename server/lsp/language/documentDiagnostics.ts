@@ -49,7 +49,7 @@ export async function documentDiagnostics(
     const diagnostics = reason ? [diagnostic('not-checked', reason, FIRST_CHARACTER)] : [];
     return { diagnostics, omitted: {} };
   }
-  const { diagnostics, omitted, selectors, selectorCount } = result.value;
+  const { omitted, selectors, selectorCount } = result.value;
   const some = selectors.slice(0, MAX_COMPARED_SELECTORS);
   const compared: Diagnostic[] = [];
   await parts.counts.prepare(some, parts.stored, isWanted, (selector) => {
@@ -61,7 +61,8 @@ export async function documentDiagnostics(
   const cut = rest === undefined ? [] : [diagnostic('not-checked', NOT_COMPARED, rest.anchor)];
   const last = selectorCount > selectors.length ? selectors.at(-1) : undefined;
   if (last !== undefined) cut.push(diagnostic('not-checked', NO_MORE_HOVERS, last.anchor));
-  return { diagnostics: [...diagnostics, ...compared, ...cut], omitted };
+  const own = withoutRejudged(result.value, some, parts);
+  return { diagnostics: [...own, ...compared, ...cut], omitted };
 }
 
 /** The diagnostics that touch the given range. */
@@ -71,22 +72,36 @@ export function diagnosticsAt(
   range: Span,
 ): Diagnostic[] {
   if (!result.answered) return [];
-  const { diagnostics, selectors } = result.value;
-  const near = selectors
+  const near = result.value.selectors
     .slice(0, MAX_COMPARED_SELECTORS)
     .filter(({ span, anchor }) => touches(span, range) || touches(anchor, range));
   const ofCluster = near.flatMap((selector) => noMatchDiagnostics(selector, result.value, parts));
-  return [...diagnostics, ...ofCluster].filter(({ span }) => touches(span, range));
+  const own = withoutRejudged(result.value, near, parts);
+  return [...own, ...ofCluster].filter(({ span }) => touches(span, range));
 }
 
 export const touches = (a: Span, b: Span): boolean => a.start <= b.end && a.end >= b.start;
+
+/** Where stored labels are known, `whyNoMatch` decides on the typos that the workspace shows. */
+function withoutRejudged(
+  { diagnostics, inWorkspace }: DocumentAnalysis,
+  selectors: readonly SelectorInfo[],
+  { stored }: DiagnosticsSources,
+): Diagnostic[] {
+  const typos = selectors.flatMap((selector) =>
+    selector.requirements
+      .map((each) => inWorkspace?.get(each))
+      .filter((verdict) => typeof verdict === 'object' && storedIndex(selector, stored)),
+  );
+  return diagnostics.filter((each) => !typos.includes(each));
+}
 
 function noMatchDiagnostics(
   selector: SelectorInfo,
   { diagnostics, inWorkspace }: DocumentAnalysis,
   { stored, counts, severities }: DiagnosticsSources,
 ): Diagnostic[] {
-  if (isMissExplained(selector, diagnostics, severities?.())) return [];
   const index = storedIndex(selector, stored);
-  return whyNoMatch(selector, index, inWorkspace, index && counts.of(selector, index));
+  if (index === undefined || isMissExplained(selector, diagnostics, severities?.())) return [];
+  return whyNoMatch(selector, index, inWorkspace, counts.of(selector, index));
 }

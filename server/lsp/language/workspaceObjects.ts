@@ -1,13 +1,8 @@
 /** The index of the workspace's objects, in which open documents replace their saved files. */
-import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { localPath } from '../../common/localPath';
-import {
-  indexAlone,
-  withChecksAcross,
-  type IndexedPath,
-  isVersionWarning,
-} from '../../language/across/checkAcross';
+import type { Known } from '../../checks/checkFile';
+import { indexAlone, type IndexedPath } from '../../language/across/checkAcross';
 import { compareWithWorkspace } from '../../language/across/compareWithWorkspace';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import {
@@ -16,14 +11,10 @@ import {
   type ObjectSummary,
 } from '../../language/manifest/summary';
 import { isKustomization } from '../../language/manifest/kubeObject';
-import {
-  dependsOnKustomize,
-  KustomizeContext,
-  withoutFilledIn,
-} from '../../language/across/kustomizeContext';
+import { KustomizeContext } from '../../language/across/kustomizeContext';
 import type { SelectorInfo } from '../../language/model';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
-import type { DocumentAnalysis, WorkspaceVerdicts } from '../../language/documentAnalysis';
+import type { WorkspaceVerdicts } from '../../language/documentAnalysis';
 
 /** Stands for a document that is not a file, such as an untitled one or one side of a diff. */
 export const NO_PATH = '/';
@@ -89,24 +80,22 @@ export class WorkspaceObjects {
     return objects.some(({ formerLabels }) => formerLabels) ? { ...summary, objects } : summary;
   }
 
-  /** Changes whenever the result of `checkAcross` may. */
+  /** Changes whenever the result of `checkFile` may. */
   versionAt(place: IndexedPath): string {
     return [place.index.version, this.served === undefined, this.isServed(place.path)].join();
   }
 
-  /** Until the workspace is read, holds back the diagnostics that a file not yet read may disprove. */
-  checkAcross(analysis: DocumentAnalysis, place: IndexedPath): DocumentAnalysis {
-    if (analysis.diagnostics.some(isVersionWarning)) this.dependent.add(place.path);
-    if (this.served === undefined || place.path === NO_PATH)
-      return withChecksAcross(analysis, place);
-    if (!this.isServed(place.path)) return analysis;
-    const own = new Set(analysis.diagnostics);
-    const isNear = ({ path }: { readonly path: string }): boolean =>
-      dirname(path) === dirname(place.path);
-    const diagnostics = withChecksAcross(analysis, place).diagnostics.filter(
-      (each) => own.has(each) || each.related?.every(isNear),
-    );
-    return { ...analysis, diagnostics };
+  /** What `checkFile` can know of the other files. Without trust, it reads none outside the workspace. */
+  knownAt(place: IndexedPath): Known {
+    const isFile = place.path !== NO_PATH;
+    const readSoFar = !isFile || this.isServed(place.path) ? 'folder' : 'nothing';
+    return {
+      place,
+      workspace: this.placesFrom(place)[1],
+      readSoFar: this.isComplete ? undefined : readSoFar,
+      kustomize: isFile && this.isTrusted() ? this.kustomize : undefined,
+      onNeedsOthers: () => this.dependent.add(place.path),
+    };
   }
 
   /** The indexes to search from a place. A document that is not a file has its own, beside the workspace's. */
@@ -115,11 +104,9 @@ export class WorkspaceObjects {
   }
 
   /** Names no typo until the workspace is read: a later file may have that very label. */
-  compare(selectors: readonly SelectorInfo[], place?: IndexedPath): WorkspaceVerdicts {
-    const verdicts = [...compareWithWorkspace(selectors, this.placesFrom(place))];
-    const met = verdicts.filter(([, verdict]) => verdict === 'met');
-    if (place !== undefined && met.length < verdicts.length) this.dependent.add(place.path);
-    return new Map(this.served === undefined ? verdicts : met);
+  compare(selectors: readonly SelectorInfo[]): WorkspaceVerdicts {
+    const verdicts = [...compareWithWorkspace(selectors, this.placesFrom())];
+    return new Map(verdicts.filter(([, verdict]) => this.isComplete || verdict === 'met'));
   }
 
   get isComplete(): boolean {
@@ -150,14 +137,6 @@ export class WorkspaceObjects {
 
   private isServed(path: string): boolean {
     return this.served?.get(path) === wordsOf({ index: this.index, path }).join();
-  }
-
-  /** Leaves out what Kustomize fills in. Without trust, no file outside the workspace is read. */
-  async applyKustomize(analysis: DocumentAnalysis, place: IndexedPath): Promise<DocumentAnalysis> {
-    if (place.path === NO_PATH || !dependsOnKustomize(analysis, place.path)) return analysis;
-    this.dependent.add(place.path);
-    if (this.isTrusted()) return this.kustomize.apply(analysis, place);
-    return withoutFilledIn(analysis, place.index.overlays, place.path);
   }
 
   /** Whether the diagnostics of an open file depend on other files. */

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { checkFile } from '../../../server/checks/checkFile';
 import { findSelected } from '../../../server/language/across/checkAcross';
 import { offeredLabels } from '../../../server/language/across/offeredLabels';
 import { openDocument } from '../../../server/language/openDocument';
@@ -133,7 +134,8 @@ describe('an invalid operator in a base', () => {
     const more = { 'prod/fix.yaml': budget('{minAvailable: 1}') };
     const files = withOverlay(BASE, 'patches: [{path: fix.yaml}]', more);
     const { objects, document, place } = inEditor(files, 'base/all.yaml');
-    const check = async () => (await objects.applyKustomize(document.analyze(), place)).diagnostics;
+    const check = async () =>
+      (await checkFile(document.analyze(), objects.knownAt(place))).diagnostics;
     expect(await check()).toMatchObject([{ code: 'operator' }]);
     const [before, fix] = [objects.versionAt(place), join(place.path, '../../prod/fix.yaml')];
     writeFileSync(fix, budget(expression('In')));
@@ -249,8 +251,8 @@ it('never offers to copy the typo of a Pod template into a selector', async () =
     ['selects-no-pod', undefined],
   ]);
   const { objects, document, place } = inEditor(files, 'base/all.yaml');
-  const verdicts = objects.compare(document.analyze().selectors, place);
-  expect(new Set(verdicts.values())).toEqual(new Set(['unmet']));
+  const { inWorkspace } = await checkFile(document.analyze(), objects.knownAt(place));
+  expect(new Set(inWorkspace?.values())).toEqual(new Set(['unmet']));
 });
 
 describe('a label that an overlay adds', () => {

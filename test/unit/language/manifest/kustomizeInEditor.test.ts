@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
+import { checkFile } from '../../../../server/checks/checkFile';
 import { summarizeFile } from '../../../../server/language/manifest/summarizeFile';
 import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
 import { analyseYaml } from './support';
@@ -24,12 +25,12 @@ it.each([
       'apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {app: _X_}}\n',
     );
     const place = objects.setOpen(pathToFileURL('shop/pod.yaml').href, analysis.summary);
-    const { diagnostics } = await objects.applyKustomize(analysis, place);
+    const { diagnostics } = await checkFile(analysis, objects.knownAt(place));
     expect(diagnostics.map(({ code }) => code)).toEqual(codes);
   },
 );
 
-it('checks the version in a selector again when other files change', () => {
+it('checks the version in a selector again when other files change', async () => {
   const deployment = (name: string, version: string) =>
     analyseYaml(
       `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: ${name}}\nspec:\n  selector: {matchLabels: {app: a, version: ${version}}}\n  template: {metadata: {labels: {app: a, version: ${version}}}}\n`,
@@ -37,9 +38,10 @@ it('checks the version in a selector again when other files change', () => {
   const objects = new WorkspaceObjects();
   const analysis = deployment('old', '1.0.0');
   const place = objects.setOpen(pathToFileURL('old.yaml').href, analysis.summary);
-  const check = () => objects.checkAcross(analysis, place).diagnostics.map(({ code }) => code);
-  expect(check()).toEqual(['version-in-selector']);
+  const check = async () =>
+    (await checkFile(analysis, objects.knownAt(place))).diagnostics.map(({ code }) => code);
+  expect(await check()).toEqual(['version-in-selector']);
   expect(objects.needsOthers(place.path)).toBe(true);
   objects.setSaved(resolve('new.yaml'), deployment('new', '2.0.0').summary);
-  expect(check()).toEqual([]);
+  expect(await check()).toEqual([]);
 });

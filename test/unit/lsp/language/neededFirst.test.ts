@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
+import { checkFile } from '../../../../server/checks/checkFile';
 import { openDocument } from '../../../../server/language/openDocument';
 import { WorkspaceFiles } from '../../../../server/lsp/language/workspaceFiles';
 import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
@@ -37,17 +38,17 @@ async function search(more: Record<string, string>, openAfter = 0): Promise<stri
   const uri = pathToFileURL(join(root, 'shop/service.yaml')).href;
   const service = analyze(uri, SERVICE);
   const shown: string[] = [];
-  const look = (): void => {
+  const look = async () => {
     const place = shown.length < openAfter ? undefined : objects.setOpen(uri, service.summary);
-    const found = place ? objects.checkAcross(service, place).diagnostics : [];
+    const found = place ? (await checkFile(service, objects.knownAt(place))).diagnostics : [];
     shown.push(found.map(({ code }) => code).join());
   };
   if (openAfter === 0) objects.setOpen(uri, service.summary);
   await new WorkspaceFiles({
     urgent: () => objects.urgent(),
-    summarize: (path, text) => {
-      look();
-      return Promise.resolve(analyze(path, text).summary);
+    summarize: async (path, text) => {
+      await look();
+      return analyze(path, text).summary;
     },
     indexed: (path, summary) => {
       objects.setSaved(path, summary);
@@ -58,7 +59,7 @@ async function search(more: Record<string, string>, openAfter = 0): Promise<stri
     signal: new AbortController().signal,
   }).setFolders([root]);
   objects.searchEnded();
-  look();
+  await look();
   return shown;
 }
 

@@ -91,7 +91,7 @@ async function open(text: string, given: Given = {}) {
   const document = documentOf(text, pathToFileURL(resolve('/shop', name)).href);
   const { diagnostics } = await documentDiagnostics(await analyses.get(document), parts);
   const shown = withoutIgnored(text, diagnostics).filter(
-    ({ code }) => code !== 'assumed-namespace' && lspSeverityOf(severities(), code) !== 'off',
+    ({ code }) => code !== 'assumed-namespace' && chosenLevel({ code }, severities()) !== 'off',
   );
   /** The text after each quick fix in the middle of `word`, by title. */
   const fixesAt = async (word: string): Promise<[title: string, fixed: string][]> => {

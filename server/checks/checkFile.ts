@@ -1,0 +1,88 @@
+/**
+ * The one check of a file, for `lint`, MCP, and open and closed files in the editor. It starts from
+ * the analysis of the file alone, and adds and removes diagnostics by what else is known.
+ */
+import { dirname } from 'node:path';
+import { isTemplate } from '../helm/find';
+import type { CheckedTemplate } from '../helm/model';
+import { withRendered } from '../helm/withRendered';
+import {
+  isVersionWarning,
+  withChecksAcross,
+  type IndexedPath,
+} from '../language/across/checkAcross';
+import { compareWithWorkspace, typosOf } from '../language/across/compareWithWorkspace';
+import {
+  dependsOnKustomize,
+  withoutFilledIn,
+  type KustomizeContext,
+} from '../language/across/kustomizeContext';
+import {
+  sortByPosition,
+  totalCount,
+  type Diagnostic,
+  type LimitedDiagnostics,
+} from '../language/diagnostics';
+import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { withoutIgnored } from '../language/ignoreComments';
+
+export interface Known {
+  /** The index must hold the file's summary. */
+  readonly place: IndexedPath;
+  /** For a text that has an index of its own: the workspace, whose labels it may misspell. */
+  readonly workspace?: IndexedPath | undefined;
+  /** Set while the index is being filled. A diagnostic waits if an unread file may disprove it. */
+  readonly readSoFar?: 'nothing' | 'folder' | undefined;
+  /** Finds kustomizations on the disk. Without it, only those of the index count. */
+  readonly kustomize?: KustomizeContext | undefined;
+  /** What Helm made of this very text. */
+  readonly rendered?: CheckedTemplate | undefined;
+  /** Called if a change of another file may change the result. */
+  readonly onNeedsOthers?: () => void;
+}
+
+export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<DocumentAnalysis> {
+  const built = await withKustomize(withWorkspace(alone, known), known);
+  const { rendered } = known;
+  if (rendered === undefined) return built;
+  const diagnostics = withRendered(built.diagnostics, rendered).concat(rendered.note ?? []);
+  return { ...built, diagnostics };
+}
+
+/** The last step: applies the file's comments, and reports those that silence nothing. */
+export function withComments(
+  text: string,
+  path: string,
+  { diagnostics, omitted }: LimitedDiagnostics,
+): readonly Diagnostic[] {
+  // A comment in a template may be meant for what only its rendered form shows.
+  return withoutIgnored(text, diagnostics, totalCount(omitted) === 0 && !isTemplate(path));
+}
+
+function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis {
+  const { place, workspace, readSoFar } = known;
+  const verdicts = compareWithWorkspace(alone.selectors, workspace ? [place, workspace] : [place]);
+  const met = [...verdicts].filter(([, verdict]) => verdict === 'met');
+  if (met.length < verdicts.size || alone.diagnostics.some(isVersionWarning))
+    known.onNeedsOthers?.();
+  const inWorkspace = readSoFar === undefined ? verdicts : new Map(met);
+  if (readSoFar === 'nothing') return { ...alone, inWorkspace };
+  const own = new Set(alone.diagnostics);
+  const isProven = (found: Diagnostic): boolean =>
+    own.has(found) ||
+    found.related?.every(({ path }) => dirname(path) === dirname(place.path)) === true;
+  const across = withChecksAcross(alone, place).diagnostics;
+  const found = readSoFar === undefined ? across : across.filter(isProven);
+  const typos = typosOf(alone.selectors, inWorkspace, found);
+  const diagnostics = typos.length === 0 ? found : sortByPosition([...found, ...typos]);
+  return { ...alone, diagnostics, inWorkspace };
+}
+
+function withKustomize(
+  analysis: DocumentAnalysis,
+  { place, kustomize, onNeedsOthers }: Known,
+): DocumentAnalysis | Promise<DocumentAnalysis> {
+  if (dependsOnKustomize(analysis, place.path)) onNeedsOthers?.();
+  if (kustomize !== undefined) return kustomize.apply(analysis, place);
+  return withoutFilledIn(analysis, place.index.overlays, place.path);
+}
