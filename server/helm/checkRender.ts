@@ -109,7 +109,10 @@ export class RenderChecker {
   /** Whether a selector that misses names a dependency that is missing. */
   private isForDependency({ code, span }: Diagnostic, { selectors }: DocumentAnalysis): boolean {
     const labels = narrowestAt(selectors, span.start)?.requirements.flatMap(({ values }) => values);
-    return code in MISSES && this.render.missing.some((name) => labels?.join().includes(name));
+    return (
+      ruleOf(code).misses !== undefined &&
+      this.render.missing.some((name) => labels?.join().includes(name))
+    );
   }
 
   private objectAt({ path, start }: RelatedPlace): ObjectSummary | undefined {
