@@ -186,6 +186,12 @@ export const DIAGNOSTICS = {
     about: 'a missing namespace, and the one that is used',
   },
   deprecated: { severity: 'warning', about: 'a deprecated form', tag: 'deprecated' },
+  'common-labels': {
+    severity: 'hint',
+    about: 'the deprecated `commonLabels` of a kustomization',
+    partOf: 'deprecated',
+    tag: 'deprecated',
+  },
   'not-checked': {
     severity: 'information',
     about: 'a file or part that is too large to check, or that Helm does not render',

@@ -278,6 +278,7 @@ export const findings = {
   'unknown-resource': 'warning',
   'assumed-namespace': 'hint',
   deprecated: 'warning',
+  'common-labels': 'hint',
   'not-checked': 'information',
   'more-findings': 'information',
   syntax: 'error',

@@ -143,7 +143,8 @@ export class FieldChecker {
     const named = shown === undefined ? path : path.replace(/metadata\.labels$/, shown);
     const rules = this.labelRules(field, 'ObjectMeta', named);
     parseLabels(this.tree, value, rules, this.collector);
-    if (rule.options.isDeprecated === true) this.collector.add(anchor, 'deprecated', COMMON_LABELS);
+    if (rule.options.isDeprecated === true)
+      this.collector.add(anchor, 'common-labels', COMMON_LABELS);
   }
 
   private checkText(field: ManifestSelectorField): void {

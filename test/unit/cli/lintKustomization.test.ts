@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { hiddenLines } from '../../../server/cli/lint/text';
 import type { LintedFile } from '../../../server/cli/lint/report';
-import { codes, lint, withOverlay } from '../../support/overlayTrees';
+import { runCommand } from '../../cli/inProcess';
+import { codes, lint, withOverlay, write } from '../../support/overlayTrees';
 
 const workload = (kind: string, label = 'bakery', pod = ''): string => `apiVersion: apps/v1
 kind: ${kind}
@@ -76,6 +77,28 @@ describe('a kustomization', () => {
     const overlay = 'labels: [{pairs: {heat: gas}, includeSelectors: true}]';
     const found = await codes(withOverlay(workload(kind, 'bakery', pod), overlay));
     expect(found.includes('label-value')).toBe(isLeft);
+  });
+});
+
+describe('commonLabels', () => {
+  const TEXT = 'commonLabels: {app: bakery}';
+
+  it('gets a hint', async () => {
+    const { stdout } = await runCommand([
+      'lint',
+      '--severity',
+      'hint',
+      write({ Kustomization: TEXT }),
+    ]);
+    expect(stdout).toMatch(/hint: .*\[common-labels\]/);
+  });
+
+  it.each(['deprecated', 'common-labels'])('is ignored as %s', async (code) => {
+    const lintWith = async (text: string, ...flags: string[]): Promise<string> =>
+      (await runCommand(['lint', ...flags, write({ Kustomization: text })])).stderr;
+    const quiet = '1 file, 0 selectors: 0 errors, 0 warnings\n';
+    expect(await lintWith(TEXT, '--ignore', code)).toBe(quiet);
+    expect(await lintWith(`# etcd-list-ignore ${code}\n${TEXT}`)).toBe(quiet);
   });
 });
 

@@ -219,7 +219,7 @@ describe('an invalid label value', () => {
       'base/kustomization.yaml': 'resources: [all.yaml]\ncommonLabels: {env: SET ME}',
     };
     const found = await codes(withOverlay(oven(), overlay, base));
-    expect(found.filter((code) => code !== 'deprecated')).toEqual(wanted);
+    expect(found.filter((code) => code !== 'common-labels')).toEqual(wanted);
   });
 
   it('is not excused where an alias copies it', async () => {

@@ -29,7 +29,7 @@ function check(files: Files, index = new ObjectIndex()): (Diagnostic & { file: s
 
 const codes = (files: Files): string[] =>
   check(files)
-    .filter(({ code }) => code !== 'deprecated' && code !== 'empty-selector')
+    .filter(({ code }) => code !== 'common-labels' && code !== 'empty-selector')
     .map(({ file, code }) => `${file} ${code}`);
 
 /** `name` may go on with more metadata. */

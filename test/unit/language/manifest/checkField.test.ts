@@ -626,7 +626,7 @@ describe('other selector forms', () => {
     const bare = 'commonLabels: {a b: c}\n';
     expect(found(bare)).toEqual([]);
     expect(marks(bare, { fileName: 'base/kustomization.yaml' })).toEqual([
-      ['deprecated', 'commonLabels'],
+      ['common-labels', 'commonLabels'],
       ['label-key', 'a b'],
     ]);
   });
