@@ -165,7 +165,7 @@ function mayComeFromElsewhere(
   if (isElsewhere && !search.index.overlays.isMoved(miss.entry.path)) return true;
   const { index } = search;
   const beside = (role: string) => index.get(role, 'folder', search.folder);
-  const isStrong = miss.likeness <= Likeness.spelling;
+  const isStrong = (miss.bestLikeness ?? miss.likeness) <= Likeness.spelling;
   const unread = isStrong ? index.get('unread', 'file', owner.path) : beside('unread');
   if (unread.size > 0 || (!isStrong && beside('operator').size > 0)) return true;
   if (isOnlyTypos(miss) || miss.entry.object.role === 'namespaces') return false;

@@ -1,5 +1,6 @@
 /** Finds the object that a selector was probably meant for. */
 import { dirname } from 'node:path';
+import { sum } from '../../common/sum';
 import { isJob } from '../manifest/roles';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, NAME_KEYS } from '../selectors/typos';
@@ -21,6 +22,8 @@ export const Likeness = { name: 0, spelling: 1, labels: 2, file: 3 } as const;
 export interface NearMiss {
   readonly entry: IndexedObject;
   readonly likeness: number;
+  /** That of another object which looks more meant, but differs more. */
+  readonly bestLikeness?: number;
   readonly distance: number;
   /** Empty if only the namespace differs. */
   readonly failing: readonly SelectorRequirement[];
@@ -46,15 +49,22 @@ export function findNearMiss(
     return [{ entry, likeness, distance: search.distance(entry), failing }];
   });
   const isFar = ({ distance }: NearMiss): number => Number(distance === Distance.far);
-  return misses
-    .sort(
-      (a, b) =>
-        isFar(a) - isFar(b) ||
-        a.likeness - b.likeness ||
-        a.distance - b.distance ||
-        a.failing.length - b.failing.length,
-    )
-    .find((miss) => isConvincing(search, owner, selection, miss));
+  const convinces = (miss: NearMiss): boolean => isConvincing(search, owner, selection, miss);
+  const meant = misses
+    .sort((a, b) => isFar(a) - isFar(b) || a.likeness - b.likeness || a.distance - b.distance)
+    .find(convinces);
+  if (meant === undefined || wasSelected(selection, meant.entry.object)) return meant;
+  const limit = countDifferences(meant);
+  const closest = misses
+    .filter((miss) => isFar(miss) <= isFar(meant) && countDifferences(miss) < limit)
+    .sort((a, b) => countDifferences(a) - countDifferences(b))
+    .find(convinces);
+  return closest ? { ...closest, bestLikeness: meant.likeness } : meant;
+}
+
+/** A typo counts as half a difference, and another namespace as one. */
+function countDifferences({ failing, entry }: NearMiss): number {
+  return sum(failing.map((each) => (misspelledLabel(each, entry.object) ? 0.5 : 1))) || 1;
 }
 
 function candidates(

@@ -1,0 +1,40 @@
+import { resolve } from 'node:path';
+import { withChecksAcross } from '../../../../server/language/across/checkAcross';
+import { ObjectIndex } from '../../../../server/language/across/objectIndex';
+import type { Diagnostic } from '../../../../server/language/diagnostics';
+import { openDocument } from '../../../../server/language/openDocument';
+
+export type Files = Readonly<Record<string, string>>;
+
+/** The diagnostics of all files, which see each other. */
+export function check(files: Files): Diagnostic[] {
+  const index = new ObjectIndex();
+  const analyzed = Object.entries(files).map(([file, text]) => {
+    const path = resolve('/repo', file);
+    const analysis = openDocument({ uri: path, languageId: '', text })!.analyze();
+    index.set(path, analysis.summary);
+    return { path, analysis };
+  });
+  return analyzed.flatMap(
+    ({ path, analysis }) => withChecksAcross(analysis, { index, path }).diagnostics,
+  );
+}
+
+export const codes = (files: Files): string[] => check(files).map(({ code }) => code);
+
+export const messages = (files: Files): string[] => check(files).map(({ message }) => message);
+
+/** `name` may go on with other metadata: `cart, namespace: shop`. */
+export const object = (version: string, kind: string, name: string, spec = ''): string =>
+  `---\n{apiVersion: ${version}, kind: ${kind}, metadata: {name: ${name}}, spec: {${spec}}}\n`;
+
+export const deployment = (name: string, labels: string, selector = labels): string =>
+  object(
+    'apps/v1',
+    'Deployment',
+    name,
+    `selector: {matchLabels: {${selector}}}, template: {metadata: {labels: {${labels}}}, spec: {containers: [{name: a}]}}`,
+  );
+
+export const service = (name: string, selector: string): string =>
+  object('v1', 'Service', name, `selector: {${selector}}`);
