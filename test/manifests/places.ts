@@ -7,12 +7,16 @@ import type {
   SelectorRule,
 } from '../../server/language/manifest/selectorFields';
 
-export function smallestManifest({ group, kind }: KindRules, row: SelectorRule): string {
+export function smallestManifest(
+  { group, kind }: KindRules,
+  row: SelectorRule,
+  value = valueOf(row),
+): string {
   const apiVersion = group === 'core' ? 'v1' : group.includes('/') ? group : `${group}/v1`;
   const steps = row.path.split(/\.|(?=\[\])/);
   const body = steps.reduceRight<unknown>(
     (below, step) => (step === '[]' ? [below] : { [step]: below }),
-    valueOf(row),
+    value,
   );
   return JSON.stringify({ apiVersion, kind: kind === '*' ? 'Any' : kind, ...(body as object) });
 }

@@ -1,7 +1,6 @@
 /** Reports a monitor whose `namespaceSelector` leaves out the namespace of what it would select. */
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import type { ObjectSelection } from '../manifest/summary';
-import { MISSED } from './checkSelection';
+import { TARGETS, type ObjectSelection } from '../manifest/summary';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo } from './places';
 import { Distance, some, take, type Search } from './search';
@@ -42,7 +41,7 @@ export function checkMonitorNamespaces(
         nameStem(each.object.name ?? '') === nameStem(monitor.object.name ?? '\n')),
   );
   if (meant === undefined || overlays.buildsOf(monitor.path).mayChangeAnything) return [];
-  const [kind, code] = MISSED[target];
+  const { kind, code } = TARGETS[target];
   const message = `This ${monitor.object.kind} selects no ${kind}: ${describeEntry(meant, monitor.path)} has its labels, but is in namespace ${namespacesOf(meant).join(' or ')}. Add that to matchNames.`;
   const found = diagnostic(code, message, matchNames.span);
   return search.unlessMoved({ ...found, related: [relatedTo(meant)] }, meant, true);

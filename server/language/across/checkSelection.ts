@@ -11,7 +11,7 @@ import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
 import { Distance, isMet, isSameObject, mayBeMet, some, take, type Search } from './search';
 import {
   isLostLabel,
-  isOfPolicy,
+  TARGETS,
   wantedValues,
   type ObjectSummary,
   type ObjectSelection,
@@ -145,9 +145,13 @@ function isOnlyTypos({ failing, entry }: NearMiss): boolean {
 /** Databases and other clustered programs label their own Pods with their current role. */
 function isSetWhileRunning({ key, values }: SelectorRequirement, object: ObjectSummary): boolean {
   if (object.role !== 'pods' || object.labels.has(key)) return false;
+  if (ISTIO_LABEL.test(key)) return true;
   if (object.kind === 'DeploymentConfig' && /^deployment(?:config)?$/.test(key)) return true;
   return /active|leader|primary|master/i.test(key) || values.some((value) => ROLES.test(value));
 }
+
+/** Istio adds these labels with its proxy. */
+const ISTIO_LABEL = /^(?:service|security|topology|networking)\.istio\.io\/|^istio\.io\/rev$/;
 
 const ROLES = /^(?:master|primary|leader|active|replica|slave|secondary|follower|standby)$/i;
 
@@ -206,11 +210,11 @@ function report(
     const anchor = first?.span ?? selection.anchor;
     return { ...diagnostic('selects-no-pod', message, wrong ?? anchor, fixes), anchor, related };
   }
-  const [kind, code] = MISSED[selection.target];
-  const hint = selection.target === 'services' ? monitorHint(search, selection, entry) : '';
-  const effect = isOfPolicy(selection) ? ` ${describeEffect(search, owner, selection, entry)}` : '';
+  const { kind, code } = TARGETS[selection.target];
+  const hint = monitorHint(search, owner.object, selection, entry);
+  const effect = describeEffect(search, owner, selection, entry);
   const subject = selection.purpose === 'peer' ? 'peer' : owner.object.kind;
-  const message = `This ${subject} selects no ${kind}: ${describeEntry(entry, owner.path)} ${difference(miss)}.${hint}${effect}`;
+  const message = `This ${subject} selects no ${kind}: ${describeEntry(entry, owner.path)} ${difference(miss)}.${hint}${effect ? ` ${effect}` : ''}`;
   const { anchor } = selection;
   return { ...diagnostic(code, message, wrong ?? anchor, fixes), anchor, related };
 }
@@ -223,18 +227,18 @@ function wrongWord(requirement: SelectorRequirement, object: ObjectSummary): Spa
   return findTypo(requirement, object)?.span ?? (isValue ? valueLocations[0]?.span : span);
 }
 
-export const MISSED = {
-  pods: ['Pod', 'selects-no-pod'],
-  services: ['Service', 'selects-no-service'],
-  namespaces: ['Namespace', 'selects-no-namespace'],
-} as const;
-
-const ON_PODS = ' Only Pods have these labels, and a ServiceMonitor reads those of Services.';
-const IN_SELECTOR = " A ServiceMonitor reads the Service's metadata.labels, not its selector.";
-
-function monitorHint(search: Search, selection: ObjectSelection, service: IndexedObject): string {
-  if (isOnPods(search, selection)) return ON_PODS;
-  return isInSelectorOf(service.object, selection) ? IN_SELECTOR : '';
+function monitorHint(
+  search: Search,
+  { kind }: ObjectSummary,
+  selection: ObjectSelection,
+  service: IndexedObject,
+): string {
+  if (selection.purpose !== 'monitor' || selection.target !== 'services') return '';
+  if (isOnPods(search, selection))
+    return ` Only Pods have these labels, and a ${kind} reads those of Services.`;
+  return isInSelectorOf(service.object, selection)
+    ? ` A ${kind} reads the Service's metadata.labels, not its selector.`
+    : '';
 }
 
 function isOnPods(search: Search, selection: ObjectSelection): boolean {

@@ -5,11 +5,16 @@ import { contains } from '../../common/sourceText/span';
 import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../diagnostics';
 import { ruleOf } from '../rules';
 import { CONTROLLER_LABEL } from '../manifest/roles';
-import { isLostLabel, isTarget, type ObjectSummary, type Target } from '../manifest/summary';
+import {
+  isLostLabel,
+  isTarget,
+  TARGETS,
+  type ObjectSummary,
+  type Target,
+} from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { findTypo, isSlip } from '../selectors/typos';
 import type { IndexedPath } from './checkAcross';
-import { MISSED } from './checkSelection';
 import type { IndexedObject } from './objectIndex';
 import { relatedTo } from './places';
 import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from './search';
@@ -132,7 +137,7 @@ function typoIn(
       const isOtherKey = typo.part === 'key' && !isSlip(requirement.key, typo.meant);
       if (isOtherKey && (mayBeTemplated || !lacksOnly(requirement, selector, entry))) continue;
       const label = cellText(labelSelectorOf([requirement]).toString());
-      const message = `No ${MISSED[target][0]} in the workspace matches ${label}. Did you mean ${typo.meant}?`;
+      const message = `No ${TARGETS[target].kind} in the workspace matches ${label}. Did you mean ${typo.meant}?`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
       return { ...found, related: [relatedTo(entry)] };
     }

@@ -6,12 +6,7 @@ import type { SelectorRequirement } from '../model';
 import { misspelledLabel, NAME_KEYS } from '../selectors/typos';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { costOf, Distance, isMet, mayBeMet, some, take, type Search } from './search';
-import {
-  isOfPolicy,
-  wantedValues,
-  type ObjectSummary,
-  type ObjectSelection,
-} from '../manifest/summary';
+import { wantedValues, type ObjectSummary, type ObjectSelection } from '../manifest/summary';
 
 /** Objects from each source of candidates: the same name, label, file or folder. */
 const MAX_CANDIDATES = 30;
@@ -88,7 +83,7 @@ function candidates(
     search.scan([target === 'namespaces' ? search.within(target, Distance.far) : near]),
   ];
   const found = sources.flatMap((source) => take(source, MAX_CANDIDATES));
-  if (!isOfPolicy(selection) || !selection.namespace) return new Set(found);
+  if (!goesByLabels(selection) || !selection.namespace) return new Set(found);
   // Policies often have a folder of their own, so any misspelled workload of the namespace counts.
   const inNamespace = search.scan([[index.get(target, 'in', selection.namespace)]]);
   const isMisspelled = ({ object }: IndexedObject): boolean =>
@@ -96,10 +91,20 @@ function candidates(
   return new Set([...found, ...take(inNamespace, MAX_CANDIDATES, isMisspelled)]);
 }
 
-/** A policy has any name, and never that of its peers, so the labels say more. */
+/** A policy has any name and folder, and never the name of its peers, so its labels say more. */
+function goesByLabels({ purpose }: ObjectSelection): boolean {
+  return purpose === 'policy' || purpose === 'peer' || purpose === 'reference';
+}
+
+/** A policy for a gateway has the name of the application behind it. */
+const GATEWAY = /^istio=|gateway|waypoint/;
+
 function likelyNames({ name }: ObjectSummary, selection: ObjectSelection): string[] {
-  const own = name && selection.purpose !== 'peer' ? [name] : [];
-  if (!isOfPolicy(selection)) return own;
+  if (!goesByLabels(selection)) return name ? [name] : [];
+  const isAtGateway = selection.requirements.some((it) =>
+    GATEWAY.test(`${it.key}=${it.values[0]}`),
+  );
+  const own = name && selection.purpose === 'policy' && !isAtGateway ? [name] : [];
   const naming = selection.requirements.filter(
     ({ key }) => selection.target === 'namespaces' || NAME_KEYS.test(key),
   );
@@ -163,7 +168,7 @@ function isConvincing(
     if (wasSelected(selection, entry.object) || hasUnwantedValue(search, selection, miss))
       return true;
   }
-  if (isOfPolicy(selection)) {
+  if (goesByLabels(selection)) {
     const isThere = entry.object.namespace === selection.namespace;
     if (likeness > Likeness.spelling || (selection.namesNamespace && !isThere)) return false;
     // Policies and Namespaces often have folders of their own.

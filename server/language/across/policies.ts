@@ -58,14 +58,14 @@ export function checkOuterPeer(
   return [];
 }
 
-/** What happens to the traffic of the object that a selector misses. */
+/** What goes wrong for the object that a selector misses. */
 export function describeEffect(
   search: Search,
   owner: IndexedObject,
-  { traffic }: ObjectSelection,
+  { traffic, effect }: ObjectSelection,
   missed: IndexedObject,
-): string {
-  if (traffic === undefined) return 'The policy cuts the traffic that this peer should allow.';
+): string | undefined {
+  if (traffic === undefined) return effect;
   if (traffic.allows.length === 0) return 'The policy fails open: it blocks nothing.';
   const others = search.selectorsOf(missed, 'policy', search.near('policy'));
   const [blocking] = take(

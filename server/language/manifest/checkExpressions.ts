@@ -18,7 +18,7 @@ import type { DiagnosticCode, CodeAction } from '../diagnostics';
 import type { TextLocation, SelectorRequirement, CompletionChoice } from '../model';
 import { contradictionText, withLocations } from '../selectors/checkSelector';
 import { scalarValue, type YamlNode, type YamlTree, type YamlValue } from '../yaml/yamlTree';
-import { LABEL_PATTERN } from './checkLabels';
+import { LABEL_PATTERN, withoutSource } from './checkLabels';
 import { checkType, checkString } from './checkType';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { keyFixes, replaceScalarFix, valueFixes, scalarLocation } from './scalarFixes';
@@ -31,6 +31,8 @@ export interface ExpressionRules {
   /** How the decoder calls the list's items, such as `LabelSelectorRequirement.spec.selector.matchExpressions`. */
   readonly goField: string | undefined;
   readonly hasWildcards: boolean;
+  /** A key may start with its source. */
+  readonly isCilium?: boolean;
   /** The API server does not validate these. */
   readonly isUnchecked: boolean;
   /** The API server does not validate the values. */
@@ -93,7 +95,9 @@ class ExpressionParser {
     if (!isMap(value.node) && !isNull) return { expression: undefined, requirement: undefined };
     const isWhole = this.tree.hasCertainKeys(value);
     const expression = this.expression();
-    const faults = validateRequirement(this.rules.kind, this.knownParts(), this.path);
+    const parts = this.knownParts();
+    const key = this.rules.isCilium ? withoutSource(parts.key) : parts.key;
+    const faults = validateRequirement(this.rules.kind, { ...parts, key }, this.path);
     for (const fault of faults) this.reportError(fault, isWhole);
     const isValid = isWhole && expression !== undefined && faults.length === 0;
     return {

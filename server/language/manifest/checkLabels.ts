@@ -66,9 +66,13 @@ export interface ParsedLabels {
 /** A wildcard, as Kyverno has them, or a label with its source, as in Cilium's `k8s:app`. */
 export const LABEL_PATTERN = /[*?]|^(?:k8s|any|reserved|container|cidr|node):/;
 
+export const withoutSource = (key: string): string => key.replace(/^[a-z\d-]+:/, '');
+
 export interface LabelRules {
   readonly isTyped: boolean;
   readonly hasWildcards: boolean;
+  /** A key may start with its source. */
+  readonly isCilium?: boolean;
   /** The API server does not validate these. */
   readonly isUnchecked: boolean;
   /** The map selects objects; otherwise they get its labels. */
@@ -174,7 +178,8 @@ class LabelParser {
       const fixes = quoteFix(this.tree, key);
       this.addDiagnostic(keySpan, 'read-as-other', readAsText(written, text), fixes);
     }
-    this.checkText('label-key', keySpan, text, labelKeyErrors(text));
+    const errors = labelKeyErrors(this.rules.isCilium ? withoutSource(text) : text);
+    this.checkText('label-key', keySpan, text, errors);
     return text;
   }
 

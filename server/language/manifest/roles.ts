@@ -1,7 +1,7 @@
 /** What a kind means for the checks across files. */
 import { isSeq } from 'yaml';
 import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
-import type { ObjectRole } from './summary';
+import { isTarget, TARGETS, type ObjectRole, type Target } from './summary';
 
 const WORKLOADS: ReadonlySet<string> = new Set([
   'Deployment',
@@ -31,7 +31,8 @@ export function roleOf(
   if (kind === '') return tree.field(value, 'kind') === undefined ? 'other' : 'unread';
   const apiVersion = stringValue(tree.field(value, 'apiVersion')) ?? '';
   if (WORKLOADS.has(kind) && (isBuiltIn || CUSTOM_WORKLOADS.test(apiVersion))) return 'pods';
-  if (isBuiltIn) return BUILT_IN_ROLES.get(kind) ?? 'other';
+  const target = targetOf(kind, isBuiltIn ? undefined : apiVersion);
+  if (target !== undefined || isBuiltIn) return target ?? 'other';
   const createsNoPods = isWrapper === true || CREATES_NO_PODS.test(kind) || onlyPoints(tree, value);
   return createsNoPods ? 'other' : 'operator';
 }
@@ -47,11 +48,14 @@ function onlyPoints(tree: YamlTree, value: YamlValue): boolean {
   return keys.some((key) => POINTS.test(key)) && !keys.some((key) => RUNS.test(key));
 }
 
-const BUILT_IN_ROLES: ReadonlyMap<string, ObjectRole> = new Map([
-  ['Pod', 'pods'],
-  ['Service', 'services'],
-  ['Namespace', 'namespaces'],
-]);
+/** A built-in kind needs no `apiVersion`. */
+function targetOf(kind: string, apiVersion: string | undefined): Target | undefined {
+  const isInGroup = (resource: string): boolean =>
+    apiVersion?.startsWith(`${resource.slice(resource.indexOf('.') + 1)}/`) ?? true;
+  return Object.keys(TARGETS)
+    .filter(isTarget)
+    .find((resource) => TARGETS[resource].kind === kind && isInGroup(resource));
+}
 
 /** The path from an object to its Pod template, with a final dot. Empty for other kinds. */
 export function templatePath(kind: string): string {

@@ -2,13 +2,21 @@
  * Where selectors and labels stand, and what they mean there. A line without an indent names a group,
  * or a group and version, and kinds of it; or a fragment that others include. The lines below it are
  *
- *     PATH FORM SELECTS EMPTY/ABSENT OPTIONS
+ *     PATH FORM SELECTS EMPTY/ABSENT OPTIONS => PURPOSE: EFFECT
  *     PATH +FRAGMENT
  *
  * with `[]` for the items of a list, `.` for the place of the fragment itself, `-` if unknown, and `@own` for what lies in the
  * object's own namespace. The words are explained in `selectorFields.ts`. The labels of every object are
  * known without a line.
+ *
+ * `+FRAGMENT@all` drops the fragment's `@own`, for a kind without a namespace.
+ * A selector with `=> PURPOSE` is compared with other objects. EFFECT ends the warning about a miss.
  */
+
+const CUTS = 'The policy cuts the traffic that this peer should allow.';
+const NOT_SCRAPED = 'It collects no metrics.';
+const NOT_IN_PROXIES = 'Their proxies do not get its settings.';
+
 export const FRAGMENTS = `
 podTemplate
   metadata.labels labels pods@own - errorPath=labels
@@ -50,8 +58,8 @@ job
   selector object pods@own filled/filled job
   template +podTemplate
 peer
-  podSelector object pods@own all/unknown namespaceFields=namespaceSelector
-  namespaceSelector object namespaces all/unknown
+  podSelector object pods@own all/unknown namespaceFields=namespaceSelector => peer: ${CUTS}
+  namespaceSelector object namespaces all/unknown => peer: ${CUTS}
 metric
   pods.metric.selector object - all/all unchecked
   object.metric.selector object - all/all unchecked
@@ -78,7 +86,7 @@ core ReplicationController
   spec.selector map pods@own filled/filled template goType=ReplicationControllerSpec
   +workload
 core Service
-  spec.selector map pods@own none/none surprising goType=ServiceSpec
+  spec.selector map pods@own none/none surprising goType=ServiceSpec => service
 core PersistentVolume
   spec +volumeSpec
 core PersistentVolumeClaim
@@ -110,11 +118,11 @@ batch CronJob
   spec.jobTemplate.spec.selector object pods@own refused/filled cronJob
   spec.jobTemplate.spec.template +podTemplate
 policy/v1 PodDisruptionBudget
-  spec.selector object pods@own all/none surprising
+  spec.selector object pods@own all/none surprising => budget
 policy/v1beta1 PodDisruptionBudget
-  spec.selector object pods@own none/none surprising
+  spec.selector object pods@own none/none surprising => budget
 networking.k8s.io,extensions NetworkPolicy
-  spec.podSelector object pods@own all/all
+  spec.podSelector object pods@own all/all => policy
   spec.ingress[].from[] +peer
   spec.egress[].to[] +peer
 admissionregistration.k8s.io ValidatingWebhookConfiguration,MutatingWebhookConfiguration
@@ -150,9 +158,9 @@ resource.k8s.io ResourceClaimTemplate
 /** Custom kinds whose selectors mean what Kubernetes' own do. */
 export const CUSTOM_KINDS = `
 monitoring.coreos.com ServiceMonitor
-  spec.selector object services@own all/none namespaceFields=namespaceSelector.any,namespaceSelector.matchNames
+  spec.selector object services@own all/none namespaceFields=namespaceSelector.any,namespaceSelector.matchNames => monitor
 monitoring.coreos.com PodMonitor
-  spec.selector object pods@own all/none namespaceFields=namespaceSelector.any,namespaceSelector.matchNames
+  spec.selector object pods@own all/none namespaceFields=namespaceSelector.any,namespaceSelector.matchNames => monitor
 monitoring.coreos.com Probe
   spec.targets.ingress.selector object ingresses.networking.k8s.io@own all/none namespaceFields=namespaceSelector.any,namespaceSelector.matchNames
 monitoring.coreos.com Prometheus,PrometheusAgent,Alertmanager,ThanosRuler
@@ -227,19 +235,44 @@ kyverno.io PolicyException
 policies.kyverno.io *
   spec.matchConstraints +matchResources
   spec.targetMatchConstraints +matchResources
-security.istio.io AuthorizationPolicy,PeerAuthentication,RequestAuthentication
-  spec.selector +istioSelector
+security.istio.io AuthorizationPolicy
+  spec.selector members - - members=matchLabels
+  spec.selector.matchLabels map pods@own all/all meshWide => policy: Istio does not enforce its rules for these Pods.
+security.istio.io RequestAuthentication
+  spec.selector members - - members=matchLabels
+  spec.selector.matchLabels map pods@own all/all meshWide => policy: Istio does not check tokens for these Pods by its rules.
+security.istio.io PeerAuthentication
+  spec.selector members - - members=matchLabels
+  spec.selector.matchLabels map pods@own all/all => policy: Its mode of mutual TLS does not apply to these Pods.
 telemetry.istio.io Telemetry
   spec.selector +istioSelector
 extensions.istio.io WasmPlugin
-  spec.selector +istioSelector
+  spec.selector members - - members=matchLabels
+  spec.selector.matchLabels map pods@own all/all meshWide => policy: Their proxies do not load the plugin.
 networking.istio.io ProxyConfig
   spec.selector +istioSelector
+networking.istio.io DestinationRule
+  spec.workloadSelector members - - members=matchLabels
+  spec.workloadSelector.matchLabels map pods@own all/all => reference: ${NOT_IN_PROXIES}
 networking.istio.io Gateway
-  spec.selector map pods all/unknown
-networking.istio.io Sidecar,EnvoyFilter,ServiceEntry
+  spec.selector map pods all/unknown => reference: No proxy listens on its ports.
+networking.istio.io Sidecar
+  spec.workloadSelector members - - members=labels
+  spec.workloadSelector.labels map pods@own all/all => policy: ${NOT_IN_PROXIES}
+networking.istio.io EnvoyFilter
+  spec.workloadSelector members - - members=labels
+  spec.workloadSelector.labels map pods@own all/all meshWide => policy: ${NOT_IN_PROXIES}
+networking.istio.io ServiceEntry
   spec.workloadSelector members - - members=labels
   spec.workloadSelector.labels map pods@own all/all
+operator.victoriametrics.com VMServiceScrape
+  spec.selector object services@own all/all unchecked namespaceFields=namespaceSelector.any,namespaceSelector.matchNames => monitor: ${NOT_SCRAPED}
+operator.victoriametrics.com VMPodScrape
+  spec.selector object pods@own all/all unchecked namespaceFields=namespaceSelector.any,namespaceSelector.matchNames => monitor: ${NOT_SCRAPED}
+monitoring.googleapis.com PodMonitoring
+  spec.selector object pods@own all/unknown unchecked => monitor: ${NOT_SCRAPED}
+monitoring.googleapis.com ClusterPodMonitoring
+  spec.selector object pods all/unknown unchecked => monitor: ${NOT_SCRAPED}
 keda.sh ScaledObject
   spec.triggers[].metadata.podSelector labelText pods@own unknown/unknown
 keda.sh ScaledJob
@@ -280,7 +313,7 @@ generator
   merge.generators[].merge.generators[].clusters.selector object secrets@own all/all unchecked
 istioSelector
   . members - - members=matchLabels
-  matchLabels map pods@own all/all
+  matchLabels map pods@own all/all => policy: ${NOT_IN_PROXIES}
 kyvernoMatch
   resources +kyvernoResources
   any[].resources +kyvernoResources

@@ -30,6 +30,18 @@ const OPERATOR_SETS = ['label', 'node', 'review', 'karpenter', 'inOnly'] as cons
 
 export type OperatorSet = (typeof OPERATOR_SETS)[number];
 
+/** What a selector is for. It decides which objects may be meant, and which other checks run. */
+const PURPOSES = [
+  'service', // sends traffic to Pods, which often have its name
+  'budget',
+  'monitor', // scrapes objects that often have its name; may have `spec.namespaceSelector`
+  'policy', // applies to objects that may have its name, and are often in another folder
+  'peer', // the other end of the traffic in a policy
+  'reference', // any other: its owner's name says nothing about the objects
+] as const;
+
+export type Purpose = (typeof PURPOSES)[number];
+
 export interface SelectorRule {
   /** The field's path, with `[]` for the items of a list. */
   readonly path: string;
@@ -43,6 +55,10 @@ export interface SelectorRule {
 }
 
 export interface FieldOptions {
+  /** Absent if the selector is not compared with other objects. */
+  readonly purpose?: Purpose;
+  /** A sentence about what goes wrong if the selector misses. */
+  readonly effect?: string;
   /** The labels of the `template` beside it have to match. */
   readonly hasTemplate?: boolean;
   /** The kind's name in upstream's error for an empty selector. */
@@ -58,6 +74,10 @@ export interface FieldOptions {
   readonly isSurprising?: boolean;
   /** Labels may be patterns: see `LABEL_PATTERN`. */
   readonly hasWildcards?: boolean;
+  /** Keys may have a source, and some are Cilium's own: see `ciliumSelector.ts`. */
+  readonly isCilium?: boolean;
+  /** In Istio's root namespace, it selects from all namespaces. */
+  readonly isMeshWide?: boolean;
   /** The program that reads this field converts numbers to strings. */
   readonly isTyped?: boolean;
   readonly isDeprecated?: boolean;
@@ -95,13 +115,18 @@ export function parseFieldRules(
   above = '',
 ): SelectorRule[] {
   return lines.flatMap((line) => {
-    const words = line.split(' ');
+    const [field = '', miss] = line.split(' => ');
+    const words = field.split(' ');
     const included = words.at(-1)?.startsWith('+') === true ? words.pop()?.slice(1) : undefined;
-    if (included === undefined) return [parseFieldRule(words, above)];
+    if (included === undefined) return [parseFieldRule(words, above, parseMiss(miss))];
+    if (miss !== undefined) throw new Error(`a fragment takes no purpose in ${line}`);
     const path = joinPath(above, words[0] ?? '');
-    const found = fragments.get(included);
+    const found = fragments.get(included.replace(/@all$/, ''));
     if (found === undefined) throw new Error(`no fragment ${included}`);
-    return parseFieldRules(found, fragments, path);
+    const rules = parseFieldRules(found, fragments, path);
+    return included.endsWith('@all')
+      ? rules.map((it) => ({ ...it, isOwnNamespace: false }))
+      : rules;
   });
 }
 
@@ -110,7 +135,15 @@ function joinPath(above: string, path: string): string {
   return above === '' || path === '' ? above + path : `${above}.${path}`;
 }
 
-function parseFieldRule(words: readonly string[], above: string): SelectorRule {
+function parseMiss(text: string | undefined): FieldOptions {
+  if (text === undefined) return {};
+  const [name, effect] = text.split(/: (.*)/);
+  const purpose = PURPOSES.find((each) => each === name);
+  if (purpose === undefined) throw new Error(`no purpose in ${text}`);
+  return effect === undefined ? { purpose } : { purpose, effect };
+}
+
+function parseFieldRule(words: readonly string[], above: string, miss: FieldOptions): SelectorRule {
   const [path = '', formText = '', selects = '-', meanings = '-', ...optionTexts] = words;
   const form = FORMS.find((each) => each === formText);
   if (form === undefined) throw new Error(`no form ${formText} in ${words.join(' ')}`);
@@ -123,7 +156,7 @@ function parseFieldRule(words: readonly string[], above: string): SelectorRule {
     isOwnNamespace: namespace === 'own',
     emptyMeaning: EMPTY_MEANINGS.find((each) => each === empty) ?? 'unknown',
     absentMeaning: EMPTY_MEANINGS.find((each) => each === absent) ?? 'unknown',
-    options: optionTexts.reduce((all, text) => ({ ...all, ...parseOption(text) }), {}),
+    options: optionTexts.reduce((all, text) => ({ ...all, ...parseOption(text) }), miss),
   };
 }
 
@@ -153,6 +186,8 @@ const FLAGS: ReadonlyMap<string, FieldOptions> = new Map<string, FieldOptions>([
   ['template', { hasTemplate: true }],
   ['surprising', { isSurprising: true }],
   ['wildcards', { hasWildcards: true }],
+  ['cilium', { isCilium: true, isUnchecked: true }],
+  ['meshWide', { isMeshWide: true }],
   ['typed', { isTyped: true }],
   ['deprecated', { isDeprecated: true }],
   ['unchecked', { isUnchecked: true }],

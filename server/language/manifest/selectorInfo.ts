@@ -28,6 +28,9 @@ export interface ParsedSelector {
   readonly isValid: boolean;
 }
 
+/** Usual names of Istio's root namespace, which the mesh's configuration sets. */
+const ISTIO_ROOT = /(?:^|-)istio(?:-system|-config|-root)?$/;
+
 /** The resource and namespace that a selector field selects from. */
 export function selectorTarget(
   tree: YamlTree,
@@ -39,7 +42,8 @@ export function selectorTarget(
   const isLedAway = (rule.options.namespaceFields ?? []).some((path) =>
     mayBeSet(tree, parent, path),
   );
-  const isOwn = rule.isOwnNamespace && !isLedAway;
+  const isMeshWide = rule.options.isMeshWide === true && ISTIO_ROOT.test(object.namespace ?? '');
+  const isOwn = rule.isOwnNamespace && !isLedAway && !isMeshWide;
   const resource = rule.resource ?? (rule.form === 'labels' ? object.resource : undefined);
   if (!isOwn) return { resource, namespace: undefined };
   const { namespace, isNamespaceTemplated } = object;

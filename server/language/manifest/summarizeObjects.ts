@@ -1,29 +1,17 @@
 /** Summarizes the objects of a parsed YAML document: their labels and what they select. */
 import { join } from 'node:path';
-import { DEFAULT_LABEL_RULES, labelRequirement, parseLabels } from './checkLabels';
+import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
 import { untemplatedText, type KubeObject } from './kubeObject';
 import type { SelectorInfo } from '../model';
-import {
-  isTrue,
-  stringValue,
-  type YamlEntry,
-  type YamlTree,
-  type YamlValue,
-} from '../yaml/yamlTree';
+import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
+import { readSelections } from './readSelections';
 import { summarizePorts } from './summarizePorts';
-import {
-  isTarget,
-  wantedValues,
-  type DocumentObject,
-  type ObjectRole,
-  type ObjectSelection,
-} from './summary';
+import { isTarget, type DocumentObject } from './summary';
 
 /** No valid name, key or value is longer. */
 const MAX_TEXT_LENGTH = 317;
 
-const MAX_NAMESPACES = 20;
 const MAX_PORTS = 20;
 
 /** Fields in which Flux and Argo CD's Applications and ApplicationSets add labels. */
@@ -53,9 +41,7 @@ export function summarizeObject(
   const { value, namespace, isNamespaceTemplated } = object;
   const kind = untemplatedTextAt(tree, value, 'kind') ?? '';
   const role = roleOf(tree, object, kind);
-  const reader = new SelectionReader(tree, object, selectors);
-  const selections = reader.read(kind, role);
-  const { outerPeers } = reader;
+  const { selections, outerPeers } = readSelections(tree, object, selectors, { kind, role });
   const addedKeys = (object.isBuiltIn ? [] : ADDED_LABELS)
     .flatMap((path) => tree.fieldAt(value, path) ?? [])
     .flatMap((map) => tree.entries(map).map(({ key }) => String(key.value)));
@@ -165,157 +151,3 @@ function readLabels(tree: YamlTree, value: YamlValue, kind: string): Labels {
 
 /** Argo Rollouts adds these labels to the Pods during an update. */
 const ROLLOUT_LABELS = /\b(?:canary|stable|active|preview)Metadata\b/;
-
-const MAIN_PURPOSES: ReadonlyMap<string, ObjectSelection['purpose']> = new Map([
-  ['Service', 'service'],
-  ['PodDisruptionBudget', 'budget'],
-  ['ServiceMonitor', 'monitor'],
-  ['PodMonitor', 'monitor'],
-]);
-
-class SelectionReader {
-  /** Filled by `read`. */
-  readonly outerPeers: ObjectSelection[] = [];
-  private readonly byAnchor: ReadonlyMap<number, SelectorInfo>;
-
-  constructor(
-    private readonly tree: YamlTree,
-    private readonly object: KubeObject,
-    private readonly selectors: readonly SelectorInfo[],
-  ) {
-    this.byAnchor = new Map(selectors.map((each) => [each.anchor.start, each]));
-  }
-
-  read(kind: string, role: ObjectRole): ObjectSelection[] {
-    if (this.selectors.length === 0) return [];
-    return [
-      ...this.mainSelection(kind),
-      ...(role === 'pods' ? this.antiAffinities(kind) : []),
-      ...(kind === 'NetworkPolicy' && this.object.isBuiltIn ? this.policySelections() : []),
-      ...this.selectors.flatMap(namespaceNames),
-    ];
-  }
-
-  private mainSelection(kind: string): ObjectSelection[] {
-    const { tree, object } = this;
-    const purpose = MAIN_PURPOSES.get(kind);
-    // An ExternalName Service ignores its selector.
-    const isAlias = untemplatedTextAt(tree, object.value, 'spec.type') === 'ExternalName';
-    if (purpose === undefined || isAlias) return [];
-    const details = purpose === 'budget' ? { needsScale: this.needsScale() } : this.matchNames();
-    return this.selection(purpose, tree.fieldAt(object.value, 'spec.selector')).map((each) => ({
-      ...each,
-      ...details,
-      ...(tree.fieldAt(object.value, 'spec.namespaceSelector') && { hasNamespaceSelector: true }),
-    }));
-  }
-
-  private needsScale(): boolean {
-    const { tree } = this;
-    const spec = tree.field(this.object.value, 'spec');
-    if (spec === undefined) return false;
-    // A template may write either field.
-    if (tree.lacks(spec, 'maxUnavailable'))
-      return untemplatedTextAt(tree, spec, 'minAvailable')?.endsWith('%') === true;
-    return tree.lacks(spec, 'minAvailable');
-  }
-
-  private matchNames(): Pick<ObjectSelection, 'matchNames'> {
-    const { tree } = this;
-    const selector = tree.fieldAt(this.object.value, 'spec.namespaceSelector');
-    const list = selector && tree.field(selector, 'matchNames');
-    if (!selector || !list || !tree.isCertain(selector) || isTrue(tree.field(selector, 'any')))
-      return {};
-    const names = tree.items(list).map((item) => untemplatedText(tree, item) ?? '');
-    const isKnown = names.length > 0 && names.length <= MAX_NAMESPACES && !names.includes('');
-    return isKnown ? { matchNames: { names, span: list.keySpan } } : {};
-  }
-
-  /** Skips terms about other namespaces. */
-  private antiAffinities(kind: string): ObjectSelection[] {
-    const { tree } = this;
-    const path = `${templatePath(kind)}spec.affinity.podAntiAffinity`;
-    const items = (name: string): YamlValue[] =>
-      this.items(`${path}.${name}DuringSchedulingIgnoredDuringExecution`);
-    const preferred = items('preferred').flatMap((at) => tree.field(at, 'podAffinityTerm') ?? []);
-    return [...items('required'), ...preferred]
-      .filter((term) => !tree.field(term, 'namespaces') && !tree.field(term, 'namespaceSelector'))
-      .flatMap((term) => this.selection('antiAffinity', tree.field(term, 'labelSelector')));
-  }
-
-  /** Upstream: `SetDefaults_NetworkPolicy` (`k8s.io/kubernetes/pkg/apis/networking/v1`). */
-  private policySelections(): ObjectSelection[] {
-    const rules = { Ingress: this.items('spec.ingress'), Egress: this.items('spec.egress') };
-    const withRules = Object.entries(rules).flatMap(([type, all]) => (all.length > 0 ? type : []));
-    const types = this.items('spec.policyTypes').flatMap((each) => stringValue(each) ?? []);
-    const restricts = types.length > 0 ? types : ['Ingress', ...withRules];
-    const traffic = { restricts, allows: withRules.filter((type) => restricts.includes(type)) };
-    const own = this.selection('policy', this.tree.fieldAt(this.object.value, 'spec.podSelector'));
-    const peers = [
-      ...(restricts.includes('Ingress') ? rules.Ingress : []).flatMap((at) =>
-        this.items('from', at),
-      ),
-      ...(restricts.includes('Egress') ? rules.Egress : []).flatMap((at) => this.items('to', at)),
-    ];
-    return [...own.map((each) => ({ ...each, traffic })), ...peers.flatMap((at) => this.peer(at))];
-  }
-
-  /** Skips the Pods of namespaces that are not selected by name. */
-  private peer(peer: YamlValue): ObjectSelection[] {
-    const pods = this.selection('peer', this.tree.field(peer, 'podSelector'));
-    const entry = this.tree.field(peer, 'namespaceSelector');
-    if (entry === undefined) return pods;
-    const namespaces = this.selection('peer', entry);
-    const [namespace, ...others] = namespaces
-      .flatMap(({ requirements }) => requirements)
-      .flatMap((each) => (each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : []));
-    const named = others.length > 0 ? undefined : namespace;
-    if (this.tree.fieldAt(peer, 'podSelector.matchLabels') !== undefined)
-      this.outerPeers.push(...pods.map((each) => ({ ...each, namespace: named })));
-    if (named === undefined) return namespaces;
-    return [...namespaces, ...pods.map((each) => ({ ...each, namespace, namesNamespace: true }))];
-  }
-
-  private items(path: string, from = this.object.value): YamlValue[] {
-    return this.tree.itemsAt(from, path);
-  }
-
-  private selection(
-    purpose: ObjectSelection['purpose'],
-    entry: YamlEntry | undefined,
-  ): ObjectSelection[] {
-    const selector = entry && this.byAnchor.get(entry.keySpan.start);
-    if (entry === undefined || selector === undefined) return [];
-    const { target, anchor, isComplete } = selector;
-    const requirements = isComplete ? selector.requirements : this.knownPart(entry, selector);
-    const selectsAll =
-      selector.alternatives?.length === 1 && ['budget', 'policy'].includes(purpose);
-    if (!isTarget(target.resource) || (requirements.length === 0 && !selectsAll)) return [];
-    const { resource, namespace } = target;
-    return [{ purpose, target: resource, namespace, requirements, isComplete, anchor }];
-  }
-
-  /** The labels without templates, unless a template decides which labels there are. */
-  private knownPart(entry: YamlEntry, { form }: SelectorInfo): ObjectSelection['requirements'] {
-    const { tree } = this;
-    const map = form === 'map' ? entry : tree.field(entry, 'matchLabels');
-    if (map === undefined) return [];
-    const { labels, invalidKeys } = parseLabels(tree, map, DEFAULT_LABEL_RULES);
-    const isKnown = invalidKeys !== undefined && labels.every(({ isValid }) => isValid);
-    return isKnown ? labels.map((label) => labelRequirement(tree, label)) : [];
-  }
-}
-
-function namespaceNames({ target, requirements, form }: SelectorInfo): ObjectSelection[] {
-  if (target.resource !== 'namespaces' || form === 'text') return [];
-  return requirements
-    .filter(({ key, values }) => key === 'name' && values.length > 0)
-    .map((requirement) => ({
-      purpose: 'namespaceName',
-      target: 'namespaces',
-      namespace: undefined,
-      requirements: [requirement],
-      isComplete: true,
-      anchor: requirement.span,
-    }));
-}

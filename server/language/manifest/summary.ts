@@ -2,14 +2,24 @@
 import type { Span } from '../../kube/selectors';
 import { allEdits, type Kustomization } from './kustomization';
 import type { PatchTarget } from './patchEdits';
+import type { Purpose } from './selectorFields';
 import type { SelectorRequirement } from '../model';
 import type { LinePosition } from '../../common/sourceText/lines';
 
-/** The resources whose labels are indexed. */
-export type Target = 'pods' | 'services' | 'namespaces';
+/**
+ * The resources whose labels are indexed, as kubectl names them, such as `jobs.batch`. Each has its
+ * kind, and the code for a selector that misses it.
+ */
+export const TARGETS = {
+  pods: { kind: 'Pod', code: 'selects-no-pod' },
+  services: { kind: 'Service', code: 'selects-no-service' },
+  namespaces: { kind: 'Namespace', code: 'selects-no-namespace' },
+} as const;
+
+export type Target = keyof typeof TARGETS;
 
 export function isTarget(resource: string | undefined): resource is Target {
-  return resource === 'pods' || resource === 'services' || resource === 'namespaces';
+  return resource !== undefined && Object.hasOwn(TARGETS, resource);
 }
 
 /**
@@ -19,8 +29,9 @@ export function isTarget(resource: string | undefined): resource is Target {
 export type ObjectRole = Target | 'operator' | 'unread' | 'other';
 
 export interface ObjectSelection {
-  readonly purpose:
-    'service' | 'budget' | 'monitor' | 'antiAffinity' | 'namespaceName' | 'policy' | 'peer';
+  readonly purpose: Purpose | 'antiAffinity' | 'namespaceName';
+  /** A sentence about what goes wrong if it misses. */
+  readonly effect?: string;
   readonly target: Target;
   /** Undefined for any namespace, or if unknown. */
   readonly namespace: string | undefined;
@@ -42,10 +53,6 @@ export interface ObjectSelection {
 /** The values that a label must have one of. */
 export function wantedValues({ operator, values }: SelectorRequirement): readonly string[] {
   return operator === '=' || operator === 'in' ? values : [];
-}
-
-export function isOfPolicy({ purpose }: ObjectSelection): boolean {
-  return purpose === 'policy' || purpose === 'peer';
 }
 
 /** Either part is empty if it is not written. */

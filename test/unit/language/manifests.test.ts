@@ -44,7 +44,10 @@ describe('kinds with selectors', () => {
   const texts = files.map((name) => readFileSync(join(folder, name), 'utf8'));
   const kinds = [...BUILT_IN_TABLE, ...CUSTOM_TABLE];
 
-  it.each(kinds)('$group $kind has a manifest', ({ group, kind }) => {
+  // `across/everyRow.test.ts` writes its own manifests for the rows with a purpose.
+  const uncompared = kinds.filter(({ rules }) => rules.every(({ options }) => !options.purpose));
+
+  it.each(uncompared)('$group $kind has a manifest', ({ group, kind }) => {
     const version = group === 'core' ? 'v1' : group.includes('/') ? group : `${group}/`;
     const isOne = (text: string) =>
       text.includes(`apiVersion: ${version}`) &&

@@ -1,0 +1,198 @@
+/** Reads the selectors of an object that are compared with other objects. */
+import type { SelectorInfo } from '../model';
+import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { DEFAULT_LABEL_RULES, labelRequirement, parseLabels } from './checkLabels';
+import { untemplatedText, type KubeObject } from './kubeObject';
+import { NAMESPACE_NAME_LABEL, templatePath } from './roles';
+import { visitSelectorFields, type ManifestSelectorField } from './selectorFields';
+import { isTarget, wantedValues, type DocumentObject, type ObjectSelection } from './summary';
+
+const MAX_NAMESPACES = 20;
+
+/** `selectors` are those of this object. */
+export function readSelections(
+  tree: YamlTree,
+  object: KubeObject,
+  selectors: readonly SelectorInfo[],
+  { kind, role }: Pick<DocumentObject, 'kind' | 'role'>,
+): Required<Pick<DocumentObject, 'selections' | 'outerPeers'>> {
+  if (selectors.length === 0) return { selections: [], outerPeers: [] };
+  const reader = new SelectionReader(tree, object, selectors);
+  const selections = [
+    ...reader.fromTable(),
+    ...(role === 'pods' ? reader.antiAffinities(kind) : []),
+    ...selectors.flatMap(namespaceNames),
+  ];
+  return { selections, outerPeers: reader.outerPeers };
+}
+
+class SelectionReader {
+  /** Filled by `fromTable`. */
+  readonly outerPeers: ObjectSelection[] = [];
+  private readonly byAnchor: ReadonlyMap<number, SelectorInfo>;
+  /** Only for a NetworkPolicy. */
+  private readonly traffic: ObjectSelection['traffic'];
+
+  constructor(
+    private readonly tree: YamlTree,
+    private readonly object: KubeObject,
+    selectors: readonly SelectorInfo[],
+  ) {
+    this.byAnchor = new Map(selectors.map((each) => [each.anchor.start, each]));
+    const isPolicy = object.resource?.startsWith('networkpolicies.') === true;
+    this.traffic = isPolicy ? this.readTraffic() : undefined;
+  }
+
+  /** The selectors whose rows have a purpose. */
+  fromTable(): ObjectSelection[] {
+    const found: ObjectSelection[] = [];
+    visitSelectorFields(this.tree, this.object.selectorFields, this.object.value, {
+      visitField: (field) => {
+        const { purpose, effect } = field.rule.options;
+        const plain = purpose && this.selection(purpose, field);
+        const selection = plain && this.withDetails(plain, field);
+        if (selection) found.push(effect === undefined ? selection : { ...selection, effect });
+      },
+    });
+    return found;
+  }
+
+  /** Adds what the fields around the selector say. Undefined if they turn it off. */
+  private withDetails(
+    selection: ObjectSelection,
+    field: ManifestSelectorField,
+  ): ObjectSelection | undefined {
+    const { traffic } = this;
+    switch (selection.purpose) {
+      case 'service':
+        return this.textAt('spec.type') === 'ExternalName' ? undefined : selection;
+      case 'budget':
+        return { ...selection, needsScale: this.needsScale() };
+      case 'monitor':
+        return { ...selection, ...this.monitoredNamespaces() };
+      case 'policy':
+        return traffic ? { ...selection, traffic } : selection;
+      case 'peer':
+        return this.peer(selection, field);
+      default:
+        return selection;
+    }
+  }
+
+  private needsScale(): boolean {
+    const { tree } = this;
+    const spec = tree.field(this.object.value, 'spec');
+    if (spec === undefined) return false;
+    // A template may write either field.
+    if (tree.lacks(spec, 'maxUnavailable'))
+      return this.textAt('spec.minAvailable')?.endsWith('%') === true;
+    return tree.lacks(spec, 'minAvailable');
+  }
+
+  private monitoredNamespaces(): Pick<ObjectSelection, 'matchNames' | 'hasNamespaceSelector'> {
+    const { tree } = this;
+    const selector = tree.fieldAt(this.object.value, 'spec.namespaceSelector');
+    if (selector === undefined) return {};
+    const list = tree.field(selector, 'matchNames');
+    if (!list || !tree.isCertain(selector) || isTrue(tree.field(selector, 'any')))
+      return { hasNamespaceSelector: true };
+    const names = tree.items(list).map((item) => untemplatedText(tree, item) ?? '');
+    const isKnown = names.length > 0 && names.length <= MAX_NAMESPACES && !names.includes('');
+    const matchNames = { names, span: list.keySpan };
+    return { hasNamespaceSelector: true, ...(isKnown && { matchNames }) };
+  }
+
+  /** Skips terms about other namespaces. */
+  antiAffinities(kind: string): ObjectSelection[] {
+    const { tree } = this;
+    const path = `${templatePath(kind)}spec.affinity.podAntiAffinity`;
+    const items = (name: string): YamlValue[] =>
+      this.items(`${path}.${name}DuringSchedulingIgnoredDuringExecution`);
+    const preferred = items('preferred').flatMap((at) => tree.field(at, 'podAffinityTerm') ?? []);
+    return [...items('required'), ...preferred]
+      .filter((term) => !tree.field(term, 'namespaces') && !tree.field(term, 'namespaceSelector'))
+      .flatMap((term) => tree.field(term, 'labelSelector') ?? [])
+      .flatMap((value) => this.selection('antiAffinity', { value, anchor: value.keySpan }) ?? []);
+  }
+
+  /** Upstream: `SetDefaults_NetworkPolicy` (`k8s.io/kubernetes/pkg/apis/networking/v1`). */
+  private readTraffic(): ObjectSelection['traffic'] {
+    const rules = { Ingress: this.items('spec.ingress'), Egress: this.items('spec.egress') };
+    const withRules = Object.entries(rules).flatMap(([type, all]) => (all.length > 0 ? type : []));
+    const types = this.items('spec.policyTypes').flatMap((each) => stringValue(each) ?? []);
+    const restricts = types.length > 0 ? types : ['Ingress', ...withRules];
+    return { restricts, allows: withRules.filter((type) => restricts.includes(type)) };
+  }
+
+  /** Skips the Pods of namespaces that are not selected by name. */
+  private peer(
+    peer: ObjectSelection,
+    { path, parent, value }: ManifestSelectorField,
+  ): ObjectSelection | undefined {
+    const direction = path.startsWith('spec.ingress') ? 'Ingress' : 'Egress';
+    if (this.traffic?.restricts.includes(direction) === false) return undefined;
+    const isOuter = peer.namespace !== undefined && peer.namespace !== this.object.namespace;
+    if (isOuter) return { ...peer, namesNamespace: true };
+    const entry = this.tree.field(parent, 'namespaceSelector');
+    if (entry === undefined || peer.target !== 'pods') return peer;
+    const namespaces = this.selection('peer', { value: entry, anchor: entry.keySpan });
+    const [first, ...others] = (namespaces?.requirements ?? []).flatMap((each) =>
+      each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : [],
+    );
+    const namespace = others.length > 0 ? undefined : first;
+    if (this.tree.field(value, 'matchLabels')) this.outerPeers.push({ ...peer, namespace });
+    return namespace === undefined ? undefined : { ...peer, namespace, namesNamespace: true };
+  }
+
+  private items(path: string): YamlValue[] {
+    return this.tree.itemsAt(this.object.value, path);
+  }
+
+  private textAt(path: string): string | undefined {
+    const entry = this.tree.fieldAt(this.object.value, path);
+    return entry && untemplatedText(this.tree, entry);
+  }
+
+  private selection(
+    purpose: ObjectSelection['purpose'],
+    { value, anchor }: Pick<ManifestSelectorField, 'value' | 'anchor'>,
+  ): ObjectSelection | undefined {
+    const selector = this.byAnchor.get(anchor.start);
+    if (selector === undefined) return undefined;
+    const { target, isComplete } = selector;
+    const requirements = isComplete ? selector.requirements : this.knownPart(value, selector);
+    const selectsAll =
+      selector.alternatives?.length === 1 && ['budget', 'policy'].includes(purpose);
+    if (!isTarget(target.resource) || (requirements.length === 0 && !selectsAll)) return undefined;
+    const { resource, namespace } = target;
+    return { purpose, target: resource, namespace, requirements, isComplete, anchor };
+  }
+
+  /** The labels without templates, unless a template decides which labels there are. */
+  private knownPart(
+    value: YamlValue,
+    { form, requirements }: SelectorInfo,
+  ): ObjectSelection['requirements'] {
+    const { tree } = this;
+    const map = form === 'map' ? value : tree.field(value, 'matchLabels');
+    if (map === undefined) return [];
+    const { labels, invalidKeys } = parseLabels(tree, map, DEFAULT_LABEL_RULES);
+    const isKnown = invalidKeys !== undefined && labels.every(({ isValid }) => isValid);
+    const known = isKnown ? labels.map((label) => labelRequirement(tree, label)) : [];
+    return known.filter(({ key }) => requirements.some((each) => each.key === key));
+  }
+}
+
+function namespaceNames({ target, requirements, form }: SelectorInfo): ObjectSelection[] {
+  if (target.resource !== 'namespaces' || form === 'text') return [];
+  return requirements
+    .filter(({ key, values }) => key === 'name' && values.length > 0)
+    .map((requirement) => ({
+      purpose: 'namespaceName',
+      target: 'namespaces',
+      namespace: undefined,
+      requirements: [requirement],
+      isComplete: true,
+      anchor: requirement.span,
+    }));
+}
