@@ -18,7 +18,7 @@ export const MAY_IMPORT = {
   'server/notices': server('sources lists store kube etcd metrics protocol'),
   'server/sources': server('lists store kube etcd metrics protocol'),
   'server/checks': server('helm language'),
-  'server/helm': server('language'),
+  'server/helm': server('language kube/selectors'),
   'server/lists': server('store kube etcd metrics'),
   'server/language': server('store kube'),
   'server/store': server('kube etcd metrics protocol'),

@@ -197,6 +197,7 @@ export const DIAGNOSTICS = {
     about: 'a file or part that is too large to check, or that Helm does not render',
     isUnread: true,
   },
+  'project-file': { severity: 'error', about: 'a wrong key or value in .etcd-list.yaml' },
   'more-findings': {
     severity: 'information',
     about: 'the number of diagnostics that are not shown',

@@ -50,7 +50,7 @@ export const flags = {
     --field-selector=metadata.name!=none --limit=100 --to-the-end
     --ways=pages,stream,naive,adaptive --repeat=2 -y --yes -o json --output=json --receipt=json`),
   lint: words(
-    '-o json --output=json --severity=hint --ignore=more-findings --ignore=probably-misspelled',
+    '-o json --output=json --severity=hint --ignore=more-findings --ignore=probably-misspelled --fail-on=error',
   ),
   metrics: words(`
     --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20
@@ -281,6 +281,7 @@ export const findings = {
   'common-labels': 'hint',
   'not-checked': 'information',
   'more-findings': 'information',
+  'project-file': 'error',
   syntax: 'error',
   'probably-misspelled': 'warning',
   'selects-no-pod': 'warning',

@@ -200,13 +200,18 @@ export const lintHelp: HelpText = {
   # Check standard input
   kubectl get deploy -o yaml | etcd-list lint -
 
+  # Fail a job on warnings too
+  etcd-list lint --fail-on warning .
+
   # Write SARIF for a code host
   etcd-list lint -o sarif manifests > lint.sarif`,
   notes: `
 Finds selectors and labels that the API server refuses or that cannot match. Nothing is sent to a
 server. Text that a template fills in ({{ … }}, \${…}) is skipped, unless --helm renders it.
-Exit codes: 0 no errors found, 1 errors, unreadable files or no files, 2 a missing path or helm. A
-binary or too large file, or a chart that does not render, is not an error: the summary counts it.`,
+The nearest .etcd-list.yaml above a file sets severity, exclude, failOn and charts. Flags win.
+Exit codes: 0 passed, 1 errors (see --fail-on), unreadable files or no files, 2 a missing path or
+helm, or a wrong .etcd-list.yaml. A binary or too large file, or a chart that does not render, is
+not an error: the summary counts it.`,
 };
 
 export const runHelp: HelpText = {

@@ -2,6 +2,8 @@
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isBelow } from '../../common/localPath';
 import { checkFile, withComments } from '../../checks/checkFile';
+import { PROJECT_FILE } from '../../checks/project/projectFile';
+import type { ProjectFiles } from '../../checks/project/projectFiles';
 import type { CheckedTemplate } from '../../helm/model';
 import {
   diagnostic,
@@ -18,11 +20,13 @@ import { ExitCode, failure } from '../exit';
 import { interruptible } from '../interruptible';
 import type { LintedCharts } from '../lint/charts';
 import { findFiles, readManifest, type FoundFile } from '../lint/files';
+import { levelsFor, projectFilesOf, withSeverities } from '../lint/projectSetup';
 import { readProject, type Project } from '../lint/readProject';
 import { hiddenSelectors, partlyReadBuild } from '../lint/hiddenSelectors';
 import { lintJson } from '../lint/json';
 import {
   countBySeverity,
+  failsRun,
   moreText,
   placedDiagnostics,
   totalCounts,
@@ -44,32 +48,42 @@ export async function runLint(
   // The exit code is the result, also in `lint | head`.
   context.outliveReader();
   const report = await lintFiles(plan, context);
-  const { files, unread } = report;
-  if (files.length === 0 && unread.length === 0) {
+  const { files, unread, excluded } = report;
+  if (files.length + unread.length + excluded === 0) {
     throw failure('no .yaml, .yml, .json or .etcdlist files found');
   }
   if (plan.output === 'json') await context.rows.write(lintJson(report));
   if (plan.output === 'sarif') await context.rows.write(sarif(report, version));
   for (const { text } of chartFailures(report)) warn(context, text);
-  const lines = [...hiddenLines(files, plan.helm), lintSummary(report)];
+  const failing = files.find(failsRun);
+  const lines = hiddenLines(files, plan.helm);
+  if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0)
+    lines.push(`The check fails, because ${PROJECT_FILE} has failOn: ${failing.failOn}.`);
+  lines.push(lintSummary(report));
   for (const line of lines) context.notes.line(line);
-  const isClean = totalCounts(files).error === 0 && unread.length === 0;
+  const isClean = failing === undefined && unread.length === 0;
   return isClean ? ExitCode.done : ExitCode.failed;
 }
 
 /** Lints one file after another, so that each text is freed before the next is read. */
 async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> {
+  const setups = projectFilesOf(plan.paths, context);
   const helm = plan.helm
-    ? await (await import('../lint/charts')).lintCharts(plan, context)
+    ? await (await import('../lint/charts')).lintCharts(plan, context, setups)
     : undefined;
   const templates = new Map(helm?.templates);
-  const project = await readProject(plan.paths, context);
+  const project = await readProject(plan.paths, context, setups);
   const kustomize = new KustomizeContext(context.signal, context.confinement?.mayEnter);
-  const state = { project, kustomize, templates, helm, matched: new Set<DiagnosticCode>() };
+  const state = { project, setups, kustomize, templates, helm, matched: new Set<DiagnosticCode>() };
   const files: LintedFile[] = [];
   const unread: UnreadFile[] = [];
+  let excluded = 0;
   for await (const found of findFiles(plan.paths)) {
     context.signal.throwIfAborted();
+    if (found.path !== STDIN && setups.of(resolve(found.path)) === 'excluded') {
+      excluded += 1;
+      continue;
+    }
     try {
       if (found instanceof UnreadableFileError) throw found;
       files.push(await lintFile(found, plan, context, state));
@@ -87,16 +101,18 @@ async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> 
   for (const [path, { selectors, diagnostics, note }] of templates) {
     const given = folders.find((each) => isBelow(resolve(each), path));
     if (given === undefined || (selectors.length + diagnostics.length === 0 && !note)) continue;
+    if (setups.of(path) === 'excluded') continue;
     const found = { path: join(given, relative(given, path)), isNamed: false };
     files.push(await lintFile(found, plan, context, state));
   }
   const unused = plan.ignore.filter((code) => !state.matched.has(code));
   for (const code of unused) context.notes.line(`--ignore ${code} matches no diagnostic`);
-  return { files, unread, charts: helm?.charts };
+  return { files, unread, excluded, charts: helm?.charts };
 }
 
 interface LintState {
   readonly project: Project;
+  readonly setups: ProjectFiles;
   readonly kustomize: KustomizeContext;
   /** The rendered templates that are not reported yet, by absolute path. */
   readonly templates: Map<string, CheckedTemplate>;
@@ -109,7 +125,7 @@ async function lintFile(
   { path, isNamed }: FoundFile,
   plan: LintPlan,
   context: Context,
-  { project, kustomize, templates, helm, matched }: LintState,
+  { project, setups, kustomize, templates, helm, matched }: LintState,
 ): Promise<LintedFile> {
   const text = await readManifest(path, context);
   if (path === STDIN && text.trim() === '')
@@ -126,16 +142,19 @@ async function lintFile(
   const isFullyChecked = isText(text) && !built.diagnostics.some(isUnchecked);
   const diagnostics = withComments(isText(text) ? text : '', resolve(path), built);
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
+  const { severities, failOn, least } = levelsFor(path, plan, setups);
+  const kept = diagnostics.filter((found) => !codesOf(found).some(isIgnored));
   const checked = {
     name: nameOf(path),
     text: isText(text) ? text : '',
-    diagnostics: diagnostics.filter((found) => !codesOf(found).some(isIgnored)),
+    diagnostics: withSeverities(kept, severities),
     omitted: withoutCodes(omitted, isIgnored),
+    severities,
   };
   for (const code of diagnostics.flatMap(codesOf)) if (isIgnored(code)) matched.add(code);
   const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths);
   const isPrinted = plan.output === 'text';
-  if (isPrinted) await context.rows.write(lintText(checked, plan.severity, context.rowStyle));
+  if (isPrinted) await context.rows.write(lintText(checked, least, context.rowStyle));
   return {
     name: checked.name,
     selectors: Math.max(
@@ -147,10 +166,11 @@ async function lintFile(
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
         : await hiddenSelectors(path, selectorCount, summary, builds, kustomize),
     isFullyChecked,
+    failOn,
     counts: countBySeverity(checked),
-    diagnostics: isPrinted ? [] : placedDiagnostics(checked, plan.severity),
-    omitted: omittedCounts(checked, plan.severity),
-    more: moreText(checked, plan.severity),
+    diagnostics: isPrinted ? [] : placedDiagnostics(checked, least),
+    omitted: omittedCounts(checked, least),
+    more: moreText(checked, least),
   };
 }
 

@@ -1,6 +1,7 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
 import { basename, isAbsolute, relative, resolve } from 'node:path';
+import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { checkChart } from '../../helm/checkChart';
 import { chartToRender, findHelm, isTemplate, rootOf } from '../../helm/find';
 import { ChartError, type CheckedTemplate } from '../../helm/model';
@@ -24,7 +25,11 @@ export interface LintedCharts {
   readonly isRendered: (path: string) => boolean;
 }
 
-export async function lintCharts(plan: LintPlan, context: Context): Promise<LintedCharts> {
+export async function lintCharts(
+  plan: LintPlan,
+  context: Context,
+  setups: ProjectFiles,
+): Promise<LintedCharts> {
   const { env } = context;
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
@@ -44,7 +49,7 @@ export async function lintCharts(plan: LintPlan, context: Context): Promise<Lint
         throw error;
       },
     );
-  const charts = await findCharts(plan.paths, folders);
+  const charts = await findCharts(plan.paths, folders, setups);
   const waiting = [...charts];
   const templates = new Map<string, CheckedTemplate>();
   const request = { helm, env, values, set: plan.set, analyze, signal };
@@ -85,6 +90,7 @@ async function readValues(path: string, context: Context): Promise<{ name: strin
 async function findCharts(
   paths: readonly string[],
   folders: readonly string[],
+  setups: ProjectFiles,
 ): Promise<Map<string, LintedChart>> {
   const charts = new Map<string, LintedChart>();
   for await (const found of findFiles(paths)) {
@@ -92,7 +98,7 @@ async function findCharts(
     const path = resolve(found.path);
     const isPart = basename(path) === 'Chart.yaml' || isTemplate(path);
     const chart = isPart ? chartToRender(path, folders) : undefined;
-    if (chart === undefined) continue;
+    if (chart === undefined || setups.of(path) === 'excluded') continue;
     const name = isAbsolute(found.path) ? chart : relative('', chart) || '.';
     charts.set(chart, { chart: name, failure: null });
   }

@@ -1,7 +1,7 @@
 /** Prints diagnostics as one JSON document. */
 import { selectorCount, totalCounts, totalHidden, type LintReport } from './report';
 
-export function lintJson({ files, unread, charts }: LintReport): string {
+export function lintJson({ files, unread, excluded, charts }: LintReport): string {
   const report = {
     files: files.length,
     selectors: selectorCount(files),
@@ -12,6 +12,7 @@ export function lintJson({ files, unread, charts }: LintReport): string {
       more === '' ? [] : [{ file: name, ...omitted }],
     ),
     unread,
+    excluded: excluded > 0 ? excluded : undefined,
     charts,
   };
   return `${JSON.stringify(report, null, 2)}\n`;

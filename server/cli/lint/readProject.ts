@@ -1,6 +1,7 @@
 /** Reads all files once before any is reported on, for what they say about each other. */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isVersionWarning } from '../../language/across/checkAcross';
 import { unmetSelectors } from '../../language/across/compareWithWorkspace';
 import { ObjectIndex } from '../../language/across/objectIndex';
@@ -26,12 +27,18 @@ export interface Project {
 /** A file with more is parsed again, which limits the memory of a run. */
 const MAX_KEPT_DIAGNOSTICS = 10;
 
-export async function readProject(paths: readonly string[], context: Context): Promise<Project> {
+export async function readProject(
+  paths: readonly string[],
+  context: Context,
+  setups: ProjectFiles,
+): Promise<Project> {
   const definitions: KnownCustomResource[][] = [];
   const index = new ObjectIndex();
   const analyses = new Map<string, DocumentAnalysis>();
   for await (const file of findFiles(paths)) {
     context.signal.throwIfAborted();
+    // A wrong project file ends the run before any output. Excluded files still count for others.
+    setups.of(resolve(file.path));
     if (file instanceof UnreadableFileError || file.path === STDIN) continue;
     const text = await readRegularFile(file, context);
     // A single file needs no other, and its summary is indexed when it is checked.

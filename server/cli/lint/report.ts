@@ -9,7 +9,8 @@ import {
   totalCount,
   omittedText,
   levelOf,
-  severityOf,
+  chosenLevel,
+  type Severities,
   SEVERITIES,
 } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
@@ -24,6 +25,8 @@ export interface CheckedFile {
   readonly diagnostics: readonly Diagnostic[];
   /** Counts of the diagnostics over the limit. */
   readonly omitted: OmittedCounts;
+  /** Those of the project file, for `omitted`. The diagnostics have theirs already. */
+  readonly severities?: Severities;
 }
 
 /** The result for one file, without its text. */
@@ -35,6 +38,8 @@ export interface LintedFile {
   readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
   /** False if it got `not-checked`, even if that is hidden or ignored. */
   readonly isFullyChecked: boolean;
+  /** The lowest severity at which the file fails the run. */
+  readonly failOn: DiagnosticLevel;
   /** Counts all diagnostics, including hidden ones. */
   readonly counts: Counts;
   /** The diagnostics to print. */
@@ -69,6 +74,8 @@ export interface LintReport {
   readonly charts?: readonly LintedChart[] | undefined;
   readonly files: readonly LintedFile[];
   readonly unread: readonly UnreadFile[];
+  /** Number of files that a project file excludes. */
+  readonly excluded: number;
 }
 
 export interface PlacedDiagnostic {
@@ -117,8 +124,8 @@ function isShown(severity: DiagnosticLevel, least: DiagnosticLevel): boolean {
 }
 
 /** Counts the diagnostics that are severe enough to show, but over the limit. */
-export function omittedCounts({ omitted }: CheckedFile, least: DiagnosticLevel): Counts {
-  return countEach((severity) => (isShown(severity, least) ? omittedCount(omitted, severity) : 0));
+export function omittedCounts(file: CheckedFile, least: DiagnosticLevel): Counts {
+  return countEach((severity) => (isShown(severity, least) ? omittedCount(file, severity) : 0));
 }
 
 /** The sentence about omitted diagnostics; empty if there are none. */
@@ -127,23 +134,30 @@ export function moreText(file: CheckedFile, least: DiagnosticLevel): string {
   return omitted === 0 ? '' : omittedText(shown(file.diagnostics, least).length, omitted);
 }
 
-function omittedCount(omitted: OmittedCounts, severity: DiagnosticLevel): number {
-  return totalCount(omitted, (code) => severityOf(code) === severity);
+function omittedCount(
+  { omitted, severities = {} }: Pick<CheckedFile, 'omitted' | 'severities'>,
+  severity: DiagnosticLevel,
+): number {
+  return totalCount(omitted, (code) => chosenLevel({ code }, severities) === severity);
 }
 
 export type Counts = Readonly<Record<DiagnosticLevel, number>>;
 
 /** Includes the diagnostics over the limit. */
 export function diagnosticCount(
-  { diagnostics, omitted }: Pick<CheckedFile, 'diagnostics' | 'omitted'>,
+  file: Omit<CheckedFile, 'name' | 'text'>,
   severity: DiagnosticLevel,
 ): number {
-  const listed = diagnostics.filter((found) => levelOf(found) === severity).length;
-  return listed + omittedCount(omitted, severity);
+  const listed = file.diagnostics.filter((found) => levelOf(found) === severity).length;
+  return listed + omittedCount(file, severity);
 }
 
 export function countBySeverity(file: CheckedFile): Counts {
   return countEach((severity) => diagnosticCount(file, severity));
+}
+
+export function failsRun({ counts, failOn }: LintedFile): boolean {
+  return SEVERITIES.some((severity) => counts[severity] > 0 && isShown(severity, failOn));
 }
 
 export function totalCounts(files: readonly LintedFile[]): Counts {

@@ -120,6 +120,7 @@ export function lintSummary(report: LintReport): string {
     ...(unchecked > 0 ? [`${counted(unchecked, 'file')} not fully checked`] : []),
     ...(failed > 0 ? [`${counted(failed, 'chart')} not checked`] : []),
     ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
+    ...(report.excluded > 0 ? [`${counted(report.excluded, 'file')} excluded`] : []),
   ];
   const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
   return `${ofCharts}${counted(files.length, 'file')}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
