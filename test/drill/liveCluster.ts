@@ -83,7 +83,7 @@ async function standInForKubelets(api: ApiClient, signal: AbortSignal): Promise<
     const { name, namespace, uid, deletionTimestamp } = pod.metadata;
     const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
     if (deletionTimestamp !== undefined) {
-      await api.send('DELETE', path, {}, { gracePeriodSeconds: 0, preconditions: { uid } });
+      await api.send('DELETE', `${path}?gracePeriodSeconds=0`);
     } else if (pod.status.phase === 'Pending') {
       const status = startedStatus(pod, started++);
       await api.send('PATCH', `${path}/status`, asPatch, { metadata: { uid }, status });
