@@ -3,14 +3,25 @@ import { join } from 'node:path';
 import { nextLineStart } from '../common/sourceText/lines';
 import { diagnostic } from '../language/diagnostics';
 import type { CheckedTemplate, Finding } from './model';
-import type { ChartFiles } from './readChart';
+import { UNPACKED, type ChartFiles } from './readChart';
 import { isPartial, type Template } from './template';
 
+const TOP = { start: 0, end: 0 };
+
+/** Moves an error to Chart.yaml, since a packed dependency has no file to mark. */
+export function inDependency({ code, message, switches = '' }: Finding, template: string): Finding {
+  const advice = `In the dependency's template ${template.replaceAll(UNPACKED, '')}:`;
+  return { ...diagnostic(code, message, TOP), advice, switches };
+}
+
 /** The results for Chart.yaml and the ignored templates of the chart in `folder`, by absolute path. */
-export function otherFiles(chart: ChartFiles, folder: string): [string, CheckedTemplate][] {
-  const result = (path: string, notes: readonly string[] = []): [string, CheckedTemplate] => {
+export function otherFiles(
+  chart: ChartFiles,
+  folder: string,
+  errors: readonly Finding[],
+): [string, CheckedTemplate][] {
+  const result = (path: string, diagnostics: readonly Finding[]): [string, CheckedTemplate] => {
     const text = chart.textAt(path);
-    const diagnostics = notes.map((each) => diagnostic('not-checked', each, { start: 0, end: 0 }));
     const judged = [{ start: 0, end: text.length }];
     const empty = { selectors: [], hiddenSelectors: 0, note: undefined, summary: undefined };
     return [path, { ...empty, text, diagnostics, judged }];
@@ -24,8 +35,9 @@ export function otherFiles(chart: ChartFiles, folder: string): [string, CheckedT
     notes.push(
       `Not read: links that are broken or leave the checked folder (${chart.skippedLinks.join(', ')}). Check a folder that holds their targets.`,
     );
-  const results = chart.ignored.map((path) => result(path));
-  if (notes.length > 0) results.push(result(join(folder, 'Chart.yaml'), notes));
+  const results = chart.ignored.map((path) => result(path, []));
+  const found = [...errors, ...notes.map((each) => diagnostic('not-checked', each, TOP))];
+  if (found.length > 0) results.push(result(join(folder, 'Chart.yaml'), found));
   return results;
 }
 

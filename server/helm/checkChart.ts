@@ -7,7 +7,7 @@ import { LineIndex } from '../common/sourceText/lines';
 import { contains, type Span } from '../common/sourceText/span';
 import { diagnostic, type Diagnostic, isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { otherFiles, unsetValue } from './chartNotes';
+import { inDependency, otherFiles, unsetValue } from './chartNotes';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
@@ -71,8 +71,7 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
     await chart.read();
     if (chart.isLibrary) return { templates: new Map() };
     renderer = new Renderer(request, chart);
-    const templates = await new ChartCheck(request, chart, renderer).run();
-    return { templates: new Map([...templates, ...otherFiles(chart, request.chart)]), nearby };
+    return { templates: await new ChartCheck(request, chart, renderer).run(), nearby };
   } catch (error) {
     request.signal.throwIfAborted();
     // Whatever a chart's files cause, the other charts are still checked.
@@ -92,7 +91,7 @@ interface Result extends RenderedTemplate {
 class ChartCheck {
   /** Includes those of subcharts. */
   private readonly templates: readonly Template[];
-  /** The templates that the user edits, with a result for each render in which they print something. */
+  /** The templates, with a result for each render in which they print something. */
   private readonly results = new Map<Template, Result[]>();
   /** The warning for each template that fails with a switch. */
   private readonly broken = new Map<Template, Finding>();
@@ -110,7 +109,7 @@ class ChartCheck {
     this.templates = names.map((name) => parseTemplate(name, chart.text(name)));
     this.selectorHelpers = selectorHelpers(this.templates);
     for (const each of this.templates.filter(isNeeded))
-      if (chart.own.has(each.name) && !isPartial(each.name)) this.results.set(each, []);
+      if (!isPartial(each.name)) this.results.set(each, []);
   }
 
   async run(): Promise<Map<string, CheckedTemplate>> {
@@ -118,7 +117,8 @@ class ChartCheck {
     renderer.copy(templates);
     const invented = renderer.unknowns.word(INVENTED);
     const reader = new GuardReader(templates, (path) => chart.defaultOf(path), invented);
-    const all = [...results.keys()].flatMap((each) =>
+    const own = [...results.keys()].filter(({ name }) => chart.own.has(name));
+    const all = own.flatMap((each) =>
       partsOf(chart, each).flatMap((part) => reader.guardsOf(each, part.values, part.conditions)),
     );
     this.demands = templates.flatMap((each) =>
@@ -139,9 +139,18 @@ class ChartCheck {
     const probes = podLabelProbes(chart, templates);
     for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : [])
       probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
-    return new Map(
-      [...results.keys()].map((each) => [this.pathOf(each), this.merge(each, probed, stopped)]),
-    );
+    const inDependencies = [...results]
+      .filter(([template]) => !own.includes(template))
+      .flatMap(([{ name }, each]) =>
+        firstOfEach(
+          each.flatMap(({ diagnostics }) => diagnostics.filter(isError)),
+          placeOf,
+        ).map((found) => inDependency(found, name)),
+      );
+    return new Map([
+      ...own.map((each) => [this.pathOf(each), this.merge(each, probed, stopped)] as const),
+      ...otherFiles(chart, this.request.chart, inDependencies),
+    ]);
   }
 
   private pathOf({ name }: Template): string {
@@ -243,7 +252,9 @@ class ChartCheck {
     const printed = new Set(
       [...analyses.keys()].flatMap(({ marks }) => marks.map(({ key }) => key)),
     );
-    const keys = [...this.results.keys()].flatMap(({ keys }) => keys);
+    const keys = [...this.results.keys()].flatMap(({ name, keys }) =>
+      this.chart.own.has(name) ? keys : [],
+    );
     const unprinted = keys.filter((key) => !key.isCall && !printed.has(key));
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
@@ -258,8 +269,8 @@ class ChartCheck {
       missing: this.chart.missing,
       switchesFor: (paths, namesAll) => this.describe(guards, paths, namesAll),
     });
-    const own = [...analyses].filter(([{ template }]) => this.results.has(template));
-    return own.map(([output, analysis]) => ({ ...checker.check(output, analysis), guards }));
+    const needed = [...analyses].filter(([{ template }]) => this.results.has(template));
+    return needed.map(([output, analysis]) => ({ ...checker.check(output, analysis), guards }));
   }
 
   /** Any switch may matter, so each is named or counted. Those that these templates use come first. */
@@ -387,7 +398,9 @@ function judgedParts({ keys, text }: Template, results: readonly Result[]): Span
   );
   const printed = new Set(clear.flatMap(({ output }) => output.marks.map(({ key }) => key)));
   return keys.flatMap((key, i) =>
-    printed.has(key) ? { start: key.start, end: (keys[i + 1]?.start ?? text.length) - 1 } : [],
+    printed.has(key) || (key.block?.helper && printed.size > 0)
+      ? { start: key.start, end: (keys[i + 1]?.start ?? text.length) - 1 }
+      : [],
   );
 }
 

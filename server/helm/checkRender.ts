@@ -82,7 +82,7 @@ export class RenderChecker {
     const diagnostics = found
       .filter((each) => !isUnread(each) && (isError(each) || !output.isInTest(each.span.start)))
       .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
-      .filter((each) => !this.isForDependency(each, alone))
+      .filter((each) => !this.isForDependency(each, output, alone))
       .map((each) => {
         const placed = this.placed(each, output, alone);
         const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
@@ -106,12 +106,15 @@ export class RenderChecker {
     );
   }
 
-  /** Whether a selector that misses names a dependency that is missing. */
-  private isForDependency({ code, span }: Diagnostic, { selectors }: DocumentAnalysis): boolean {
-    const labels = narrowestAt(selectors, span.start)?.requirements.flatMap(({ values }) => values);
-    return (
-      ruleOf(code).misses !== undefined &&
-      this.render.missing.some((name) => labels?.join().includes(name))
+  /** Whether a missing dependency may bring the Pods that a selector misses, or the value that it lacks. */
+  private isForDependency(found: Diagnostic, output: Output, alone: DocumentAnalysis): boolean {
+    const { code, span } = found;
+    const { text } = output.template;
+    const { start, end } = blockOf(text, output.nearestKey(span.start));
+    const selector = narrowestAt(alone.selectors, span.start);
+    const labels = selector?.requirements.flatMap(({ values }) => values).join() ?? '';
+    return this.render.missing.some((name) =>
+      code in MISSES ? labels.includes(name) : text.slice(start, end).includes(`.Values.${name}.`),
     );
   }
 

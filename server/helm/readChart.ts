@@ -27,6 +27,9 @@ const LIBRARY = /^type:\s*["']?library\b/m;
 /** Also that of a subchart. Helm skips those that start with `_` or a dot. */
 const PACKED = /^(?:charts\/[^/]+\/)*charts\/[^/_.][^/]*\.tgz$/;
 
+/** Follows the name of a package in that of its folder. */
+export const UNPACKED = '-unpacked';
+
 /** The chart, or one use of a subchart. The three prefixes are empty for the chart itself. */
 export interface Part {
   /** Such as `charts/cache/`. */
@@ -188,7 +191,7 @@ export class ChartFiles {
         const unpacked = await readAtMost(entry.pieces, this.limits.bytes);
         this.count(unpacked.length);
         // Helm drops the first folder of each entry, whatever its name.
-        await this.add(`${name}-unpacked/${entry.name.replace(/^[^/]*\//, '')}`, unpacked);
+        await this.add(`${name}${UNPACKED}/${entry.name.replace(/^[^/]*\//, '')}`, unpacked);
       }
     }
   }

@@ -39,15 +39,18 @@ describeHelm('compared with plain Helm', (helm) => {
     async (_, makeFiles) => {
       const files = await makeFiles();
       const chart = folderWith(files);
-      const { findings, charts } = await lintHelm(helm, [chart]);
+      const { allFindings, charts } = await lintHelm(helm, [chart]);
       expect(charts[0]?.failure).toBeNull();
-      const errors = findings
+      const errors = allFindings
         .filter(({ severity }) => severity === 'error')
-        .map(({ file, code, message }) => ({ id: `${relative(chart, file)} ${code}`, message }));
+        .map(({ file, code, message }) => {
+          const inPackage = /template charts\/sub-1.0.0.tgz(\S+):/.exec(message)?.[1];
+          const template = inPackage ? `charts/sub${inPackage}` : relative(chart, file);
+          return { id: `${template} ${code}`, message };
+        });
       const texts = Object.entries(files).filter(([name]) => /t\d\.yaml|ignore/.test(name));
       const shown = texts.flat().join('\n');
-      // The templates of a packed subchart have no file to mark.
-      const expected = plainErrors(chart)?.filter((id) => (id.split(' ')[0] ?? '') in files) ?? [];
+      const expected = plainErrors(chart) ?? [];
       const ids = errors.map(({ id }) => id);
       expect(
         expected.filter((id) => !ids.includes(id)),
@@ -135,6 +138,7 @@ describeHelm('compared with plain Helm', (helm) => {
     const { found, notes } = await lint({
       'Chart.yaml': `${METADATA}dependencies: [{ name: cache, version: &v 1.0.0 }, { name: db, version: *v }]`,
       'templates/service.yaml': service(`${LABELS}\n        part: cache`),
+      'templates/db.yaml': service('app: {{ .Values.db.name }}-primary', '-db'),
     });
     expect([found, notes]).toEqual([[], [expect.stringContaining('not downloaded (cache, db)')]]);
   });

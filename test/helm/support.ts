@@ -60,5 +60,13 @@ export async function lintHelm(helm: string, args: readonly string[], env: objec
   const found = findings.map(
     ({ file, start, code }) => `${file.split('templates/').at(-1)}:${start.line} ${code}`,
   );
-  return { ...result, ...json, notes, findings, found, message: findings[0]?.message };
+  return {
+    ...result,
+    ...json,
+    notes,
+    allFindings: json.findings,
+    findings,
+    found,
+    message: findings[0]?.message,
+  };
 }
