@@ -114,7 +114,9 @@ export class RenderChecker {
     const selector = narrowestAt(alone.selectors, span.start);
     const labels = selector?.requirements.flatMap(({ values }) => values).join() ?? '';
     return this.render.missing.some((name) =>
-      code in MISSES ? labels.includes(name) : text.slice(start, end).includes(`.Values.${name}.`),
+      ruleOf(code).misses
+        ? labels.includes(name)
+        : text.slice(start, end).includes(`.Values.${name}.`),
     );
   }
 

@@ -84,6 +84,14 @@ describeHelm('compared with plain Helm', (helm) => {
     expect(found.sort()).toEqual(plainErrors(chart)?.sort() ?? []);
   });
 
+  it('keeps the whole pipeline of a call of template', async () => {
+    const { found } = await lint({
+      'templates/_a.tpl': `{{ define "a" }}\n${INVALID}{{ end }}`,
+      'templates/a.yaml': '{{ template "a" merge (dict "b" 1) . }}',
+    });
+    expect(found).toEqual(['a.yaml:1 label-value']);
+  });
+
   it('counts no ignored file towards a limit', async () => {
     const many = Object.fromEntries(Array.from({ length: 5_001 }, (_, i) => [`cache/${i}`, '']));
     const { found } = await lint({ ...many, '.helmignore': 'cache/', 'templates/a.yaml': INVALID });

@@ -76,7 +76,12 @@ const template = fc
       'eq .Values.mode "cluster"',
       '.Values.items',
     ),
-    isHelper: rarely(false, true),
+    call: rarely(
+      '',
+      'include NAME $',
+      'template NAME merge (dict) $',
+      'template NAME $ | merge dict',
+    ),
     check: fc.oneof(
       { weight: 2, arbitrary: fc.constant('') },
       rarely(
@@ -87,13 +92,13 @@ const template = fc
       ),
     ),
   })
-  .map(({ type, own, selector, pods, hook, condition, isHelper, check }) => (name: string) => {
+  .map(({ type, own, selector, pods, hook, condition, call, check }) => (name: string) => {
     const [apiVersion, kind] = type.split(' ');
     const annotations = hook && `  annotations:\n    helm.sh/hook: ${hook}\n`;
     const metadata = `metadata:\n  name: ${name}\n${annotations}  labels:\n${nested(own, 4)}`;
     const object = `apiVersion: ${apiVersion}\nkind: ${kind}\n${metadata}\n${SPECS[type]?.(selector, pods)}\n`;
-    const helper = isHelper ? `{{ define "${name}" }}\n${object}{{ end }}\n` : '';
-    const body = isHelper ? `{{ include "${name}" . }}` : object;
+    const helper = call ? `{{ define "${name}" }}\n${object}{{ end }}\n` : '';
+    const body = call ? `{{ ${call.replace('NAME', `"${name}"`)} }}` : object;
     return `${helper}{{ if ${condition} }}${check}\n${body}\n{{ end }}\n`;
   });
 
