@@ -545,7 +545,7 @@ describeHelm('lint --helm', (helm) => {
 
   it('keeps the hint for an overlay below a chart', async () => {
     const { stderr } = await lint({
-      'deploy/kustomization.yaml': 'resources: [service.yaml]\ncommonLabels: { a: b }',
+      'deploy/kustomization.yaml': 'resources: [service.yaml]\ntransformers: [labels.yaml]',
       'deploy/service.yaml': service('app: a').replace(/\{\{.*\}\}/, 'a'),
     });
     expect(stderr).toContain('kubectl kustomize');
