@@ -6,6 +6,8 @@ import { fits } from '../../server/protocol/schema';
 import { TokenOrigin } from '../../server/protocol/token';
 import { confirmed, showInformation } from '../common/notices';
 import { copyToClipboard, showDone } from '../common/statusMessage';
+import { checkWorkspace } from '../language/checkWorkspace';
+import { openSampleManifest } from '../language/sampleManifest';
 import { newQueryFile } from '../queries/saveQuery';
 import { openTerminal } from '../terminal/openTerminal';
 import { runFromMenu } from './choices';
@@ -22,6 +24,7 @@ export function commandHandlers(services: Services): CommandHandlers {
   const { commands } = names;
   return {
     [commands.listResources]: () => panel.show(),
+    [commands.checkWorkspace]: () => checkWorkspace(lsp),
     [commands.inspectToken]: async (argument, origin) => {
       const text = await tokenToInspect(argument);
       panel.inspectToken({ text, ...(fits(TokenOrigin, origin) && { origin }) });
@@ -53,6 +56,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.readMetrics]: (argument) => metrics.readTexts(argument),
     [commands.analyzeAuditLog]: (clicked, selected) => audits.analyze(clicked, selected),
     [commands.analyzeSampleLog]: () => audits.show(null),
+    [commands.openSampleManifest]: openSampleManifest,
     [commands.newQueryFile]: newQueryFile,
     [commands.runQuery]: (argument) => queries.run(argument),
     [commands.runQueryToEnd]: (argument) => queries.run(argument, true),

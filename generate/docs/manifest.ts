@@ -1,6 +1,6 @@
 /**
  * `package.json` and `package.nls.json` with the commands, settings and activation events of the code.
- * Other fields, such as a command's icon or a setting's order and description, stay as written.
+ * Other fields, such as a command's icon or a setting's group, order and description, stay as written.
  */
 import written from '../../package.json';
 import writtenTexts from '../../package.nls.json';
@@ -14,6 +14,7 @@ import {
   settingsSection,
 } from '../../server/protocol/names';
 import { defaultSettings, settings, SEVERITY_SETTINGS } from '../../server/protocol/settings';
+import { settingsOf } from '../../test/support/manifest';
 import { sentence } from './markdown';
 
 const { contributes } = written;
@@ -73,7 +74,7 @@ function typeOf(value: unknown): string {
   return typeof value === 'number' ? 'integer' : typeof value;
 }
 
-const writtenSettings: Readonly<Record<string, object>> = contributes.configuration.properties;
+const writtenSettings: Readonly<Record<string, object>> = settingsOf(written);
 
 const properties = Object.fromEntries(
   Object.entries<Setting>(settings).map(([name, { default: value, minimum, maximum, choices }]) => {
@@ -83,13 +84,25 @@ const properties = Object.fromEntries(
   }),
 );
 
+/** A new setting joins the last group, until it is moved in `package.json`. */
+const groupOf = (id: string): object | undefined =>
+  contributes.configuration.find((group) => id in group.properties) ??
+  contributes.configuration.at(-1);
+
+const configuration = contributes.configuration.map((group) => ({
+  ...group,
+  properties: Object.fromEntries(
+    Object.entries(properties).filter(([id]) => groupOf(id) === group),
+  ),
+}));
+
 export const manifest = {
   ...written,
   activationEvents,
   contributes: {
     ...contributes,
     commands: commandEntries,
-    configuration: { ...contributes.configuration, properties },
+    configuration,
   },
 } as unknown as typeof written;
 

@@ -1,11 +1,11 @@
 /** What docs/settings.md says of the settings, from package.json and its texts. */
 import type { FeatureGate } from '../../server/protocol/kubernetes';
-import { withTexts } from '../../test/support/manifest';
+import { settingsOf, withTexts } from '../../test/support/manifest';
 import { manifest, texts } from './manifest';
 import { count, list, plainLinks, sentence } from './markdown';
 
 // Not from the files, which the same run may still have to update.
-const { properties } = withTexts(manifest, texts).contributes.configuration;
+const properties = settingsOf(withTexts(manifest, texts));
 
 interface Setting {
   readonly type?: string;

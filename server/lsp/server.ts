@@ -28,6 +28,7 @@ import { engineGates } from './engineGates';
 import { registerHover } from './hover';
 import { MetricsPort } from './metrics/metricsPort';
 import { registerMetrics } from './metrics/readMetrics';
+import { registerCheckWorkspace } from './language/checkWorkspace';
 import { DocumentWorker, type StartThread } from './language/documentWorker';
 import { withQueryHover, registerExplain } from './language/explainQuery';
 import { registerFileQueries } from './language/fileQueries';
@@ -145,6 +146,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerPastedRequest(router, worker);
   registerObjectAt(router, documents);
   registerSelectorInputs(router, holder, { stored, ...language.workspace });
+  registerCheckWorkspace(router, language.checks, startProgress);
   registerExplain(router, explaining);
   registerExplainList(router, shared);
   const port = metricsPort(connection, metrics, log);

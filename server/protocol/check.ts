@@ -67,3 +67,16 @@ export interface SelectorCompletions {
   /** The stored labels are still being read: ask again for more. */
   readonly isReading: boolean;
 }
+
+/** Paths are absolute. */
+export interface CheckedWorkspace {
+  readonly files: number;
+  /** The charts that Helm rendered. */
+  readonly charts: number;
+  readonly errors: number;
+  readonly warnings: number;
+  /** `failure` is null if the settings turn Helm off. */
+  readonly failedCharts: readonly { readonly path: string; readonly failure: string | null }[];
+  /** Files and folders that were checked in part, or not at all. */
+  readonly skipped: readonly string[];
+}

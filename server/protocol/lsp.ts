@@ -52,6 +52,7 @@ import {
 } from './token';
 import {
   SelectorPosition,
+  type CheckedWorkspace,
   type CheckResult,
   type QueryProblem,
   type SelectorCompletions,
@@ -91,6 +92,7 @@ export const requestParams = {
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,
   'etcdList/checkMatches': ListQuery,
+  'etcdList/checkWorkspace': nothing,
   'etcdList/completeSelector': SelectorPosition,
   'etcdList/measure': ListQuery,
   'etcdList/list': ListParams,
@@ -156,6 +158,8 @@ interface Results {
   'etcdList/check': CheckResult;
   /** Warns of selectors that match no stored object. May read a sample of labels, as completion does. */
   'etcdList/checkMatches': readonly QueryProblem[];
+  /** Publishes the problems of all files and charts, and shows its own progress. */
+  'etcdList/checkWorkspace': CheckedWorkspace;
   'etcdList/completeSelector': SelectorCompletions;
   /** Estimates what a list without a limit would read, with one small read. */
   'etcdList/measure': Measure;

@@ -1,6 +1,7 @@
 /** The names that `package.json` contributes. `npm run docs` writes its commands and activation events. */
 export const commands = {
   listResources: 'etcdList.listResources',
+  checkWorkspace: 'etcdList.checkWorkspace',
   inspectToken: 'etcdList.inspectToken',
   explainError: 'etcdList.explainError',
   connect: 'etcdList.connect',
@@ -55,6 +56,7 @@ export const commands = {
   openSnapshot: 'etcdList.openSnapshot',
   analyzeAuditLog: 'etcdList.analyzeAuditLog',
   analyzeSampleLog: 'etcdList.analyzeSampleLog',
+  openSampleManifest: 'etcdList.openSampleManifest',
 } as const;
 
 export type Command = (typeof commands)[keyof typeof commands];

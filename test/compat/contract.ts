@@ -447,7 +447,9 @@ export const vscodeCommands = words(`
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
   showUsage listContext analyzeContext removeContext openRun removeRun clearRecent
   analyzeAuditLog analyzeSampleLog showOverview connectTo openSnapshot
-  openDocumentation explainError newQueryFile`).map((name) => `etcdList.${name}`);
+  openDocumentation explainError newQueryFile openSampleManifest checkWorkspace`).map(
+  (name) => `etcdList.${name}`,
+);
 
 /** VS Code keeps people's layout and progress by these ids. */
 export const viewContainer = 'etcdList';

@@ -1,13 +1,41 @@
 /** Selectors in a Helm chart, in VS Code. */
 import { expect, it } from 'vitest';
-import { below, OVEN, service } from '../helm/charts';
+import { below, OVEN, service, WRONG } from '../helm/charts';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { openWalkthrough, pressInStep } from './support/explorer';
 import { installHelm, isHelmMissing } from './support/helm';
 
 const selector = 'app: {{ .Chart.Name }}\n    release: {{ .Release.Name }}';
 const text = service(selector).replace('        app', '    app');
 const files = below('oven', { ...OVEN, 'templates/service.yaml': text });
 const settings = { 'files.autoSave': 'off' };
+
+const toCheck = {
+  ...below('oven', { ...OVEN, 'templates/service.yaml': service(WRONG) }),
+  'pod.yaml': 'apiVersion: v1\nkind: Pod\nmetadata: { name: a, labels: { app: a b } }\n',
+};
+
+describeVSCode([newestVSCode], { name: 'whole workspace', files: toCheck }, (workbench) => {
+  it.skipIf(isHelmMissing)('checks manifests and charts without an open file', async () => {
+    const code = workbench();
+    installHelm(code);
+    await code.palette('etcd LIST: Check selectors in workspace');
+    await code.notification(/Found 1 error and 1 warning in \d+ files and 1 chart\./);
+    await code.page
+      .locator('.markers-panel .monaco-list-row', { hasText: /selects no Pod/ })
+      .waitFor();
+    await code.screenshot('problems');
+  });
+
+  it("marks the typo in the walkthrough's manifest", async () => {
+    const code = workbench();
+    await openWalkthrough(code);
+    await pressInStep(code, 'Check your selectors', 'Open a manifest with a typo');
+    await code.hoverOver('chekout', /selects no Pod/);
+    await code.screenshot('sample');
+    await code.palette('View: Revert and Close Editor');
+  });
+});
 
 describeVSCode([newestVSCode], { name: 'helm', files, settings, newWindow: false }, (workbench) => {
   it.skipIf(isHelmMissing)(

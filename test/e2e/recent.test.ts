@@ -96,7 +96,7 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     await code.palette('View: Close All Editors');
     await code.page.keyboard.press('F1');
     await code.quickBox.fill('>etcd LIST:');
-    for (const title of ['Connect…', 'List resources', 'List Pods of the demo cluster'])
+    for (const title of ['Connect…', 'List resources', 'Show overview'])
       await code.quickRows.filter({ hasText: `etcd LIST: ${title}` }).waitFor();
     expect(await code.quickRows.filter({ hasText: 'Add connection' }).count()).toBe(0);
     await code.screenshot('palette');

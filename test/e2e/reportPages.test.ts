@@ -92,8 +92,8 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     );
     await panel.totalsSay(/ Pods took 1 request .* Read as stream/);
     await pictures(code, 'stream from the walkthrough');
-    await pressInStep(code, 'Check your selectors', 'New query file');
-    await code.page.locator('.view-line', { hasText: 'app=nginx' }).first().waitFor();
+    await pressInStep(code, 'Check your selectors', 'Open a manifest with a typo');
+    await code.page.locator('.view-line', { hasText: 'chekout' }).first().waitFor();
     await until('three more steps ticked off', async () => {
       expect(await stepsDone(code)).toEqual(
         expect.arrayContaining([

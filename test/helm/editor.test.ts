@@ -1,8 +1,9 @@
 /** The language server checks the charts that have an open file. */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, expect, it, vi } from 'vitest';
+import { CancellationTokenSource } from 'vscode-languageserver/node';
 import type {
   CodeAction,
   CodeLens,
@@ -63,6 +64,17 @@ async function editor(root: string, options: object = {}, workspace = root) {
     type: (name: string, text: string) =>
       send('didChange', name, {}, { contentChanges: [{ text }] }),
     close: (name: string) => send('didClose', name),
+    /** By the file's name, without waiting. */
+    problems: () =>
+      [...published]
+        .flatMap(([uri, all]) =>
+          all.map(({ code }) => `${uri.split('/').slice(-3).join('/')} ${code}`),
+        )
+        .sort(),
+    changedOnDisk: (name: string) =>
+      client.notify('workspace/didChangeWatchedFiles', {
+        changes: [{ uri: uriOf(name), type: 2 }],
+      }),
     marks: (name = SERVICE) =>
       expect.poll(() =>
         published.get(uriOf(name))?.map(({ code, range }) => `${range.start.line + 1} ${code}`),
@@ -256,6 +268,91 @@ describeHelm('the language server', (helm) => {
     await code
       .notes()
       .toEqual([expect.stringContaining('6 Chart not checked: helm was not found')]);
+  });
+
+  it.each([
+    ['values.yaml', 'app: stove', 'app: oven'],
+    ['templates/_helpers.tpl', HELPERS.replace('app: oven', 'app: stove'), HELPERS],
+  ])('marks a closed template while an edit of %s breaks it', async (name, wrong, right) => {
+    const code = await start(ovenWith(BY_VALUE));
+    await code.open(name);
+    await code.type(name, wrong);
+    await code.marks().toEqual(MARKED);
+    await code.type(name, right);
+    await code.marks().toEqual([]);
+  });
+
+  it('keeps the mark of a template that is closed, until no file of its chart is open', async () => {
+    const code = await start(ovenWith({ [SERVICE]: service(WRONG) }));
+    await code.open('Chart.yaml');
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+    await code.close(SERVICE);
+    // An answer means that the server has cleared the marks of the document.
+    await code.ask('codeLens', SERVICE);
+    await code.marks().toEqual(MARKED);
+    await code.close('Chart.yaml');
+    await code.marks().toEqual([]);
+  });
+
+  it('marks a closed template with another ending', async () => {
+    const name = 'templates/service.tpl';
+    const code = await start(ovenWith({ [SERVICE]: '', [name]: service(WRONG) }));
+    await code.open('values.yaml');
+    await code.marks(name).toEqual(MARKED);
+  });
+
+  it('checks all charts on request without an open file, and follows them afterwards', async () => {
+    const wrong = { ...OVEN, [SERVICE]: service(WRONG) };
+    const broken = { ...OVEN, 'Chart.yaml': 'name: [' };
+    const root = ovenWith(
+      { ...wrong, 'templates/budget.yaml': budget('if false') },
+      { ...below('stove', wrong), ...below('broken', broken) },
+    );
+    const code = await start(root);
+    expect(await code.client.request('etcdList/checkWorkspace', null)).toMatchObject({
+      charts: 2,
+      errors: 0,
+      warnings: 2,
+      failedCharts: [{ path: join(root, 'broken'), failure: expect.any(String) as string }],
+      skipped: expect.arrayContaining([join(root, 'oven/templates/budget.yaml')]) as string[],
+    });
+    expect(code.problems()).toEqual([
+      'oven/templates/service.yaml selects-no-pod',
+      'stove/templates/service.yaml selects-no-pod',
+    ]);
+    writeFileSync(join(root, 'oven', SERVICE), service());
+    await code.changedOnDisk(SERVICE);
+    rmSync(join(root, 'stove'), { recursive: true });
+    await code.changedOnDisk('../stove');
+    await expect.poll(code.problems).toEqual([]);
+  });
+
+  it.each([
+    [{ trusted: false }, 'trust this workspace to let Helm render it'],
+    [{ 'helm.enabled': false }, null],
+  ])('runs no Helm on request with %j, and names the chart', async (options, failure) => {
+    const pid = watchHelm();
+    const root = ovenWith({});
+    const code = await editor(root, options);
+    expect(await code.client.request('etcdList/checkWorkspace', null)).toMatchObject({
+      charts: 0,
+      failedCharts: [{ path: join(root, 'oven'), failure }],
+    });
+    expect(existsSync(pid)).toBe(false);
+  });
+
+  it('ends Helm when the check of the workspace is cancelled', async () => {
+    const pid = watchHelm();
+    const endless = '{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}';
+    const code = await editor(ovenWith({ [SERVICE]: service(endless) }));
+    const stop = new CancellationTokenSource();
+    const answer = code.client.request('etcdList/checkWorkspace', null, stop.token);
+    await expect.poll(() => readFileSync(pid, 'utf8')).toMatch(/\n/);
+    const helmId = readFileSync(pid, 'utf8').trim();
+    stop.cancel();
+    await expect(answer).rejects.toMatchObject({ data: { code: 'cancelled' } });
+    await expect.poll(() => existsSync(`/proc/${helmId}`), { timeout: 15_000 }).toBe(false);
   });
 
   it('ends a render that an edit has made outdated', async () => {

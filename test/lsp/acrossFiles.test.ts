@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type {
@@ -441,4 +441,41 @@ it('names the target of a patch in the hover of its selector', async () => {
   const position = { line: 4, character: 23 };
   const hover = await ask<HoverText>('hover', 'kustomization.yaml', { position });
   expect(hover.contents.value).toMatch(/^Selects Pod cart /);
+});
+
+describe('the check of the workspace', () => {
+  const check = ({ client }: Awaited<ReturnType<typeof editor>>) =>
+    client.request('etcdList/checkWorkspace', null);
+
+  it('publishes and counts the problems without an open file, whatever the setting', async () => {
+    const code = await editor({ 'pod.yaml': pod('carts'), 'service.yaml': SERVICE });
+    await code.client.notify('etcdList/settings', { 'diagnostics.closedFiles': false });
+    const found = { files: 2, charts: 0, errors: 0, warnings: 1, failedCharts: [], skipped: [] };
+    expect(await check(code)).toEqual(found);
+    expect(code.published.get(code.uriOf('service.yaml'))).toMatchObject([
+      { code: 'selects-no-pod' },
+    ]);
+    await code.save('pod.yaml', pod('cart'));
+    expect(await check(code)).toEqual({ ...found, warnings: 0 });
+    expect(code.published.get(code.uriOf('service.yaml'))).toEqual([]);
+  });
+
+  it('counts an open file once, with its unsaved text', async () => {
+    const code = await editor({ 'pod.yaml': pod('cart') });
+    await code.open('pod.yaml', pod('cart'));
+    await code.type('pod.yaml', pod('two words'));
+    expect(await check(code)).toMatchObject({ errors: 1, warnings: 0 });
+  });
+
+  it('names the files that are too large or templated, until they are gone', async () => {
+    const code = await editor({
+      'empty.yaml': '',
+      'huge.yaml': SERVICE.padEnd(17 * 1024 ** 2),
+      'templated.yaml': SERVICE.replace('{app: cart}', '{{ labels }}'),
+    });
+    const skipped = async () => (await check(code)).skipped.map((path) => basename(path));
+    expect(await skipped()).toEqual(['huge.yaml', 'templated.yaml']);
+    await code.save('huge.yaml', undefined);
+    expect(await skipped()).toEqual(['templated.yaml']);
+  });
 });

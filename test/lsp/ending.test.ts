@@ -349,6 +349,7 @@ describe('an untrusted workspace', () => {
     'etcdList/contexts': null,
     'etcdList/contextMetrics': { context: 'no-such-context', seconds: 0 },
     'etcdList/check': query(),
+    'etcdList/checkWorkspace': null,
     'etcdList/checkMatches': query({ labelSelector: 'app=web' }),
     'etcdList/completeSelector': { ...query(), field: 'labelSelector', text: 'app=', offset: 4 },
     'etcdList/measure': query(),

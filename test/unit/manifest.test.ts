@@ -8,7 +8,7 @@ import texts from '../../package.nls.json';
 import { isConnectedContext, isManifestContext } from '../../client/commands/contextKeys';
 import { menuItems } from '../../client/status/menu';
 import { commands } from '../../server/protocol/names';
-import { withTexts } from '../support/manifest';
+import { settingsOf, withTexts } from '../support/manifest';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { connected } from './client/support';
 
@@ -51,7 +51,9 @@ describe('package.json', () => {
     );
     expect(offered.length).toBeLessThanOrEqual(17);
     const titles = offered.map(({ category, title }) => `${category}: ${title}`);
-    expect(titles).toContain('etcd LIST: List Pods of the demo cluster');
+    expect(titles.filter((title) => /: List|sample|demo/.test(title))).toEqual([
+      'etcd LIST: List resources',
+    ]);
     expect(titles.filter((title) => /: (Connect|Add|Import|Open \w+ \w)/.test(title))).toEqual([
       'etcd LIST: Connect…',
     ]);
@@ -98,14 +100,20 @@ describe('package.json', () => {
   });
 
   it('gives every setting a unique order, and lets a workspace set all but the one for assistants', () => {
-    const all = Object.values(manifest.contributes.configuration.properties);
-    const others = Object.entries(manifest.contributes.configuration.properties).filter(
+    const all = Object.values(settingsOf(manifest));
+    const others = Object.entries(settingsOf(manifest)).filter(
       ([, { scope }]) => scope !== 'window',
     );
     expect(others.map(([id, { scope }]) => [id, scope])).toEqual([
       ['etcdList.mcp.enabled', 'application'],
     ]);
     expect(new Set(all.map(({ order }) => order)).size).toBe(all.length);
+  });
+
+  it('groups the settings by topic, with the selector checks first', () => {
+    const groups = manifest.contributes.configuration;
+    expect(Object.keys(groups[0]!.properties)).toContain('etcdList.diagnostics.severity');
+    for (const { properties } of groups) expect(Object.keys(properties).length).toBeLessThan(8);
   });
 
   it('offers query commands only in query files, and binds one key to Run', () => {
@@ -176,7 +184,7 @@ describe('package.json', () => {
       'etcdList.kubernetesVersion',
     ];
     expect([...restrictedConfigurations, ...harmless].toSorted()).toEqual(
-      Object.keys(manifest.contributes.configuration.properties).toSorted(),
+      Object.keys(settingsOf(manifest)).toSorted(),
     );
   });
 

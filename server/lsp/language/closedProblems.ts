@@ -1,5 +1,6 @@
 /** Publishes the errors and warnings that `lint` reports for the files that are not open. */
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
@@ -11,12 +12,13 @@ import {
   type Classified,
   type Severities,
 } from '../../language/diagnostics';
-import type { DocumentAnalysis } from '../../language/documentAnalysis';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 import { withoutIgnored } from '../../language/ignoreComments';
 import { isKubeObject } from '../../language/manifest/prefilter';
 import { hasSelections } from '../../language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import type { DocumentWorker, After } from './documentWorker';
+import type { OpenCharts } from './openCharts';
 import type { WorkspaceObjects } from './workspaceObjects';
 import { Turns } from '../../common/turns';
 import { systemClock } from '../../common/clock';
@@ -27,6 +29,7 @@ const DELAY_MS = 200;
 export interface ClosedParts {
   readonly worker: DocumentWorker;
   readonly objects: WorkspaceObjects;
+  readonly charts: OpenCharts;
   readonly isOn: () => boolean;
   readonly severities: () => Severities;
   readonly port: Pick<Connection, 'sendDiagnostics' | 'console'>;
@@ -43,11 +46,13 @@ export class ClosedProblems {
   readonly saved = new Map<string, AnalyzedFile>();
   private readonly open = new Set<string>();
   private readonly outdated = new Set<string>();
-  /** The published diagnostics as JSON, by path. Files without any have no entry. */
-  private readonly shown = new Map<string, string>();
+  /** The published diagnostics, by path. Files without any have no entry. */
+  private readonly shown = new Map<string, Diagnostic[]>();
   /** Cancels the scheduled start. Undefined while files are checked, or none is outdated. */
   private cancelStart: (() => void) | undefined;
   private checking = Promise.resolve();
+  /** The user has asked for the problems, which overrules `isOn`. */
+  isAsked = false;
 
   constructor(private readonly parts: ClosedParts) {}
 
@@ -59,9 +64,20 @@ export class ClosedProblems {
   }
 
   /** Checks these files again, or all. */
-  refresh(paths: Iterable<string> = this.saved.keys()): void {
+  refresh(paths: Iterable<string> = [...this.saved.keys(), ...this.shown.keys()]): void {
     for (const path of paths) this.outdated.add(path);
     this.postpone();
+  }
+
+  /** Checks all files without a pause, and returns what is published. The workspace must be read. */
+  async checkNow(): Promise<Diagnostic[]> {
+    this.isAsked = true;
+    this.refresh();
+    do {
+      this.cancelStart?.();
+      await this.start();
+    } while (this.outdated.size > 0 && !this.parts.worker.disposed.aborted);
+    return [...this.shown.values()].flat();
   }
 
   /** Call it when a document is opened or changed. The check of other files waits for a pause. */
@@ -83,10 +99,12 @@ export class ClosedProblems {
     // A file that is not read yet may disprove a warning.
     if (this.outdated.size === 0 || !this.parts.objects.isComplete) return;
     this.cancelStart?.();
-    this.cancelStart = this.parts.after(DELAY_MS, () => {
-      this.cancelStart = undefined;
-      this.checking = this.checking.then(() => this.checkOutdated());
-    });
+    this.cancelStart = this.parts.after(DELAY_MS, () => void this.start());
+  }
+
+  private start(): Promise<void> {
+    this.cancelStart = undefined;
+    return (this.checking = this.checking.then(() => this.checkOutdated()));
   }
 
   /** Answers the editor every few milliseconds, and stops at a keystroke. */
@@ -97,9 +115,9 @@ export class ClosedProblems {
       if (turns.due()) await turns.give();
       if (this.cancelStart !== undefined || worker.disposed.aborted) return;
       this.outdated.delete(path);
-      const file = isOn() && !this.open.has(path) ? this.saved.get(path) : undefined;
+      const isWanted = (this.isAsked || isOn()) && !this.open.has(path);
       try {
-        const found = file === undefined ? [] : await this.check(path, file);
+        const found = isWanted ? await this.check(path) : [];
         if (!this.open.has(path) && !this.outdated.has(path)) this.show(path, found);
       } catch (error) {
         port.console.error(`Cannot check ${path}: ${String(error)}`);
@@ -107,9 +125,17 @@ export class ClosedProblems {
     }
   }
 
-  private async check(path: string, { text, analysis }: AnalyzedFile): Promise<Diagnostic[]> {
-    const { objects } = this.parts;
-    const built = await checkFile(analysis, objects.knownAt({ index: objects.index, path }));
+  private async check(path: string): Promise<Diagnostic[]> {
+    const { objects, charts } = this.parts;
+    const latest = charts.renderedAt(path);
+    // A chart's helpers and values are not among the saved files.
+    const file =
+      this.saved.get(path) ?? (latest && { text: latest.text, analysis: EMPTY_ANALYSIS });
+    if (file === undefined) return [];
+    const { text, analysis } = file;
+    const rendered = latest?.text === text ? latest : undefined;
+    const known = { ...objects.knownAt({ index: objects.index, path }), rendered };
+    const built = await checkFile(analysis, known);
     const kept = withComments(text, path, built);
     if (kept.length + totalCount(built.omitted) === 0) return [];
     const severities = this.parts.severities();
@@ -123,10 +149,9 @@ export class ClosedProblems {
   }
 
   private show(path: string, diagnostics: Diagnostic[]): void {
-    const json = JSON.stringify(diagnostics);
-    if (json === (this.shown.get(path) ?? '[]')) return;
+    if (isDeepStrictEqual(diagnostics, this.shown.get(path) ?? [])) return;
     if (diagnostics.length === 0) this.shown.delete(path);
-    else this.shown.set(path, json);
+    else this.shown.set(path, diagnostics);
     void this.parts.port.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics });
   }
 }

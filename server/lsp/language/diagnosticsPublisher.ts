@@ -70,6 +70,7 @@ interface OpenDocument {
   cancel?: () => void;
   /** Number of the latest update: earlier ones are outdated. */
   update: number;
+  shown?: LspDiagnostic[];
 }
 
 export class DiagnosticsPublisher {
@@ -83,6 +84,15 @@ export class DiagnosticsPublisher {
       const open = this.open.get(uri);
       if (open !== undefined) this.schedule(open, diagnosticsDelay(open.tookMs));
     }
+  }
+
+  /** Updates all documents without a delay, and returns what is published. */
+  async checkNow(): Promise<LspDiagnostic[]> {
+    for (const open of this.open.values()) {
+      open.cancel?.();
+      await this.update(open);
+    }
+    return [...this.open.values()].flatMap(({ shown = [] }) => shown);
   }
 
   /** Call it when a document is opened or changed. */
@@ -127,6 +137,7 @@ export class DiagnosticsPublisher {
     const kept = withComments(document.getText(), localPath(uri) ?? '', found);
     const severities = this.parts.severities();
     const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);
+    open.shown = diagnostics;
     this.parts.publish({ uri, version, diagnostics });
   }
 }

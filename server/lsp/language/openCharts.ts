@@ -1,4 +1,7 @@
-/** Checks the Helm charts that have an open file, after a pause in typing and with unsaved edits. */
+/**
+ * Checks the Helm charts that have an open file, or that the user has asked for, after a pause in
+ * typing and with unsaved edits.
+ */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isBelow, localPath } from '../../common/localPath';
@@ -19,14 +22,16 @@ export interface ChartParts {
   readonly isTrusted: () => boolean;
   readonly after: After;
   readonly folders: () => Promise<string[]>;
-  /** Receives the open documents of a chart that has a new result. */
-  readonly checked: (uris: readonly string[]) => void;
+  /** Receives the open documents that a new result concerns, and all files of it and of the last. */
+  readonly checked: (uris: readonly string[], paths: ReadonlySet<string>) => void;
 }
 
 interface OpenChart {
   /** Cancels the check that is scheduled or running. */
   cancel?: () => void;
   result?: CheckedChart | undefined;
+  /** Stays up to date without an open file. */
+  isKept?: true;
   /** From the last render that worked: a selector that is half typed may break the next. */
   labels?: ObjectIndex | undefined;
 }
@@ -52,11 +57,13 @@ export class OpenCharts {
 
   closed(uri: string): void {
     const path = localPath(uri) ?? '';
-    const chart = this.files.get(path)?.chart;
+    const chart = this.files.get(path)?.chart ?? '';
     this.files.delete(path);
-    if (chart !== undefined && this.urisOf(chart).length === 0) {
-      this.charts.get(chart)?.cancel?.();
+    const open = this.charts.get(chart);
+    if (open !== undefined && !open.isKept && this.urisOf(chart).length === 0) {
+      open.cancel?.();
       this.charts.delete(chart);
+      this.setResult(chart, open, undefined);
     }
     // Its unsaved edits are gone.
     this.refresh([path]);
@@ -66,13 +73,16 @@ export class OpenCharts {
   refresh(paths?: readonly string[]): void {
     for (const [chart, open] of this.charts) {
       const read = [chart, ...this.valuesFiles(chart), ...(open.result?.nearby ?? [])];
-      if (paths?.some((path) => read.some((each) => isBelow(each, path))) === false) continue;
+      // Of a deleted folder, the editor reports no files.
+      const isRead = (path: string): boolean =>
+        isBelow(path, chart) || read.some((each) => isBelow(each, path));
+      if (paths?.some(isRead) === false) continue;
       open.cancel?.();
       const stop = new AbortController();
-      const stopTimer = this.parts.after(CHART_DELAY_MS, () => {
-        const signal = AbortSignal.any([stop.signal, this.parts.worker.disposed]);
-        this.queue = this.queue.then(() => this.update(chart, open, signal));
-      });
+      const stopTimer = this.parts.after(
+        CHART_DELAY_MS,
+        () => void this.enqueue(chart, open, stop.signal),
+      );
       open.cancel = () => {
         stopTimer();
         stop.abort();
@@ -80,10 +90,26 @@ export class OpenCharts {
     }
   }
 
+  /** Checks a chart now, and after each later change. Undefined if the settings turn Helm off. */
+  async keep(chart: string, signal: AbortSignal): Promise<CheckedChart | undefined> {
+    const open = this.charts.get(chart) ?? {};
+    open.isKept = true;
+    this.charts.set(chart, open);
+    await this.enqueue(chart, open, signal);
+    return open.result;
+  }
+
+  /** The latest result for a file. Several charts may use it, so one with findings comes first. */
+  renderedAt(path: string): CheckedTemplate | undefined {
+    const all = [...this.charts.values()].flatMap(
+      ({ result }) => result?.templates.get(path) ?? [],
+    );
+    return all.find(({ diagnostics }) => diagnostics.length > 0) ?? all[0];
+  }
+
   /** Undefined unless this very text was rendered. */
   templateOf(document: HeldDocument): CheckedTemplate | undefined {
-    const { path, open } = this.find(document);
-    const template = open?.result?.templates.get(path);
+    const template = this.renderedAt(localPath(document.uri) ?? '');
     return template?.text === document.getText() ? template : undefined;
   }
 
@@ -104,9 +130,9 @@ export class OpenCharts {
     return { path, open: chart && isTemplate(path) ? this.charts.get(chart) : undefined };
   }
 
-  private urisOf(chart: string): string[] {
-    return [...this.files.values()].flatMap((each) =>
-      each.chart === chart ? each.document.uri : [],
+  private urisOf(chart: string, otherPaths?: ReadonlySet<string>): string[] {
+    return [...this.files].flatMap(([path, each]) =>
+      each.chart === chart || otherPaths?.has(path) ? each.document.uri : [],
     );
   }
 
@@ -114,13 +140,24 @@ export class OpenCharts {
     return this.parts.settings()['helm.valuesFiles'].map((name) => resolve(chart, name));
   }
 
+  private enqueue(chart: string, open: OpenChart, stop: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([stop, this.parts.worker.disposed]);
+    return (this.queue = this.queue.then(() => this.update(chart, open, signal)));
+  }
+
   private async update(chart: string, open: OpenChart, signal: AbortSignal): Promise<void> {
     const isOn = this.parts.settings()['helm.enabled'] && !signal.aborted;
     const result = isOn ? await this.check(chart, signal).catch(failedChart) : undefined;
-    if (signal.aborted) return;
+    if (!signal.aborted) this.setResult(chart, open, result);
+  }
+
+  private setResult(chart: string, open: OpenChart, result: CheckedChart | undefined): void {
+    const paths = new Set(
+      [open.result, result].flatMap((each) => [...(each?.templates.keys() ?? [])]),
+    );
     open.result = result;
     if (result?.failure === undefined) open.labels = result && indexOfLabels(chart, result);
-    this.parts.checked(this.urisOf(chart));
+    this.parts.checked(this.urisOf(chart, paths), paths);
   }
 
   private async check(chart: string, signal: AbortSignal): Promise<CheckedChart> {

@@ -14,6 +14,7 @@ import type { ConnectionStatus } from '../../protocol/status';
 import type { HoverOther } from '../hover';
 import type { StartProgress } from '../progress';
 import { AnalysisCache } from './analysisCache';
+import type { WorkspaceChecks } from './checkWorkspace';
 import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
 import { complete, TRIGGERS, type CompletionParts, waitForWorkspace } from './completion';
@@ -33,6 +34,7 @@ import { goToSelected } from './goToSelected';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
 import { watchWorkspace, workspaceFolders } from './watchWorkspace';
+import type { WorkspaceFiles } from './workspaceFiles';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 import type { After } from './documentWorker';
 
@@ -67,6 +69,7 @@ export interface Language {
   readonly statusChanged: (status: ConnectionStatus) => void;
   readonly hover: HoverOther;
   readonly workspace: Workspace;
+  readonly checks: WorkspaceChecks;
 }
 
 export function registerLanguage(port: Connection, parts: LanguageParts): Language {
@@ -106,8 +109,10 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   tokens.on(answer((document, _, signal) => semanticTokens(worker, document, signal)));
   return {
     workspace: { objects, readWorkspace },
+    checks,
     settingsChanged: () => {
       charts.refresh();
+      closed.isAsked = false;
       closed.refresh();
       diagnostics.refresh();
     },
@@ -126,11 +131,8 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   };
 }
 
-interface Checks extends Workspace {
+interface Checks extends Workspace, WorkspaceChecks {
   readonly analyses: AnalysisCache;
-  readonly diagnostics: DiagnosticsPublisher;
-  readonly closed: ClosedProblems;
-  readonly charts: OpenCharts;
   readonly definitionsChanged: () => void;
 }
 
@@ -143,7 +145,6 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   }, isTrusted);
   objects.awaitSearch();
   const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
-  const closed: ClosedProblems = new ClosedProblems({ ...parts, port, objects, isOn });
   const charts = new OpenCharts({
     ...parts,
     folders: () => {
@@ -151,11 +152,13 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       void readWorkspace();
       return workspaceFolders(port);
     },
-    checked: (uris) => {
+    checked: (uris, paths) => {
       diagnostics.refresh(uris);
+      closed.refresh(paths);
       parts.refresh();
     },
   });
+  const closed: ClosedProblems = new ClosedProblems({ ...parts, port, objects, charts, isOn });
   const analyses = new AnalysisCache(worker, objects, charts);
   const definitionsChanged = (): void => {
     analyses.clear();
@@ -163,18 +166,26 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       if (HAS_FIELD_SELECTOR.test(text) || path.includes('.etcdlist')) objects.readAgain?.(path);
     diagnostics.refresh();
   };
-  let reading: Promise<void> | undefined;
-  const search = async (): Promise<void> => {
+  let reading: Promise<WorkspaceFiles | undefined> | undefined;
+  const search = async (): Promise<WorkspaceFiles | undefined> => {
     const progress = startProgress('Checking selectors against the workspace', false);
-    await watchWorkspace(port, { worker, objects, closed, charts, definitionsChanged }).catch(
-      (error: unknown) => port.console.debug(`Cannot watch the workspace: ${String(error)}`),
+    const files = await watchWorkspace(port, {
+      worker,
+      objects,
+      closed,
+      charts,
+      definitionsChanged,
+    }).catch(
+      (error: unknown) => void port.console.debug(`Cannot watch the workspace: ${String(error)}`),
     );
     objects.searchEnded();
     // The index knows only the open documents that are files.
     if (objects.needsOthers(NO_PATH)) diagnostics.refresh();
     progress.end();
+    return files;
   };
-  const readWorkspace = (): Promise<void> => (reading ??= search());
+  const readFiles = (): Promise<WorkspaceFiles | undefined> => (reading ??= search());
+  const readWorkspace = async (): Promise<void> => void (await readFiles());
   const needsWorkspace = (uri: string): boolean => {
     const place = analyses.placeOf(uri);
     if (place !== undefined && objects.needsOthers(place.path)) return true;
@@ -208,7 +219,16 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     parts.refresh();
     diagnostics.refresh();
   });
-  return { analyses, diagnostics, closed, charts, objects, readWorkspace, definitionsChanged };
+  return {
+    analyses,
+    diagnostics,
+    closed,
+    charts,
+    objects,
+    readWorkspace,
+    readFiles,
+    definitionsChanged,
+  };
 }
 
 /** Null for documents that are not open. The signal aborts when the editor cancels the request. */

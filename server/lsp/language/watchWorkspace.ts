@@ -35,15 +35,16 @@ export interface WatchParts {
 export async function watchWorkspace(
   port: Connection,
   { worker, objects, closed, charts, definitionsChanged }: WatchParts,
-): Promise<void> {
+): Promise<WorkspaceFiles> {
   // The worker limits the time and memory that a file may take.
-  const files = new WorkspaceFiles({
+  const files: WorkspaceFiles = new WorkspaceFiles({
     signal: worker.disposed,
     urgent: () => objects.urgent(),
     parse: async (text) => (await worker.requestOnce('definitions', 'definitions:', text)) ?? [],
     summarize: async (path, text) => {
       const isWanted = mayHaveSummary(path, text) || mayHaveFindings(path, text);
       const analysis = isWanted ? await worker.requestOnce('analyze', path, text) : undefined;
+      if (isWanted && analysis === undefined) files.skipped.add(path);
       closed.setSaved(path, analysis && { text, analysis });
       return analysis?.summary;
     },
@@ -72,6 +73,7 @@ export async function watchWorkspace(
   // Watch first, so that no change during the search is missed.
   await port.client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
   await readFolders();
+  return files;
 }
 
 export async function workspaceFolders({ workspace }: Connection): Promise<string[]> {

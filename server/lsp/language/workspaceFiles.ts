@@ -43,6 +43,8 @@ export interface WorkspaceFilesParts {
 }
 
 export class WorkspaceFiles {
+  /** Files and folders that are unreadable or over a limit. */
+  readonly skipped = new Set<string>();
   private folders: readonly string[] = [];
   /** The files that were read, each with its definitions. */
   private readonly known = new Map<string, readonly KnownCustomResource[]>();
@@ -52,6 +54,12 @@ export class WorkspaceFiles {
   private reported = '[]';
 
   constructor(private readonly parts: WorkspaceFilesParts) {}
+
+  /** All files, once no change waits to be read. */
+  async paths(): Promise<string[]> {
+    await this.reading;
+    return [...this.known.keys()];
+  }
 
   /** Resolves when the new folders are read. */
   setFolders(folders: readonly string[]): Promise<void> {
@@ -112,6 +120,7 @@ export class WorkspaceFiles {
   }
 
   private warnTooLarge(path: string): void {
+    this.skipped.add(path);
     this.parts.warn(`Stopped reading manifests at ${path}: the workspace is too large.`);
   }
 
@@ -121,6 +130,7 @@ export class WorkspaceFiles {
       paths.has(path) || (dirname(path) !== path && isBelow(dirname(path)));
     const gone = [...this.known.keys()].filter(isBelow);
     for (const file of gone) this.known.delete(file);
+    for (const path of this.skipped) if (isBelow(path)) this.skipped.delete(path);
     return gone;
   }
 
@@ -138,6 +148,7 @@ export class WorkspaceFiles {
       if (!stats.isDirectory() && !this.folders.includes(path)) continue;
       for await (const found of manifestFiles(path, mayEnter)) {
         if (typeof found === 'string') yield found;
+        else this.skipped.add(found.folder);
       }
     }
   }
@@ -154,6 +165,8 @@ export class WorkspaceFiles {
   private async read(file: string, largest: number): Promise<number> {
     const { parse, summarize, indexed } = this.parts;
     const bytes = readAtOnce(file, largest) ?? new Uint8Array();
+    if (bytes.length === 0 && (await lstat(file).catch(() => undefined))?.size)
+      this.skipped.add(file);
     const text = decodeText(bytes);
     this.known.set(file, HAS_DEFINITION.test(text) ? await parse(text) : []);
     indexed(file, await summarize(file, text));

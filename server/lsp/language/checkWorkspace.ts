@@ -1,0 +1,76 @@
+/** "Check selectors in workspace": brings the problems of all files and charts up to date, and counts them. */
+import { basename } from 'node:path';
+import { DiagnosticSeverity } from 'vscode-languageserver/node';
+import { chartToRender, isTemplate } from '../../helm/find';
+import type { CheckedWorkspace } from '../../protocol/check';
+import { unlessAborted } from '../failures';
+import type { Progress, StartProgress } from '../progress';
+import type { Router } from '../router';
+import type { ClosedProblems } from './closedProblems';
+import type { DiagnosticsPublisher } from './diagnosticsPublisher';
+import type { OpenCharts } from './openCharts';
+import type { WorkspaceFiles } from './workspaceFiles';
+
+export interface WorkspaceChecks {
+  readonly diagnostics: DiagnosticsPublisher;
+  readonly closed: ClosedProblems;
+  readonly charts: OpenCharts;
+  /** Undefined if the editor cannot watch its folders. */
+  readonly readFiles: () => Promise<WorkspaceFiles | undefined>;
+}
+
+export function registerCheckWorkspace(
+  router: Router,
+  checks: WorkspaceChecks,
+  startProgress: StartProgress,
+): void {
+  router.handle('etcdList/checkWorkspace', (_, call) => {
+    const progress = startProgress('Checking selectors in the workspace');
+    const signal = AbortSignal.any([call.signal, progress.signal]);
+    return unlessAborted(checkWorkspace(checks, { ...progress, signal }), signal).finally(() =>
+      progress.end(),
+    );
+  });
+}
+
+async function checkWorkspace(
+  { diagnostics, closed, charts, readFiles }: WorkspaceChecks,
+  progress: Progress,
+): Promise<CheckedWorkspace> {
+  const { signal } = progress;
+  const files = await readFiles();
+  const paths = (await files?.paths()) ?? [];
+  const skipped = new Set([...(files?.skipped ?? []), ...partlyChecked(closed)]);
+  const chartFiles = paths.filter((path) => basename(path) === 'Chart.yaml');
+  const folders = [...new Set(chartFiles.flatMap((path) => chartToRender(path) ?? []))];
+  const failedCharts = [];
+  for (const [i, path] of folders.entries()) {
+    signal.throwIfAborted();
+    progress.report(`chart ${i + 1} of ${folders.length}, ${basename(path)}`);
+    const result = await charts.keep(path, signal);
+    const failure = result === undefined ? null : result.failure;
+    if (failure !== undefined) failedCharts.push({ path, failure });
+    for (const [file, { note, hiddenSelectors }] of result?.templates ?? [])
+      if (note !== undefined || hiddenSelectors > 0) skipped.add(file);
+  }
+  signal.throwIfAborted();
+  const shown = [...(await diagnostics.checkNow()), ...(await closed.checkNow())];
+  const count = (level: DiagnosticSeverity): number =>
+    shown.filter(({ severity }) => severity === level).length;
+  return {
+    files: paths.length,
+    charts: folders.length - failedCharts.length,
+    errors: count(DiagnosticSeverity.Error),
+    warnings: count(DiagnosticSeverity.Warning),
+    failedCharts,
+    skipped: [...skipped].sort(),
+  };
+}
+
+/** For a template, the result of its chart says what was not checked. */
+function partlyChecked({ saved }: ClosedProblems): string[] {
+  return [...saved].flatMap(([path, { analysis }]) => {
+    const hasGap = analysis.diagnostics.some(({ code }) => code === 'not-checked');
+    return (hasGap || analysis.summary?.templatedSelectors) && !isTemplate(path) ? path : [];
+  });
+}

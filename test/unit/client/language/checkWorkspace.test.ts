@@ -1,0 +1,37 @@
+import { expect, it, vi } from 'vitest';
+import { checkWorkspace } from '../../../../client/language/checkWorkspace';
+import type { LspClient } from '../../../../client/lsp/lspClient';
+import type { CheckedWorkspace } from '../../../../server/protocol/check';
+
+const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), showInformationMessage: vi.fn() }));
+vi.mock('vscode', () => ({
+  commands: vscode,
+  window: vscode,
+  workspace: { asRelativePath: (path: string) => path.replace('/repo/', '') },
+}));
+
+const CLEAN = { files: 1, charts: 0, errors: 0, warnings: 0, failedCharts: [], skipped: [] };
+const broken = { path: '/repo/oven', failure: 'helm was not found' };
+
+it.each<[Partial<CheckedWorkspace>, string]>([
+  [{}, 'Found 0 errors and 0 warnings in 1 file.'],
+  [{ files: 0 }, 'Found no YAML or JSON files: open a folder with manifests or charts.'],
+  [
+    { files: 1200, charts: 2, errors: 1, warnings: 3, skipped: ['/repo/a.yaml'] },
+    'Found 1 error and 3 warnings in 1,200 files and 2 charts. Not fully checked: a.yaml.',
+  ],
+  [
+    { failedCharts: [broken, broken], skipped: ['/repo/a.yaml', '/repo/b.yaml', '/repo/c.yaml'] },
+    'Found 0 errors and 0 warnings in 1 file. Not checked: the chart oven (helm was not found) and 1 other. Not fully checked: a.yaml and 2 other files.',
+  ],
+  [
+    { failedCharts: [{ ...broken, failure: null }] },
+    'Found 0 errors and 0 warnings in 1 file. Not checked: the chart oven (etcdList.helm.enabled is off).',
+  ],
+])('ends with one line, and shows the problems if there are any: %j', async (result, line) => {
+  vi.clearAllMocks();
+  const request = () => Promise.resolve({ ...CLEAN, ...result });
+  await checkWorkspace({ request } as Pick<LspClient, 'request'>);
+  expect(vscode.showInformationMessage.mock.calls.map(([text]) => String(text))).toEqual([line]);
+  expect(vscode.executeCommand).toHaveBeenCalledTimes(result.errors ? 1 : 0);
+});

@@ -1,0 +1,24 @@
+import { expect, it, vi } from 'vitest';
+import { openSampleManifest } from '../../../../client/language/sampleManifest';
+import { applyEdits } from '../../../../server/common/sourceText/mappedText';
+import { indexAlone, withChecksAcross } from '../../../../server/language/across/checkAcross';
+import { ManifestFile } from '../../../../server/language/manifest/manifestFile';
+
+const shown = vi.hoisted(() => [] as string[]);
+vi.mock('vscode', () => ({
+  workspace: { openTextDocument: ({ content }: { content: string }) => content },
+  window: { showTextDocument: (text: string) => shown.push(text) },
+}));
+
+function check(text: string) {
+  const analysis = new ManifestFile(text).analyze();
+  return withChecksAcross(analysis, indexAlone(analysis.summary, '/')).diagnostics;
+}
+
+it('opens a manifest with one mark, which its quick fix removes', async () => {
+  await openSampleManifest();
+  const [text = ''] = shown;
+  const found = check(text);
+  expect(found.map(({ code }) => code)).toEqual(['selects-no-pod']);
+  expect(check(applyEdits(text, found[0]!.fixes[0]!.edits))).toEqual([]);
+});
