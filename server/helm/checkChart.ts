@@ -21,6 +21,7 @@ import {
 import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
 import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
+import { withSafeAdvice } from './safeAdvice';
 import {
   GuardReader,
   hasMadeUpFields,
@@ -256,6 +257,17 @@ class ChartCheck {
       this.chart.own.has(name) ? keys : [],
     );
     const unprinted = keys.filter((key) => !key.isCall && !printed.has(key));
+    const values = [
+      ...this.chart.parts
+        .flatMap(({ folder }) => [`${folder}values.yaml`, `${folder}Chart.yaml`])
+        .map((name) => this.chart.text(name)),
+      ...(this.request.values ?? []).map(({ text }) => text),
+    ];
+    for (const [output, analysis] of analyses)
+      analyses.set(
+        output,
+        withSafeAdvice(analysis, output, { templates: this.templates, unprinted, values }),
+      );
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
       chart: this.request.chart,

@@ -1,4 +1,5 @@
 /** Finds the actions and the YAML keys of a Go template. It evaluates nothing. */
+import { nextLineStart } from '../common/sourceText/lines';
 import type { Span } from '../common/sourceText/span';
 import { templatePath } from '../language/manifest/roles';
 import type { Target } from '../language/manifest/summary';
@@ -48,6 +49,10 @@ const MAX_LINE_START = 200;
 export const isSelectorKey = ({ name, isCall }: Key): boolean =>
   !isCall && /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
 
+/** The key with the rest of its line. */
+export const lineOf = (text: string, { start }: Key): string =>
+  text.slice(start, nextLineStart(text, start)).trimEnd();
+
 /** `kind` is empty if an action writes it. */
 export function mayBe(kind: string | undefined, target: Target): boolean {
   if (kind === undefined || kind === '') return kind === '';
@@ -64,9 +69,9 @@ export function mayHold({ keys }: Template, target: Target): boolean {
 export const isRelevant = (template: Template): boolean =>
   template.keys.some(isSelectorKey) || mayHold(template, 'pods') || mayHold(template, 'services');
 
-const MAX_CALL_DEPTH = 5;
+export const MAX_CALL_DEPTH = 5;
 
-const calleeOf = (code: string): string =>
+export const calleeOf = (code: string): string =>
   /^(?:include|template)\s+"([^"]+)"/.exec(code)?.[1] ?? '';
 
 /** The helpers that write an object with a selector, themselves or through others. */

@@ -6,10 +6,16 @@
  */
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { isJob } from '../manifest/roles';
-import { wantedValues, type ObjectSelection, type Port } from '../manifest/summary';
+import {
+  wantedValues,
+  type ObjectSelection,
+  type ObjectSummary,
+  type Port,
+} from '../manifest/summary';
 import { canonicalRequirement } from '../selectors/contradictions';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
+import { touchesKey } from './overlays';
 import { describeEntry, relatedTo, titleOf } from './places';
 import {
   Distance,
@@ -21,6 +27,11 @@ import {
 } from './search';
 
 const MAX_MATCHES = 20;
+
+export interface ChartObject extends ObjectSummary {
+  /** The keys of the labels that a Service can select whatever the chart's values are. */
+  readonly steadyKeys?: readonly string[];
+}
 
 /** The nearest objects that match whatever templates and controllers add. A bare Pod is often a test. */
 function certainMatches(search: Search, selection: ObjectSelection): IndexedObject[] {
@@ -58,7 +69,7 @@ export function checkExtraPods(
     // Many headless Services only give each Pod a name, and nobody asks for all addresses.
     const getsTraffic = !service.object.isHeadless && targets.some(isNumber);
     const code = getsTraffic ? 'selects-extra-pods' : 'lists-extra-pods';
-    const advice = narrowingAdvice(server, servers, extras);
+    const advice = narrowingAdvice(search, server, servers, extras);
     const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effectOn(service, targets)} ${advice}`;
     const related = [relatedTo(extra), relatedTo(server)];
     return [{ ...diagnostic(code, message, selection.anchor), related }];
@@ -71,7 +82,7 @@ function effectOn({ object }: IndexedObject, targets: readonly string[]): string
     return 'Its DNS name returns their addresses too, but they declare none of its ports.';
   const number = targets.find(isNumber);
   return number === undefined
-    ? `They get no traffic, since they have no port named ${targets.join(' or ')}, but kubectl logs and port-forward may pick them.`
+    ? `They have no port named ${targets.join(' or ')}, so kube-proxy skips them, but an ingress controller may answer 502, and kubectl logs and port-forward may pick them.`
     : `While ready, they get a share of its traffic, which fails unless they listen on port ${number}.`;
 }
 
@@ -83,16 +94,20 @@ const GENERIC = /(?:^|\/)(?:managed-by|created-by|part-of|heritage)$/;
 
 /** Never a change to a workload's selector, and never one that leaves the Service without Pods. */
 function narrowingAdvice(
+  { index }: Search,
   { object }: IndexedObject,
   servers: readonly IndexedObject[],
   extras: readonly IndexedObject[],
 ): string {
+  const isSteady = (pods: { path: string; object: ChartObject }, key: string): boolean =>
+    pods.object.steadyKeys?.includes(key) !== false &&
+    !index.overlays.changesTo(pods.path).some((changes) => touchesKey(changes, key));
   const label = [...object.labels].find(
     ([key, value]) =>
       !CHANGING.test(key) &&
       !GENERIC.test(key) &&
       extras.every((each) => each.object.labels.get(key) !== value) &&
-      servers.every((each) => each.object.labels.get(key) === value),
+      servers.every((each) => each.object.labels.get(key) === value && isSteady(each, key)),
   );
   if (label) return `Add ${label.join('=')} to this selector.`;
   const names = servers.map((each) => titleOf(each.object)).join(' and ');

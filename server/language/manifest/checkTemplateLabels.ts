@@ -103,7 +103,7 @@ export function checkTemplateLabels(
   const inSelector =
     typo?.fixes.map((fix) => ({
       ...fix,
-      title: `${fix.title} (recreate the workload if it runs)`,
+      title: `${fix.title} (if installed, see "Change a selector" in the manual)`,
       isPreferred: false,
     })) ?? [];
   const fixes = [...labelFixes(tree, template, unmet), ...inSelector];

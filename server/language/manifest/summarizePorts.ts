@@ -50,6 +50,7 @@ class PortReader {
     if (kind === 'ServiceMonitor') {
       return this.items(value, 'spec.endpoints')
         .filter((item) => !this.items(item, 'relabelings').some((rule) => this.mayPick(rule)))
+        .filter((item) => !this.items(item, 'metricRelabelings').some((rule) => this.mayDrop(rule)))
         .map((item) => port(item, 'port', 'targetPort'));
     }
     if (templatePath(kind) === '') return undefined;
@@ -71,6 +72,15 @@ class PortReader {
     const isByPod =
       sources.length > 0 && sources.every((each) => each.startsWith('__meta_kubernetes_pod_'));
     return /keep|drop/i.test(this.text(rule, 'action')) && !isByPod;
+  }
+
+  /** Whether a metric relabeling may drop the series of one Service. A metric's name is the same in both. */
+  private mayDrop(rule: YamlValue): boolean {
+    const sources = this.items(rule, 'sourceLabels').map((each) => stringValue(each));
+    return (
+      /^(?:keep|drop)/i.test(this.text(rule, 'action')) &&
+      sources.some((each) => each !== '__name__')
+    );
   }
 
   /** Empty if the field is missing. */

@@ -96,6 +96,22 @@ describe('a Service that selects more Pods', () => {
     );
   });
 
+  it('suggests no label that an overlay changes', () => {
+    const advice = (patched: string): string =>
+      message({
+        'base/a.yaml': service('cart') + deployment('cart', `${APP}, tier: web`) + job('sweep'),
+        'base/kustomization.yaml': 'resources: [a.yaml]',
+        'prod/kustomization.yaml': `resources: [../base]\nlabels: [{pairs: {${patched}: x}, includeSelectors: true}]`,
+      });
+    expect(advice('team')).toContain('Add tier=web');
+    expect(advice('tier')).toContain('Add a label to the Pod template');
+  });
+
+  it('does not promise that Pods without the named port get no traffic', () => {
+    const named = service('cart', 'port: 80, targetPort: http');
+    expect(message(named + CART + job('sweep'))).toContain('an ingress controller may answer 502');
+  });
+
   it.each([
     ['a CronJob', SERVED + cronJob('sweep')],
     ['a CronJob with the name of the Deployment', SERVED + cronJob('cart')],
@@ -175,6 +191,8 @@ describe('a Service that selects more Pods', () => {
 describe('a ServiceMonitor with two Services', () => {
   const TWINS = SERVED + service('peers', 'port: 8080, targetPort: http', 'clusterIP: None');
   const relabeled = (rule: string): string => monitor(`port: web, relabelings: [{${rule} }]`);
+  const dropping = (labels: string, action = 'drop'): string =>
+    monitor(`port: web, metricRelabelings: [{action: ${action}, sourceLabels: [${labels}]}]`);
 
   it('names both, the effect and the change', () => {
     expect(check(TWINS + monitor())).toMatchObject([
@@ -194,6 +212,8 @@ describe('a ServiceMonitor with two Services', () => {
       SERVED + service('b', 'port: 9') + monitor('targetPort: 8080'),
     ],
     ['equal selectors for the Pods of an operator', service('a') + service('b') + monitor()],
+    ['a metric relabeling that drops some metrics', TWINS + dropping('__name__')],
+    ['a metric relabeling that copies a label', TWINS + dropping('service', 'replace')],
     ['a relabeling that adds a label', TWINS + relabeled('targetLabel: team, replacement: a')],
     [
       'a relabeling that keeps some Pods',
@@ -208,6 +228,8 @@ describe('a ServiceMonitor with two Services', () => {
       'a relabeling that drops a Service',
       TWINS + relabeled('action: Drop, sourceLabels: [__meta_kubernetes_service_name]'),
     ],
+    ['a metric relabeling that drops a Service', TWINS + dropping('service')],
+    ['a metric relabeling that keeps one job', TWINS + dropping('__name__, job', 'Keep')],
     ['a relabeling that probes each Service', TWINS + relabeled('targetLabel: __param_target')],
     ['a port that neither has', TWINS + monitor('port: metrics')],
     ['one port name for two ports', SERVED + service('b', 'port: 9090') + monitor()],
@@ -336,9 +358,9 @@ it('says that a workload must be recreated to change its selector', () => {
   const selecting = (selector: string): string =>
     object('apps/v1', 'Deployment', 'cart', `selector: {${selector} }, ${template(APP, '')}`);
   const twice = `matchLabels: {${APP}}, matchExpressions: [{key: app, operator: In, values: [cart]}]`;
-  expect(message(selecting(twice))).toContain('you must recreate it');
+  expect(message(selecting(twice))).toContain('recreate');
   expect(check(selecting('matchLabels: {app: crat}'))[0]?.fixes.map(({ title }) => title)).toEqual([
     'Change template label to match',
-    'Change to cart (recreate the workload if it runs)',
+    'Change to cart (if installed, see "Change a selector" in the manual)',
   ]);
 });
