@@ -59,7 +59,7 @@ export const EACH_COMMIT = [
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
   vitest('cluster', onKubernetes, projects('cluster')),
-  vitest('drill', onKubernetes, projects('drill')),
+  vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
   vitest('install', [], projects('install')),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
   vitest('helm', ['package', 'get-helm'], projects('helm')),
