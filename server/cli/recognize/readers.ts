@@ -5,7 +5,7 @@ import type { Context } from '../context';
 import { shownName, STDIN } from '../readText';
 import { inputsOf, isFile } from './inputs';
 import { isListName } from './pastedText';
-import { readHead, recognize, type Recognized } from './recognize';
+import { DUMP, readHead, recognize, type Recognized } from './recognize';
 import type { Plan } from '../args/commandPlan';
 
 type Kind = Recognized['kind'];
@@ -60,6 +60,8 @@ export async function findRightCommand(
     const head = isText || input === STDIN ? given : await readFileHead(input, context);
     const found = await recognize(head, context);
     if (found.kind === 'unknown' || isListName(input)) continue;
+    // The conditions of stored objects quote errors.
+    if (plan.command === 'lint' && found.kind === 'error' && DUMP.test(head.toString())) continue;
     const { what, command, takenBy } = READERS[found.kind];
     // Only `token decode` takes a text in place of a file.
     const isTaken =

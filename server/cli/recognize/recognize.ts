@@ -33,6 +33,9 @@ export type Recognized =
 
 const METRIC = /(?:^|"__name__":\s*")(?:# HELP )?(?:apiserver|etcd|aggregator)_\w+[ {"]/m;
 const MANIFEST = [/(?:^|[{,])\s?[ \t]*"?apiVersion"?:/m, /(?:^|[{,])\s?[ \t]*"?kind"?:/m];
+/** How kubectl and the API server start a list of objects. */
+export const DUMP =
+  /^[\s{]*(?:"?apiVersion"?: ?[\w"./-]{1,99},?\s*)?(?:"?items"?:|"?kind"?: ?"?\w*List\b)/;
 
 /** `head` is the whole input, unless it has `HEAD_BYTES` or more. */
 export async function recognize(head: Buffer, context: Context): Promise<Recognized> {
@@ -48,6 +51,8 @@ export async function recognize(head: Buffer, context: Context): Promise<Recogni
   if (isWhole && isArgumentLine(text)) return { kind: 'query' };
 
   const log = await readAsLog(bytes, context);
+  // The times and messages in its objects make a dump look like a log or an error.
+  if (!isWhole && log.events === 0 && DUMP.test(text)) return { kind: 'manifest' };
   if (log.isCounted) return { kind: 'counts' };
   if (log.events > MAX_PASTED_EVENTS && !hasSeveralQueries(text)) return { kind: 'log' };
   const metrics = await readAsMetrics(text, context);

@@ -24,6 +24,7 @@ import { customFieldsOf } from '../query/resolveResource';
 import { codeActionsInDocument } from './codeActions';
 import { completionContextInDocument } from './completion';
 import { customDefinitions } from './customDefinitions';
+import { dumpItems } from './dumpItems';
 import { COST_OF_ALIASED_VALUE, COST_OF_DOCUMENT, FILE_TOO_LARGE, MANIFEST_LIMITS } from './limits';
 import {
   firstLine,
@@ -112,7 +113,9 @@ export class ManifestFile {
   /** Other ways to write the selector at an offset. */
   codeActionsAt(offset: number): CodeAction[] {
     this.analyze();
-    const document = this.documentAt(offset);
+    const whole = this.documentAt(offset);
+    const items = whole && dumpItems(whole, this.limits().document);
+    const document = items ? [...items].findLast(({ start }) => start <= offset) : whole;
     const selectors = document === undefined ? undefined : this.cache.get(document.text)?.selectors;
     if (document === undefined || selectors === undefined) return [];
     const { text, start } = document;
@@ -165,15 +168,26 @@ export class ManifestFile {
     };
   }
 
+  /** The documents of the stream, with the items of a dump in its place. */
+  private *documents(): Generator<YamlDocument & { readonly isItem?: boolean }> {
+    for (const document of splitYamlDocuments(this.text, this.templates())) {
+      const items = dumpItems(document, this.limits().document);
+      if (items === undefined) yield document;
+      else for (const item of items) yield { ...item, isItem: true };
+    }
+  }
+
   /** Fills `parts` up to the limit of the file, and returns the diagnostic about the rest. */
   private analyzeDocuments(parts: AnalyzedDocument[]): Diagnostic[] {
     const limits = this.limits();
     let left = limits.file;
-    for (const document of splitYamlDocuments(this.text, this.templates())) {
+    for (const document of this.documents()) {
       this.options.throwIfCancelled?.();
       const head = textToParse(document.text, this.options);
       if (head === '') continue;
-      left -= COST_OF_DOCUMENT + (head.length > limits.document ? 0 : head.length);
+      // A user who names a dump waits for it, so only the number of its items is limited.
+      const isFree = head.length > limits.document || (document.isItem && this.options.isNamed);
+      left -= COST_OF_DOCUMENT + (isFree ? 0 : head.length);
       if (left < 0) {
         const span = shiftSpan(firstLine(document.text), document.start);
         return [diagnostic('not-checked', FILE_TOO_LARGE, span)];

@@ -60,12 +60,14 @@ function splitJsonValues({ start, text }: YamlDocument): YamlDocument[] {
   }));
 }
 
+/** An unclosed string is a token too, or a search would start again at each quote in it. */
+export const JSON_STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?`;
+
 /** Where each object but the first begins. */
 function jsonObjectStarts(text: string): number[] {
   const starts: number[] = [];
   let depth = 0;
-  // An unclosed string is a token too, or the search would start again at each quote in it.
-  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/g)) {
+  for (const { 0: token, index } of text.matchAll(new RegExp(`${JSON_STRING}|[{}]`, 'g'))) {
     if (token === '{') depth++;
     else if (token === '}') depth--;
     const next = index + token.length;
