@@ -71,7 +71,10 @@ export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | u
 export function reasonOfLine(text: string): StatedReason | undefined {
   const plain = withPlainCharacters(text.slice(0, MAX_TEXT_LENGTH)).replace(/\\{1,7}"/g, '"');
   // The space keeps `^` from matching: any program may have written the line.
-  return findMatch(` ${plain}`, ({ message, line }) => [message, line]);
+  const found = findMatch(` ${plain}`, ({ message, line }) => [message, line]);
+  if (found !== undefined) return found;
+  const reason = REASONS.find(({ invalidValue }) => invalidValue?.test(plain));
+  return reason && stated(reason);
 }
 
 /** Drops a reason that says only how a request ended: a diagnosis must go on to find out why. */

@@ -52,6 +52,8 @@ export interface Reason {
   readonly status?: { readonly code: number; readonly path?: RegExp };
   /** Matches a line that the API server, etcd, kine or a client logs itself. */
   readonly line?: RegExp;
+  /** Matches a line with the value that a validation error echoes, which other patterns do not see. */
+  readonly invalidValue?: RegExp;
   /** A step of a trace, if it took most of the request's time. */
   readonly step?: RegExp;
   /** Annotations below `apiserver.latency.k8s.io/`, if they have most of the request's time. */

@@ -2,6 +2,7 @@
 import { CLIENT_REASONS } from './clientReasons';
 import { LIST_REASONS } from './listReasons';
 import type { Reason } from './model';
+import { SELECTOR_REASONS } from './selectorReasons';
 import { SERVER_REASONS } from './serverReasons';
 import { STORAGE_REASONS } from './storageReasons';
 import { WEBHOOK_REASONS } from './webhookReasons';
@@ -16,4 +17,5 @@ export const REASONS: readonly Reason[] = [
   ...SERVER_REASONS,
   ...CLIENT_REASONS,
   ...LIST_REASONS,
+  ...SELECTOR_REASONS,
 ];

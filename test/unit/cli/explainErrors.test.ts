@@ -164,3 +164,24 @@ Trace[7]: ["Call validating webhook" configuration:policy,webhook:slow.example.c
     expect((await explain('something else went wrong')).code).toBe(2);
   });
 });
+
+it.each([
+  [
+    'The Deployment "kiln" is invalid: \n* spec.selector: Invalid value: {"matchLabels":{"app":"kiln"}}: field is immutable',
+    'FILES',
+  ],
+  [
+    'Error from server: This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.',
+    '-n NAMESPACE',
+  ],
+  [
+    '  Warning  AmbiguousSelector  9s  horizontal-pod-autoscaler  pods by selector app=kiln are controlled by multiple HPAs: [shop/a shop/b]',
+    '-n NAMESPACE',
+  ],
+  ['AmbiguousSelector', '-n NAMESPACE'],
+  ['more than one PodDisruptionBudget', '-n NAMESPACE'],
+])('names the lint command for %s', async (text, operands) => {
+  const { code, stdout } = await explain(text);
+  expect(stdout.replace(/\s+/g, ' ')).toContain(`"etcd-list lint --context . ${operands}"`);
+  expect(code).toBe(0);
+});

@@ -131,6 +131,12 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
   ['roles-not-loaded', '', message('pods is forbidden: User "a" cannot list resource "pods" in API group "" at the cluster scope: RBAC: [clusterrole.rbac.authorization.k8s.io "system:basic-user" not found, clusterrole.rbac.authorization.k8s.io "view" not found]')],
   ['list-expired', '', message('The provided continue parameter is too old to display a consistent list result.')],
   ['disruption-budget', '', message("Cannot evict pod as it would violate the pod's disruption budget.")],
+  ['selector-immutable', '', line('The Deployment "kiln" is invalid: spec.selector: Invalid value: {"matchLabels":{"app":"kiln"}}: field is immutable')],
+  ['selector-immutable', '', line('Error: UPGRADE FAILED: cannot patch "kiln" with kind DaemonSet: DaemonSet.apps "kiln" is invalid: [spec.template.metadata.labels: Invalid value: map[string]string{"a":"b"}: `selector` does not match template `labels`, spec.selector: Invalid value: v1.LabelSelector{MatchLabels:map[string]string{"app":"kiln"}, MatchExpressions:[]v1.LabelSelectorRequirement(nil)}: field is immutable]')],
+  ['several-budgets', '', line('error when evicting pods/"kiln-0" -n "shop": This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.')],
+  ['several-budgets', '', line('Pod "shop"/"kiln-0" matches multiple PodDisruptionBudgets.  Chose "kiln" arbitrarily.')],
+  ['several-autoscalers', '', line('pods by selector app=kiln are controlled by multiple HPAs: [shop/a shop/b]')],
+  ['several-autoscalers', '', line('  ScalingActive  False   AmbiguousSelector')],
   ['cache-stalled', '61', line('"Error getting keys" err="Timeout: Too large resource version: 70, current: 61"')],
   ['cache-check-fails', 'nests', line('"Cache consistency check error" err="failed calculating cache digest: Timeout: Too large resource version: 70, current: 61" group="" resource="nests"')],
   ['flow-control', '', line('Waited for 1.0s, retries: 1, retry-after: 1s - retry-reason: due to server-side throttling, FlowSchema UID: "f" - request: GET:https://10.0.0.1/api')],
@@ -246,6 +252,9 @@ const TEXTS: readonly (readonly [string, string, Found])[] = [
 
 // prettier-ignore
 const LOOK_ALIKES: readonly (readonly [string, Found])[] = [
+  ['another immutable field', line('The Service "a" is invalid: spec.clusterIP: Invalid value: "": field is immutable')],
+  ['an immutable field after an invalid selector', line('[spec.selector: Invalid value: {}: empty selector is invalid for deployment, spec.template: Invalid value: {"selector":"a"}: field is immutable]')],
+  ['the selector of a Job', line('* spec.selector: Invalid value: {"matchLabels":{"batch.kubernetes.io/controller-uid":"7"}}: field is immutable')],
   ['an aggregated API that refuses the API server', line('failed to download v1.dials.example.org: failed to retrieve openAPI spec, http error: ResponseCode: 401, Body: Unauthorized')],
   ['a canceled connection of a healthy server', grpcLine('Error while dialing: dial tcp 10.0.0.1:2379: operation was canceled')],
   ["another program's JSON", line('cannot load settings: json: cannot unmarshal string into Go struct field Settings.port of type int')],
