@@ -82,6 +82,7 @@ export async function getInSession(
         printEstimateComparison(estimate, reporter.listBytes, total, plan, context);
       }
       printFooter(outcome, listing);
+      await explainEmptyList(outcome, listing);
       return outcome.last?.continueToken ?? '';
     });
   } catch (error) {
@@ -230,6 +231,19 @@ function printFooter(
   }
   if (last.continueToken === '' || receipt === 'json') return;
   for (const line of continueLines(last, source, context)) context.notes.line(line);
+}
+
+/** This reads more, so it is only for a person at a terminal, and for a whole list of the present. */
+async function explainEmptyList(
+  { last, rows, skipped }: ListOutcome,
+  { source, list: { target }, plan: { request, receipt }, context }: Listing,
+): Promise<void> {
+  if (!context.rows.isTTY || !context.notes.isTTY || receipt === 'json') return;
+  if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '') return;
+  if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request)) return;
+  const { whyNothingFound } = await import('../whyNothingFound');
+  for (const text of await whyNothingFound(source, target, request, context.signal))
+    note(context, text);
 }
 
 /** Drops the advice to skip unreadable objects where that is impossible. */

@@ -28,7 +28,9 @@ export function findMisspellings(selector: SelectorInfo, index: LabelIndex): Mis
   for (const { all, ...written } of unstored(selector, index)) {
     if (found.length >= MAX_MISSPELLINGS) break;
     const { part, text } = written;
-    const similar = part === 'key' ? similarKeys(text, all) : similarValues(text, all);
+    const alike = part === 'key' ? similarKeys(text, all) : similarValues(text, all);
+    const isRenamed = part === 'key' && alike.length === 0;
+    const similar = isRenamed ? keysWithValue(written.requirement, index) : alike;
     if (similar.length > 0) found.push({ ...written, similar });
   }
   return found;
@@ -109,6 +111,20 @@ export function similarKeys(key: string, keys: CountedTexts): CountedText[] {
   const misspelt = similarTexts(name, names).map((each) => prefix + each);
   const best = [...misspelt, ...named];
   return counted(best.length > 0 ? best : similarTexts(key, others), keys);
+}
+
+/** Many unrelated labels have these values. */
+const COMMON_VALUE = /^(?:|true|false|yes|no|on|off|enabled|disabled|default|v?[\d.]+)$/i;
+
+/** The keys under which objects have the value that the requirement asks for, the most used first. */
+function keysWithValue({ operator, values }: SelectorRequirement, index: LabelIndex): CountedText[] {
+  const [value = ''] = ['=', '==', 'in'].includes(operator) ? values : [];
+  if (COMMON_VALUE.test(value)) return [];
+  return index.labelKeys.all
+    .map((text) => ({ text, count: index.labelValues(text)?.countOf(value) ?? 0 }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count)
+    .slice(0, MAX_SIMILAR);
 }
 
 export function similarValues(value: string, values: CountedTexts): CountedText[] {

@@ -1,10 +1,7 @@
 /** Label indexes of one connection, and the reads that fill them. */
 import { isDeepStrictEqual } from 'node:util';
-import { customFieldTransform } from '../../kube/fields/fieldLabels';
-import { findResource } from '../../kube/resources/resources';
 import { namespaceNameErrors } from '../../kube/selectors';
-import type { IndexedResource, LabelIndex } from '../../store/labelIndex/labelIndex';
-import { resourceNoun } from '../../store/labelIndex/resourceNoun';
+import type { LabelIndex } from '../../store/labelIndex/labelIndex';
 import type { DocumentVersion } from '../../language/stored/storedLabels';
 import type { KnownCustomResource } from '../../language/query/options';
 import type { ListPage } from '../../lists/pages';
@@ -24,7 +21,7 @@ import type { IndexTarget } from './indexTarget';
 import type { Job } from './readQueue';
 import { RecentFailures } from './recentFailures';
 import { readServedIndex } from '../../sources/sample/servedIndex';
-import type { IndexRequest } from '../../sources/sample/indexRequest';
+import { indexedResource, type IndexRequest } from '../../sources/sample/indexRequest';
 import { readStoredIndex } from '../../sources/sample/storedIndex';
 import type { Services } from '../services';
 
@@ -187,7 +184,7 @@ export class ConnectionIndexes {
     const maxKeys = current['completion.maxKeys'];
     const request: IndexRequest = {
       target,
-      resource: indexedResource(target, wanted.namespace, connection),
+      resource: indexedResource(target, wanted.namespace, connection.source),
       size: {
         objects: Math.min(current['completion.sampleObjects'], maxKeys),
         exactUpTo: Math.min(current['completion.exactUpTo'], maxKeys),
@@ -269,19 +266,4 @@ function lacksWatchCache(target: ListTarget, server: ServerDescription): boolean
     server.watchCache === false ||
     server.watchCacheSizes?.get(target.name) === 0
   );
-}
-
-function indexedResource(
-  { name, groupResource, namespaced, fieldTransform, objectKind }: ListTarget,
-  namespace: string,
-  { source }: OpenConnection,
-): IndexedResource {
-  const kind = objectKind ?? findResource(name)?.resource.kind ?? '';
-  return {
-    noun: resourceNoun(kind, groupResource.resource),
-    namespace: namespace === '' ? undefined : namespace,
-    namespaced,
-    // An API server's sample has only metadata, so other fields get no counts.
-    fieldTransform: source.etcd ? fieldTransform : customFieldTransform(namespaced, []),
-  };
 }
