@@ -117,7 +117,10 @@ export function similarKeys(key: string, keys: CountedTexts): CountedText[] {
 const COMMON_VALUE = /^(?:|true|false|yes|no|on|off|enabled|disabled|default|v?[\d.]+)$/i;
 
 /** The keys under which objects have the value that the requirement asks for, the most used first. */
-function keysWithValue({ operator, values }: SelectorRequirement, index: LabelIndex): CountedText[] {
+function keysWithValue(
+  { operator, values }: SelectorRequirement,
+  index: LabelIndex,
+): CountedText[] {
   const [value = ''] = ['=', '==', 'in'].includes(operator) ? values : [];
   if (COMMON_VALUE.test(value)) return [];
   return index.labelKeys.all

@@ -21,7 +21,8 @@ export const SELECTOR_REASONS: readonly Reason[] = [
     fault: 'client',
     line: /more than one PodDisruptionBudget|" matches multiple PodDisruptionBudgets\./,
     title: () => 'several disruption budgets select one Pod',
-    meaning: 'The server refuses to evict such a Pod, whatever the budgets allow, so a drain fails.',
+    meaning:
+      'The server refuses to evict such a Pod, whatever the budgets allow, so a drain fails.',
     advice: `Run ${LINT_NAMESPACE} to see which budgets overlap. Keep one for each Pod.`,
   },
   {

@@ -32,7 +32,10 @@ async function get(isTTY: boolean, ...args: string[]): Promise<string[]> {
 }
 
 it.each([
-  ['deploymentconfig=kiln', 'No Pod in shop has the label deploymentconfig. Did you mean deployment?'],
+  [
+    'deploymentconfig=kiln',
+    'No Pod in shop has the label deploymentconfig. Did you mean deployment?',
+  ],
   ['deployment=klin', 'No Pod in shop has deployment=klin. Did you mean kiln?'],
   ['accelerated=true', 'This selector matches none of 1 Pod in shop.'],
 ])('says why -l %s finds nothing', async (selector, why) => {
