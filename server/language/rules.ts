@@ -91,7 +91,7 @@ export const DIAGNOSTICS = {
   'selects-no-pod': {
     severity: 'warning',
     about:
-      'a workload, Service, PodDisruptionBudget, PodMonitor, NetworkPolicy, anti-affinity term or spread constraint that misses its Pods',
+      'a workload, Service, PodDisruptionBudget, monitor, policy, anti-affinity term or spread constraint that misses its Pods',
     followsSetting: 'selects-nothing',
     needs: 'files',
     misses: 'pods',
@@ -99,7 +99,7 @@ export const DIAGNOSTICS = {
   },
   'selects-no-service': {
     severity: 'warning',
-    about: 'a ServiceMonitor that misses its Service',
+    about: 'a monitor or policy that misses its Service',
     needs: 'files',
     misses: 'services',
     explainsNoMatch: true,
@@ -137,6 +137,27 @@ export const DIAGNOSTICS = {
     about: 'a Service that also selects Pods without its port, but is headless or names the port',
     needs: 'files',
   },
+  'overlapping-workloads': {
+    severity: 'information',
+    about: "a workload whose selector also matches another workload's Pods",
+    needs: 'files',
+  },
+  'autoscaler-counts-others': {
+    severity: 'warning',
+    about: "an autoscaled workload whose selector also matches another workload's Pods",
+    needs: 'files',
+  },
+  'separate-peers': {
+    severity: 'warning',
+    about: 'a namespaceSelector and a podSelector that are two peers, but were meant as one',
+    needs: 'files',
+    explainsNoMatch: true,
+  },
+  'misspelled-key': {
+    severity: 'warning',
+    about: 'in Helm values or an unknown kind, a typo in a well-known label key',
+    explainsNoMatch: true,
+  },
   'scraped-twice': {
     severity: 'warning',
     about: 'a ServiceMonitor that reaches the same Pods through two Services',
@@ -145,6 +166,10 @@ export const DIAGNOSTICS = {
   'scaffold-selector': {
     severity: 'information',
     about: 'a Service or monitor that selects only control-plane=controller-manager',
+  },
+  'version-in-claim': {
+    severity: 'warning',
+    about: "a version or chart label in a StatefulSet's volumeClaimTemplates",
   },
   'version-in-selector': {
     severity: 'warning',

@@ -5,13 +5,14 @@ import { shiftDiagnostic } from '../manifest/manifestFile';
 import type { SelectorInfo } from '../model';
 import { checkBudget, checkScale } from './checkBudgets';
 import { checkMonitorNamespaces } from './checkMonitorNamespaces';
+import { checkOverlap } from './checkOverlap';
 import { checkSelection } from './checkSelection';
 import { checkSibling } from './checkSibling';
 import { checkExtraPods, checkScaffoldLabel, checkScrapedTwice } from './checkTooMuch';
 import { MAX_INDEX_SIZE, nameStem, ObjectIndex, type IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
 import { checkPatchTargets, patchableObjects } from './patchTargets';
-import { checkOuterPeer } from './policies';
+import { checkOuterPeer, checkSeparatePeers } from './policies';
 import { picksVersion } from './picksVersion';
 import { replaceFix } from '../selectors/typos';
 import { isKustomization } from '../manifest/kubeObject';
@@ -108,6 +109,9 @@ const OWN_CHECKS: Readonly<
 
 function checkOne(search: Search, owner: IndexedObject, selection: ObjectSelection): Diagnostic[] {
   if (selection.purpose === 'namespaceName') return checkNamespaceName(search, selection);
+  if (selection.purpose === 'workload') return checkOverlap(search, owner, selection);
+  const separate = checkSeparatePeers(search, owner, selection);
+  if (separate.length > 0) return separate;
   const checks = [checkSelection, ...(OWN_CHECKS[selection.purpose] ?? [])];
   return checks.flatMap((check) => check(search, owner, selection));
 }

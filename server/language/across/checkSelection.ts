@@ -3,7 +3,7 @@ import { labelSelectorOf, type Span } from '../../kube/selectors';
 import { diagnostic, type CodeAction, type Diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { findTypo, misspelledLabel, replaceFix } from '../selectors/typos';
-import { findNearMiss, isInSelectorOf, isTypo, Likeness, type NearMiss } from './nearMiss';
+import { findNearMiss, isInSelectorOf, isTypo, Likeness, wasSelected, type NearMiss } from './nearMiss';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEffect, mayLabelNamespace } from './policies';
 import { describeEntry, relatedTo } from './places';
@@ -104,9 +104,21 @@ function mayBeAdded(
 ): boolean {
   return (
     isSetWhileRunning(requirement, entry.object) ||
+    isTrackingLabel(search, requirement, entry.object) ||
     (entry.object.role === 'namespaces' && mayLabelNamespace(search, requirement, entry)) ||
     search.mayBePatched(requirement, owner, entry, isTypo(requirement, entry.object))
   );
+}
+
+/** Argo CD writes the name of an Application into the metadata of its objects, but not into Pod templates. */
+function isTrackingLabel(
+  search: Search,
+  { key, values }: SelectorRequirement,
+  { role }: ObjectSummary,
+): boolean {
+  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key)) return false;
+  const named = search.named('operator', values[0], Distance.far);
+  return some(named, ({ object }) => object.kind === 'Application');
 }
 
 /** `open` are the failing requirements whose labels may still be added. */
@@ -119,9 +131,13 @@ function maySelectSomething(
 ): boolean {
   const requirements = selection.requirements.filter((each) => !open.includes(each));
   const query = { ...selection, requirements };
+  const isInNamespace = ({ path, object }: IndexedObject): boolean =>
+    search.builtNamespaces(path, object.namespace).includes(selection.namespace ?? '\n');
   // The near miss in another environment says nothing about this one.
   const counts = (entry: IndexedObject): boolean =>
-    !isSameObject(entry.object, miss.entry.object) || search.distance(entry) <= miss.distance;
+    !isSameObject(entry.object, miss.entry.object) ||
+    search.distance(entry) <= miss.distance ||
+    (isInNamespace(entry) && !isInNamespace(miss.entry));
   const isExplained = open.length > 0 && open.length === miss.failing.length;
   return (
     isExplained ||
@@ -144,7 +160,7 @@ function isOnlyTypos({ failing, entry }: NearMiss): boolean {
 
 /** Databases and other clustered programs label their own Pods with their current role. */
 function isSetWhileRunning({ key, values }: SelectorRequirement, object: ObjectSummary): boolean {
-  if (object.role !== 'pods' || object.labels.has(key)) return false;
+  if (object.role !== 'pods' || object.labels.has(key) || object.formerLabels?.has(key)) return false;
   if (ISTIO_LABEL.test(key)) return true;
   if (object.kind === 'DeploymentConfig' && /^deployment(?:config)?$/.test(key)) return true;
   return /active|leader|primary|master/i.test(key) || values.some((value) => ROLES.test(value));
@@ -162,7 +178,7 @@ function mayComeFromElsewhere(
   selection: ObjectSelection,
   miss: NearMiss,
 ): boolean {
-  if (miss.entry === owner) return false;
+  if (miss.entry === owner || wasSelected(selection, miss.entry.object)) return false;
   const { requirements, matchNames } = selection;
   const { namespace } = miss.entry.object;
   const isElsewhere = namespace !== undefined && matchNames?.names.includes(namespace) === false;

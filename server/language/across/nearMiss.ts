@@ -45,16 +45,18 @@ export function findNearMiss(
   });
   const isFar = ({ distance }: NearMiss): number => Number(distance === Distance.far);
   const convinces = (miss: NearMiss): boolean => isConvincing(search, owner, selection, miss);
-  const meant = misses
-    .sort((a, b) => isFar(a) - isFar(b) || a.likeness - b.likeness || a.distance - b.distance)
-    .find(convinces);
-  if (meant === undefined || wasSelected(selection, meant.entry.object)) return meant;
+  misses.sort((a, b) => isFar(a) - isFar(b) || a.likeness - b.likeness || a.distance - b.distance);
+  const lost = misses.find((miss) => wasSelected(selection, miss.entry.object) && convinces(miss));
+  const meant = lost ?? misses.find(convinces);
+  if (meant === undefined || lost) return meant;
   const limit = countDifferences(meant);
-  const closest = misses
+  const closer = misses
     .filter((miss) => isFar(miss) <= isFar(meant) && countDifferences(miss) < limit)
-    .sort((a, b) => countDifferences(a) - countDifferences(b))
-    .find(convinces);
-  return closest ? { ...closest, bestLikeness: meant.likeness } : meant;
+    .sort((a, b) => countDifferences(a) - countDifferences(b));
+  const closest = closer.find(convinces);
+  if (closest) return { ...closest, bestLikeness: meant.likeness };
+  // A mere neighbor is not meant if another object has more of the labels.
+  return meant.likeness === Likeness.file && closer.length > 0 ? undefined : meant;
 }
 
 /** A typo counts as half a difference, and another namespace as one. */
@@ -169,11 +171,16 @@ function isConvincing(
       return true;
   }
   if (goesByLabels(selection)) {
-    const isThere = entry.object.namespace === selection.namespace;
-    if (likeness > Likeness.spelling || (selection.namesNamespace && !isThere)) return false;
+    const built = search.builtNamespaces(entry.path, entry.object.namespace);
+    const isThere =
+      entry.object.namespace === selection.namespace || built.includes(selection.namespace ?? '\n');
+    const isAlike = likeness <= Likeness.spelling || hasLabelTooMany(selection, miss);
+    if (!isAlike || (selection.namesNamespace && !isThere)) return false;
     // Policies and Namespaces often have folders of their own.
     const isPlaced = selection.target === 'namespaces' || (isThere && !!selection.namespace);
     if (isPlaced) return failing.length > 0;
+    if (likeness > Likeness.spelling)
+      return distance < Distance.far && search.mayShareNamespace(selection.namespace, entry);
   }
   // Budgets, Services and monitors are rarely meant for a Job.
   if (isJob(entry.object.kind) && likeness > Likeness.spelling) return false;
@@ -189,7 +196,8 @@ function isConvincing(
   return distance <= Distance.folder && !isTaken(search, selection, entry);
 }
 
-function wasSelected({ requirements }: ObjectSelection, object: ObjectSummary): boolean {
+/** Whether the object matched before the user changed its labels. */
+export function wasSelected({ requirements }: ObjectSelection, object: ObjectSummary): boolean {
   const labels = object.formerLabels;
   return labels !== undefined && requirements.every((each) => isMet(each, { labels }));
 }
@@ -210,6 +218,18 @@ function hasUnwantedValue(search: Search, selection: ObjectSelection, miss: Near
         requirements.some((each) => each.key === key),
       ),
   );
+}
+
+/** Whether the selector names a workload's application, and asks for one key that its Pods lack. */
+function hasLabelTooMany({ requirements }: ObjectSelection, miss: NearMiss): boolean {
+  const { kind, role, labels, selectorKeys } = miss.entry.object;
+  const [extra, ...others] = miss.failing;
+  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key)) return false;
+  const met = requirements.filter((each) => wantedValues(each).length > 0 && isMet(each, { labels }));
+  const keys = met.map(({ key }) => key);
+  const isNamed =
+    keys.some((key) => NAME_KEYS.test(key)) || selectorKeys?.every((key) => keys.includes(key));
+  return role === 'pods' && !isJob(kind) && met.length > 0 && isNamed === true;
 }
 
 const OWN_DOMAIN = /(?<!kubernetes\.io)\//;

@@ -166,6 +166,7 @@ export class ObjectIndex {
     for (const [key, value] of labels) keys.push(`${role} label ${key}=${value}`);
     for (const key of object.addedKeys ?? []) keys.push(`adds ${key}`);
     if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
+    if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
     if (object.movedFolders !== undefined) keys.push('moves');
     for (const selection of selections) {
       const { purpose } = selection;

@@ -1,7 +1,7 @@
 /** What is special about the selectors of NetworkPolicies. */
 import { dirname, relative } from 'node:path';
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import type { ObjectSelection } from '../manifest/summary';
+import { wantedValues, type ObjectSelection } from '../manifest/summary';
 import type { SelectorRequirement } from '../model';
 import type { IndexedObject } from './objectIndex';
 import { describeEntry } from './places';
@@ -56,6 +56,42 @@ export function checkOuterPeer(
     }
   }
   return [];
+}
+
+/** Reports a `podSelector` that one dash too many has parted from its `namespaceSelector`. */
+export function checkSeparatePeers(
+  search: Search,
+  policy: IndexedObject,
+  peer: ObjectSelection,
+): Diagnostic[] {
+  const { namespacesBeside, requirements, anchor } = peer;
+  if (namespacesBeside === undefined || !peer.isComplete) return [];
+  const own = search.builtNamespaces(policy.path, policy.object.namespace);
+  const named = namespacesBeside.flatMap(wantedValues);
+  const values = requirements.flatMap(wantedValues);
+  // A label such as `db-client: "true"` is for Pods that opt in later.
+  if (own.some((name) => named.includes(name)) || values.length === 0 || values.includes('true'))
+    return [];
+  const anywhere = { ...peer, namespace: undefined };
+  const matches = [
+    ...take(search.matches(anywhere, Distance.far), MAX_PEERS),
+    ...take(search.uncertainMatches(peer), MAX_PEERS),
+    ...take(search.labelledMatches(peer, requirements[0]?.key), MAX_PEERS),
+  ];
+  if (matches.some((each) => search.mayBeBuiltIn(own, each))) return [];
+  const isOfThere =
+    matches.some((each) => search.mayBeBuiltIn(named, each)) ||
+    values.some((value) => named.includes(value) || value === 'kube-dns');
+  if (!isOfThere && !areAllPodsKnown(search, policy)) return [];
+  const message = `As a peer of its own, this podSelector looks only in the policy's namespace, where no known Pod matches, and the namespaceSelector beside it allows all Pods of its namespaces. If both must hold, make them one peer: remove the dash between them.`;
+  return [diagnostic('separate-peers', message, anchor)];
+}
+
+/** Whether the policy's own Pods are in files near it, and nothing there creates others. */
+function areAllPodsKnown(search: Search, { object }: IndexedObject): boolean {
+  const own = object.selections.find(({ purpose }) => purpose === 'policy');
+  const hasOthers = ['operator', 'unread'].some((role) => some(search.scan([search.near(role)])));
+  return own !== undefined && !hasOthers && some(search.matches(own, Distance.kustomization));
 }
 
 /** What goes wrong for the object that a selector misses. */

@@ -22,6 +22,7 @@ import {
   type LabelEntry,
 } from './checkLabels';
 import { checkEmptyValues } from './checkEmptyValues';
+import { ciliumSelector } from './ciliumSelector';
 import { checkIndentation } from './checkIndentation';
 import { checkType, type ValueType, checkString } from './checkType';
 import { checkMatchLabelKeys } from './checkMatchLabelKeys';
@@ -204,7 +205,8 @@ export class FieldChecker {
     const { isTyped = false, hasWildcards = false, isUnchecked = false } = rule.options;
     const goField = goFieldPath(this.object, path, holder);
     const isSelector = rule.form !== 'labels';
-    return { isTyped, hasWildcards, isUnchecked, isSelector, path: shown, goField };
+    const isCilium = rule.options.isCilium === true;
+    return { isTyped, hasWildcards, isCilium, isUnchecked, isSelector, path: shown, goField };
   }
 
   private parseMap(field: ManifestSelectorField): ParsedSelector {
@@ -311,7 +313,8 @@ export class FieldChecker {
     }
     const goField = goFieldPath(this.object, path, holder);
     const { hasWildcards = false, isUnchecked = false, isLenient = false } = field.rule.options;
-    const rules = { kind, path, goField, hasWildcards, isUnchecked, isLenient };
+    const isCilium = field.rule.options.isCilium === true;
+    const rules = { kind, path, goField, hasWildcards, isCilium, isUnchecked, isLenient };
     deprecatedExpressions(this.collector, this.object, field, list, path);
     return parseExpressions(this.collector, list, rules);
   }
@@ -342,7 +345,8 @@ export class FieldChecker {
     }
     checkGeneratedSelector(collector, field, read);
     const form = rule.form === 'map' ? 'map' : rule.form === 'requirements' ? 'terms' : 'object';
-    this.addSelector(field, form, [read], emptyMeaning(field));
+    if (rule.options.isCilium) collector.addSelector(ciliumSelector(this.tree, object, field, read));
+    else this.addSelector(field, form, [read], emptyMeaning(field));
   }
 
   private addSelector(

@@ -58,6 +58,27 @@ export function checkVersionLabels(
   }
 }
 
+/** Upstream: `ValidateStatefulSetUpdate` refuses any change of `volumeClaimTemplates`. */
+export function checkClaimLabels(
+  collector: DiagnosticCollector,
+  { resource, value }: KubeObject,
+  { text }: LintDocument,
+): void {
+  if (resource !== 'statefulsets.apps') return;
+  const { tree } = collector;
+  const name = tree.fieldAt(value, 'metadata.name');
+  const entries = tree
+    .itemsAt(value, 'spec.volumeClaimTemplates')
+    .flatMap((claim) => tree.fieldAt(claim, 'metadata.labels') ?? [])
+    .flatMap((labels) => tree.entries(labels));
+  for (const entry of entries) {
+    const key = String(entry.key.value);
+    if (!isReleaseLabel(key, written(text, entry), name && written(text, name))) continue;
+    const message = `Keep the label ${key} out of volumeClaimTemplates: the next release changes it, and the API server refuses that update. Like the selector, this field cannot change. ${CHANGE_SELECTOR}`;
+    collector.addForLabel(key, entry.keySpan, 'version-in-claim', message);
+  }
+}
+
 /** The labels of a workload's selector, or those that a kustomization adds to all selectors. */
 function immutableSelectors(tree: YamlTree, { resource, value }: KubeObject): YamlEntry[] {
   const at = (from: YamlValue, path: string): YamlEntry[] =>

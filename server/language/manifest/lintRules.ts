@@ -2,7 +2,7 @@ import { checkSelectorFields } from './checkField';
 import { checkKind, checkUnrecognizedObject } from './checkKind';
 import { checkMissingSelector } from './checkTemplateLabels';
 import { checkTextSelectors } from './checkTextSelectors';
-import { checkVersionLabels } from './checkVersionLabels';
+import { checkClaimLabels, checkVersionLabels } from './checkVersionLabels';
 import { checkStraySelectors } from './straySelectors';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
@@ -13,7 +13,7 @@ export const OBJECT_RULES: readonly ((
   collector: DiagnosticCollector,
   object: KubeObject,
   document: LintDocument,
-) => void)[] = [checkKind, checkMissingSelector, checkSelectorFields, checkVersionLabels];
+) => void)[] = [checkKind, checkMissingSelector, checkSelectorFields, checkVersionLabels, checkClaimLabels];
 
 /** They run once, after all objects. Of two diagnostics with one code and span, the first stays. */
 export const DOCUMENT_RULES = [checkUnrecognizedObject, checkStraySelectors, checkTextSelectors];

@@ -43,12 +43,13 @@ class SelectionReader {
     this.traffic = isPolicy ? this.readTraffic() : undefined;
   }
 
-  /** The selectors whose rows have a purpose. */
+  /** The selectors whose rows have a purpose, and a workload's own. */
   fromTable(): ObjectSelection[] {
     const found: ObjectSelection[] = [];
     visitSelectorFields(this.tree, this.object.selectorFields, this.object.value, {
       visitField: (field) => {
-        const { purpose, effect } = field.rule.options;
+        const { effect, hasTemplate } = field.rule.options;
+        const purpose = hasTemplate ? 'workload' : field.rule.options.purpose;
         const plain = purpose && this.selection(purpose, field);
         const selection = plain && this.withDetails(plain, field);
         if (selection) found.push(effect === undefined ? selection : { ...selection, effect });
@@ -134,7 +135,8 @@ class SelectionReader {
     const isOuter = peer.namespace !== undefined && peer.namespace !== this.object.namespace;
     if (isOuter) return { ...peer, namesNamespace: true };
     const entry = this.tree.field(parent, 'namespaceSelector');
-    if (entry === undefined || peer.target !== 'pods') return peer;
+    if (this.traffic === undefined || peer.target !== 'pods') return peer;
+    if (entry === undefined) return { ...peer, ...this.namespacesBeside(path) };
     const namespaces = this.selection('peer', { value: entry, anchor: entry.keySpan });
     const [first, ...others] = (namespaces?.requirements ?? []).flatMap((each) =>
       each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : [],
@@ -142,6 +144,18 @@ class SelectionReader {
     const namespace = others.length > 0 ? undefined : first;
     if (this.tree.field(value, 'matchLabels')) this.outerPeers.push({ ...peer, namespace });
     return namespace === undefined ? undefined : { ...peer, namespace, namesNamespace: true };
+  }
+
+  /** Reads the peer before the one at `path`, or the other one of two. */
+  private namespacesBeside(path: string): Pick<ObjectSelection, 'namespacesBeside'> {
+    const { tree } = this;
+    const [, rules = '', rule, side = '', at] = /^(.*)\[(\d+)\]\.(\w+)\[(\d+)\]/.exec(path) ?? [];
+    const parent = this.items(rules)[Number(rule)];
+    const peers = parent ? tree.itemsAt(parent, side) : [];
+    const other = peers[at === '0' && peers.length === 2 ? 1 : Number(at) - 1];
+    const entry = other && tree.lacks(other, 'podSelector') && tree.field(other, 'namespaceSelector');
+    const selector = entry && this.byAnchor.get(entry.keySpan.start);
+    return selector ? { namespacesBeside: selector.requirements } : {};
   }
 
   private items(path: string): YamlValue[] {

@@ -14,6 +14,7 @@
  */
 
 const CUTS = 'The policy cuts the traffic that this peer should allow.';
+const LETS_PASS = 'The policy does not block the traffic that this peer should deny.';
 const NOT_SCRAPED = 'It collects no metrics.';
 const NOT_IN_PROXIES = 'Their proxies do not get its settings.';
 
@@ -265,6 +266,12 @@ networking.istio.io EnvoyFilter
 networking.istio.io ServiceEntry
   spec.workloadSelector members - - members=labels
   spec.workloadSelector.labels map pods@own all/all
+cilium.io CiliumNetworkPolicy
+  spec +ciliumRule
+  specs[] +ciliumRule
+cilium.io CiliumClusterwideNetworkPolicy
+  spec +ciliumRule@all
+  specs[] +ciliumRule@all
 operator.victoriametrics.com VMServiceScrape
   spec.selector object services@own all/all unchecked namespaceFields=namespaceSelector.any,namespaceSelector.matchNames => monitor: ${NOT_SCRAPED}
 operator.victoriametrics.com VMPodScrape
@@ -314,6 +321,19 @@ generator
 istioSelector
   . members - - members=matchLabels
   matchLabels map pods@own all/all => policy: ${NOT_IN_PROXIES}
+ciliumRule
+  endpointSelector object pods@own all/unknown cilium => policy: The policy neither allows nor blocks any traffic.
+  nodeSelector object nodes all/unknown cilium
+  ingress[].fromEndpoints[] object pods@own all/unknown cilium => peer: ${CUTS}
+  ingress[].fromNodes[] object nodes all/unknown cilium
+  egress[].toEndpoints[] object pods@own all/unknown cilium => peer: ${CUTS}
+  egress[].toNodes[] object nodes all/unknown cilium
+  egress[].toServices[].k8sServiceSelector.selector object services all/unknown cilium => peer: ${CUTS}
+  ingressDeny[].fromEndpoints[] object pods@own all/unknown cilium => peer: ${LETS_PASS}
+  ingressDeny[].fromNodes[] object nodes all/unknown cilium
+  egressDeny[].toEndpoints[] object pods@own all/unknown cilium => peer: ${LETS_PASS}
+  egressDeny[].toNodes[] object nodes all/unknown cilium
+  egressDeny[].toServices[].k8sServiceSelector.selector object services all/unknown cilium => peer: ${LETS_PASS}
 kyvernoMatch
   resources +kyvernoResources
   any[].resources +kyvernoResources

@@ -17,6 +17,7 @@ import {
 import { LABEL_SELECTOR_MEMBERS, unknownFieldText } from './unknownFields';
 import type { LintDocument } from './lintDocument';
 import { FieldChecker } from './checkField';
+import { checkWellKnownKeys } from './checkWellKnownKeys';
 
 export function checkStraySelectors(
   collector: DiagnosticCollector,
@@ -26,9 +27,11 @@ export function checkStraySelectors(
     if (object.isBuiltIn && isInTable(object)) reportMisplacedFields(collector, object);
     else if (object.resource === undefined && HAS_SELECTOR_SHAPE.test(collector.tree.text)) {
       const checker = new FieldChecker(collector, object, fields);
+      const before = collector.selectors.length;
       collector.guess(() => {
         for (const field of findSelectorsByShape(collector.tree, object)) checker.check(field);
       });
+      checkWellKnownKeys(collector, collector.selectors.slice(before));
     }
   }
 }

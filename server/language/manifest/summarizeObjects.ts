@@ -46,7 +46,9 @@ export function summarizeObject(
     .flatMap((path) => tree.fieldAt(value, path) ?? [])
     .flatMap((map) => tree.entries(map).map(({ key }) => String(key.value)));
   const moved = object.isBuiltIn ? [] : readMovedFolders(tree, value, kind);
-  if (role === 'other' && [...selections, ...addedKeys, ...moved].length === 0) return undefined;
+  const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
+  const isNeeded = role !== 'other' || scales || [...selections, ...addedKeys, ...moved].length > 0;
+  if (!isNeeded) return undefined;
   const name = untemplatedTextAt(tree, value, 'metadata.name');
   const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
@@ -61,6 +63,7 @@ export function summarizeObject(
     selections,
     ...(outerPeers.length > 0 && { outerPeers }),
     ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
+    ...(scales && { scales }),
     ...(ports.length > 0 && { ports }),
     ...summarizePorts(tree, value, kind),
     ...(addedKeys.length > 0 && { addedKeys }),
@@ -82,6 +85,15 @@ function readPorts(tree: YamlTree, value: YamlValue, kind: string): string[] {
   const [list, name] = kind === 'Service' ? ['spec.ports', 'name'] : ['spec.endpoints', 'port'];
   const items = tree.itemsAt(value, list).slice(0, MAX_PORTS);
   return items.flatMap((item) => untemplatedTextAt(tree, item, name) ?? []);
+}
+
+/** Undefined if no metric is an average over the Pods. Without any, the autoscaler uses their CPU. */
+function readScaled(tree: YamlTree, value: YamlValue): DocumentObject['scales'] {
+  const kind = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.kind');
+  const name = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.name');
+  const types = tree.itemsAt(value, 'spec.metrics').map((at) => untemplatedTextAt(tree, at, 'type'));
+  const isAverage = types.length === 0 || types.some((type) => /Resource|Pods/.test(type ?? ''));
+  return kind && name && isAverage ? { kind, name } : undefined;
 }
 
 /** The keys of a workload's own selector, or else all keys. */

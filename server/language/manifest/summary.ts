@@ -29,7 +29,7 @@ export function isTarget(resource: string | undefined): resource is Target {
 export type ObjectRole = Target | 'operator' | 'unread' | 'other';
 
 export interface ObjectSelection {
-  readonly purpose: Purpose | 'antiAffinity' | 'namespaceName';
+  readonly purpose: Purpose | 'workload' | 'antiAffinity' | 'namespaceName';
   /** A sentence about what goes wrong if it misses. */
   readonly effect?: string;
   readonly target: Target;
@@ -43,6 +43,8 @@ export interface ObjectSelection {
   readonly traffic?: { readonly restricts: readonly string[]; readonly allows: readonly string[] };
   /** A peer that names its namespace, which no kustomization replaces. */
   readonly namesNamespace?: boolean;
+  /** For a peer with only a `podSelector`: the requirements of a `namespaceSelector` that is alone beside it. */
+  readonly namespacesBeside?: readonly SelectorRequirement[];
   /** A budget with a percentage or `maxUnavailable`, which asks each Pod's controller for its replicas. */
   readonly needsScale?: boolean;
   /** The only namespaces in which a monitor looks. */
@@ -87,6 +89,8 @@ export interface DocumentObject {
   /** The ports that a workload declares, or a Service or ServiceMonitor uses. Absent if unknown. */
   readonly podPorts?: readonly Port[];
   readonly isHeadless?: boolean;
+  /** The workload that an autoscaler scales by an average over its Pods. */
+  readonly scales?: { readonly kind: string; readonly name: string };
   /** A Helm hook that runs only before the installation, or at its removal. */
   readonly isIdleHook?: boolean;
   /** Label keys that Flux or Argo CD adds to the Namespaces that this object applies. */

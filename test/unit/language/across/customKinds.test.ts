@@ -1,8 +1,78 @@
 import { describe, expect, it } from 'vitest';
+import { openDocument } from '../../../../server/language/openDocument';
 import { codes, deployment, messages, object } from './support';
 
 const OVEN = deployment('oven, namespace: bakery', 'app: oven');
 const withOven = (text: string): string[] => codes({ 'a.yaml': text, 'oven.yaml': OVEN });
+
+describe('a Cilium policy', () => {
+  const policy = (spec: string, name = 'rules, namespace: shop'): string =>
+    object('cilium.io/v2', 'CiliumNetworkPolicy', name, spec);
+  const from = (labels: string): string =>
+    policy(`endpointSelector: {}, ingress: [{fromEndpoints: [{matchLabels: {${labels}}}]}]`);
+  const own = (selector: string): string =>
+    policy(`endpointSelector: {${selector}}`, 'oven, namespace: bakery');
+  const IN_BAKERY = '"k8s:io.kubernetes.pod.namespace": bakery';
+
+  it.each([
+    ['the source k8s', (app: string) => own(`matchLabels: {"k8s:app": ${app}}`)],
+    ['the source any', (app: string) => own(`matchLabels: {"any:app": ${app}}`)],
+    [
+      'a source in an expression',
+      (app: string) => own(`matchExpressions: [{key: "k8s:app", operator: In, values: [${app}]}]`),
+    ],
+    [
+      'a service account',
+      (app: string) => own(`matchLabels: {app: ${app}, io.cilium.k8s.policy.serviceaccount: a}`),
+    ],
+    [
+      'a namespace that Cilium ignores',
+      (app: string) => own(`matchLabels: {app: ${app}, io.kubernetes.pod.namespace: shop}`),
+    ],
+    ['a peer in a named namespace', (app: string) => from(`app: ${app}, ${IN_BAKERY}`)],
+    [
+      'a peer in labelled namespaces',
+      (app: string) => from(`app: ${app}, io.cilium.k8s.namespace.labels.team: bakers`),
+    ],
+    [
+      'no namespace',
+      (app: string) =>
+        object(
+          'cilium.io/v2',
+          'CiliumClusterwideNetworkPolicy',
+          'all',
+          `endpointSelector: {matchLabels: {app: ${app}, ${IN_BAKERY}}}`,
+        ),
+    ],
+  ])('gets a warning only for a typo, with %s', (_, write) => {
+    expect(withOven(write('oven'))).toEqual([]);
+    expect(withOven(write('ovne'))).toEqual(['selects-no-pod']);
+  });
+
+  it.each([
+    ['a reserved label', own('matchLabels: {"reserved:init": ""}')],
+    ['a peer in its own namespace', from('app: ovne')],
+    ['a peer in a third namespace', from('app: ovne, io.kubernetes.pod.namespace: mill')],
+    ['another cluster', from(`app: ovne, ${IN_BAKERY}, io.cilium.k8s.policy.cluster: east`)],
+    ['a templated namespace', own('matchLabels: {app: oven, io.kubernetes.pod.namespace: $NS}')],
+  ])('gets no warning for %s', (_, text) => {
+    expect(withOven(text)).toEqual([]);
+  });
+
+  it('gets a warning, not an error, for an invalid key after its source', () => {
+    expect(withOven(own('matchLabels: {"k8s:my app": oven}'))).toEqual(['contradiction']);
+  });
+
+  it.each([
+    [`"k8s:app": oven, ${IN_BAKERY}`, 'bakery', 'app=oven'],
+    ['app: oven, io.cilium.k8s.policy.serviceaccount: a', 'shop', undefined],
+    ['app: oven, io.cilium.k8s.namespace.labels.team: a', undefined, undefined],
+  ])('lists the Pods of the peer %s only if labels say it all', (labels, namespace, text) => {
+    const opened = openDocument({ uri: 'a.yaml', languageId: '', text: from(labels) });
+    const { target, alternatives } = opened!.analyze().selectors.at(-1)!;
+    expect([target.namespace, alternatives?.[0]?.labels]).toEqual([namespace, text]);
+  });
+});
 
 describe('an Istio policy', () => {
   const policy = (namespace: string, labels: string, kind = 'AuthorizationPolicy'): string =>

@@ -6,13 +6,18 @@ import { openDocument } from '../../../../server/language/openDocument';
 
 export type Files = Readonly<Record<string, string>>;
 
-/** The diagnostics of all files, which see each other. */
-export function check(files: Files): Diagnostic[] {
+/** The diagnostics of all files, which see each other. `former` has the labels before an edit, by name. */
+export function check(files: Files, former: Record<string, Record<string, string>> = {}): Diagnostic[] {
   const index = new ObjectIndex();
   const analyzed = Object.entries(files).map(([file, text]) => {
     const path = resolve('/repo', file);
     const analysis = openDocument({ uri: path, languageId: '', text })!.analyze();
-    index.set(path, analysis.summary);
+    const { summary } = analysis;
+    const objects = (summary?.objects ?? []).map((each) => {
+      const labels = former[each.name ?? ''];
+      return labels ? { ...each, formerLabels: new Map(Object.entries(labels)) } : each;
+    });
+    index.set(path, summary && { ...summary, objects });
     return { path, analysis };
   });
   return analyzed.flatMap(

@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import { CHANGE_SELECTOR } from '../../../../server/language/manifest/changeSelector';
+import { check, codes, deployment, object } from './support';
+
+const WIDE = deployment('mail', 'app: shop');
+const NARROW = deployment('till', 'app: shop, part: till');
+const JOB = object('batch/v1', 'Job', 'load', 'template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: a}]}}');
+
+const autoscaler = (name: string, more = '', metadata = 'scaler'): string =>
+  object('autoscaling/v2', 'HorizontalPodAutoscaler', metadata, `scaleTargetRef: {kind: Deployment, name: ${name}}${more}`);
+
+describe("a workload whose selector matches another's Pods", () => {
+  it('gets a remark with the safe steps, and the other gets none', () => {
+    const found = check({ 'a.yaml': WIDE, 'b.yaml': NARROW });
+    expect(found.map(({ code }) => code)).toEqual(['overlapping-workloads']);
+    expect(found[0]!.message).toContain('Deployment till');
+    expect(found[0]!.message).toContain(CHANGE_SELECTOR);
+  });
+
+  it.each([
+    ['by default', autoscaler('mail'), 'autoscaler-counts-others'],
+    ['by CPU', autoscaler('mail', ', metrics: [{type: Resource}]'), 'autoscaler-counts-others'],
+    ['by a queue', autoscaler('mail', ', metrics: [{type: External}]'), 'overlapping-workloads'],
+    ['the other workload', autoscaler('till'), 'overlapping-workloads'],
+  ])('beside an autoscaler that scales %s', (_, scaler, code) => {
+    expect(codes({ 'a.yaml': WIDE + NARROW, 'b.yaml': scaler })).toEqual([code]);
+  });
+
+  it('gets only a remark if the autoscaler is in another namespace', () => {
+    const text = (WIDE + NARROW).replaceAll(/name: (mail|till)/g, '$&, namespace: a');
+    const scaler = autoscaler('mail', '', 'scaler, namespace: b');
+    expect(codes({ 'a.yaml': text + scaler })).toEqual(['overlapping-workloads']);
+  });
+
+  it('is reported for a Job only if it is autoscaled', () => {
+    expect(codes({ 'a.yaml': WIDE + JOB })).toEqual([]);
+    expect(codes({ 'a.yaml': WIDE + JOB + autoscaler('mail') })).toEqual(['autoscaler-counts-others']);
+  });
+
+  it.each([
+    ['in another folder', { 'a/a.yaml': WIDE, 'b/b.yaml': NARROW }],
+    ['a copy of it', { 'a.yaml': WIDE, 'b.yaml': WIDE }],
+    ['in another namespace', { 'a.yaml': deployment('a, namespace: a', 'x: z') + deployment('b, namespace: b', 'x: z') }],
+  ])('is not reported if the other is %s', (_, files) => {
+    expect(codes(files)).toEqual([]);
+  });
+
+  it('is not reported if a template chooses one of the two', () => {
+    const guarded = (text: string): string => text.replace('---\n', '{{- if .Values.x }}\n') + '{{- end }}\n';
+    expect(codes({ 'a.yaml': guarded(WIDE), 'b.yaml': guarded(NARROW) })).toEqual([]);
+    expect(codes({ 'a.yaml': WIDE, 'b.yaml': guarded(NARROW) })).toEqual(['overlapping-workloads']);
+  });
+});
