@@ -392,7 +392,7 @@ describe('a version in a selector', () => {
   const chart = (version: string): string => `app: cart, helm.sh/chart: cart-${version}`;
   /** Only the Pods have the version. */
   const running = (name: string, labels: string): string =>
-    workload(name, labels).replace(labels, labels.split(',')[0]!);
+    workload(name, labels.replace(',', `, own: ${name},`)).replace(/, app\.kub[^,}]*|, helm[^,}]*/, '');
   const [OLD, NEW] = [at('1.0.0'), at('2.0.0')];
 
   it.each([

@@ -37,7 +37,7 @@ describe("a label in a StatefulSet's volumeClaimTemplates", () => {
     ['books', 'app: books', []],
     ['books-1-2', 'version: "1.2"', []],
   ])('of %s, such as %s, gets %j', (name, label, expected) => {
-    const spec = `selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}}, volumeClaimTemplates: [{metadata: {labels: {${label}}}}]`;
+    const spec = `selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}},\n volumeClaimTemplates: [{metadata: {labels: {${label}}}}]`;
     expect(codes({ 'a.yaml': object('apps/v1', 'StatefulSet', name, spec) })).toEqual(expected);
   });
 });
