@@ -47,7 +47,7 @@ export const TEMPLATE = /^(?:charts\/[^/]+\/)*templates\//;
 const MAX_LINE_START = 200;
 
 export const isSelectorKey = ({ name, isCall }: Key): boolean =>
-  !isCall && /^(?:selector|(?:pod|label|namespace)Selector)$/.test(name);
+  !isCall && /^(?:selector|(?:pod|label|namespace|endpoint|workload)Selector)$/.test(name);
 
 /** The key with the rest of its line. */
 export const lineOf = (text: string, { start }: Key): string =>

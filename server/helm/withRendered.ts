@@ -23,7 +23,7 @@ export function withRendered(
       const same = diagnostics.find((found) => isSame(each, found));
       if (same !== undefined) return worded(each, same.switches);
       // Only the template shows that a label's value is a version.
-      if (each.code === 'version-in-selector') return each;
+      if (each.code === 'version-in-selector' || each.code === 'version-in-claim') return each;
       if (judged.some((part) => contains(part, each.span.start))) return [];
       if (!isError(each)) return each;
       const message = shownMessage(each, text);

@@ -36,7 +36,8 @@ export function areAppliedTogether(
     const isUnchanged = used.every((each) => {
       const changes = overlays.changesBy(each);
       if (mayPatch(changes)) return false;
-      const separates = changes.setsNamespace && !isMoved;
+      const narrows = above[0]?.has(each) && changes.labels.some((it) => it.isInSelectors);
+      const separates = (changes.setsNamespace && !isMoved) || narrows;
       return isShared(each) || !(separates || keys.some((key) => touchesKey(changes, key)));
     });
     return isUnchanged && (isOneNamespace || isMoved);

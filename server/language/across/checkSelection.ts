@@ -3,7 +3,14 @@ import { labelSelectorOf, type Span } from '../../kube/selectors';
 import { diagnostic, type CodeAction, type Diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { findTypo, misspelledLabel, replaceFix } from '../selectors/typos';
-import { findNearMiss, isInSelectorOf, isTypo, Likeness, wasSelected, type NearMiss } from './nearMiss';
+import {
+  findNearMiss,
+  isInSelectorOf,
+  isTypo,
+  Likeness,
+  wasSelected,
+  type NearMiss,
+} from './nearMiss';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEffect, mayLabelNamespace } from './policies';
 import { describeEntry, relatedTo } from './places';
@@ -116,7 +123,8 @@ function isTrackingLabel(
   { key, values }: SelectorRequirement,
   { role }: ObjectSummary,
 ): boolean {
-  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key)) return false;
+  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key))
+    return false;
   const named = search.named('operator', values[0], Distance.far);
   return some(named, ({ object }) => object.kind === 'Application');
 }
@@ -160,7 +168,8 @@ function isOnlyTypos({ failing, entry }: NearMiss): boolean {
 
 /** Databases and other clustered programs label their own Pods with their current role. */
 function isSetWhileRunning({ key, values }: SelectorRequirement, object: ObjectSummary): boolean {
-  if (object.role !== 'pods' || object.labels.has(key) || object.formerLabels?.has(key)) return false;
+  if (object.role !== 'pods' || object.labels.has(key) || object.formerLabels?.has(key))
+    return false;
   if (ISTIO_LABEL.test(key)) return true;
   if (object.kind === 'DeploymentConfig' && /^deployment(?:config)?$/.test(key)) return true;
   return /active|leader|primary|master/i.test(key) || values.some((value) => ROLES.test(value));

@@ -79,7 +79,11 @@ export function unmetSelectors({ selectors, summary }: DocumentAnalysis): Select
 /** `checkSelection` judges these selectors, and knows what patches and operators may add. */
 function judgedAnchors(objects: readonly ObjectSummary[]): Set<number> {
   return new Set(
-    objects.flatMap(({ selections, offset }) => selections.flatMap(({ purpose, anchor }) => (purpose === 'workload' ? [] : anchor.start + offset))),
+    objects.flatMap(({ selections, offset }) =>
+      selections.flatMap(({ purpose, anchor }) =>
+        purpose === 'workload' ? [] : anchor.start + offset,
+      ),
+    ),
   );
 }
 

@@ -224,8 +224,11 @@ function hasUnwantedValue(search: Search, selection: ObjectSelection, miss: Near
 function hasLabelTooMany({ requirements }: ObjectSelection, miss: NearMiss): boolean {
   const { kind, role, labels, selectorKeys } = miss.entry.object;
   const [extra, ...others] = miss.failing;
-  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key)) return false;
-  const met = requirements.filter((each) => wantedValues(each).length > 0 && isMet(each, { labels }));
+  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key))
+    return false;
+  const met = requirements.filter(
+    (each) => wantedValues(each).length > 0 && isMet(each, { labels }),
+  );
   const keys = met.map(({ key }) => key);
   const isNamed =
     keys.some((key) => NAME_KEYS.test(key)) || selectorKeys?.every((key) => keys.includes(key));

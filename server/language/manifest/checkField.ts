@@ -345,7 +345,8 @@ export class FieldChecker {
     }
     checkGeneratedSelector(collector, field, read);
     const form = rule.form === 'map' ? 'map' : rule.form === 'requirements' ? 'terms' : 'object';
-    if (rule.options.isCilium) collector.addSelector(ciliumSelector(this.tree, object, field, read));
+    if (rule.options.isCilium)
+      collector.addSelector(ciliumSelector(this.tree, object, field, read));
     else this.addSelector(field, form, [read], emptyMeaning(field));
   }
 

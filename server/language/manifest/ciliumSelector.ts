@@ -42,7 +42,8 @@ export function ciliumSelector(
     anchor: field.anchor,
     target: isForeign ? { resource: undefined, namespace: undefined } : target,
     requirements,
-    alternatives: isExact && !isForeign ? alternatives([{ requirements, isComplete }], 'all') : undefined,
+    alternatives:
+      isExact && !isForeign ? alternatives([{ requirements, isComplete }], 'all') : undefined,
     isComplete,
     emptyMeaning: field.rule.emptyMeaning,
   };

@@ -13,7 +13,13 @@ export const OBJECT_RULES: readonly ((
   collector: DiagnosticCollector,
   object: KubeObject,
   document: LintDocument,
-) => void)[] = [checkKind, checkMissingSelector, checkSelectorFields, checkVersionLabels, checkClaimLabels];
+) => void)[] = [
+  checkKind,
+  checkMissingSelector,
+  checkSelectorFields,
+  checkVersionLabels,
+  checkClaimLabels,
+];
 
 /** They run once, after all objects. Of two diagnostics with one code and span, the first stays. */
 export const DOCUMENT_RULES = [checkUnrecognizedObject, checkStraySelectors, checkTextSelectors];

@@ -153,7 +153,8 @@ class SelectionReader {
     const parent = this.items(rules)[Number(rule)];
     const peers = parent ? tree.itemsAt(parent, side) : [];
     const other = peers[at === '0' && peers.length === 2 ? 1 : Number(at) - 1];
-    const entry = other && tree.lacks(other, 'podSelector') && tree.field(other, 'namespaceSelector');
+    const entry =
+      other && tree.lacks(other, 'podSelector') && tree.field(other, 'namespaceSelector');
     const selector = entry && this.byAnchor.get(entry.keySpan.start);
     return selector ? { namespacesBeside: selector.requirements } : {};
   }

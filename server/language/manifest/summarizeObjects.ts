@@ -91,7 +91,9 @@ function readPorts(tree: YamlTree, value: YamlValue, kind: string): string[] {
 function readScaled(tree: YamlTree, value: YamlValue): DocumentObject['scales'] {
   const kind = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.kind');
   const name = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.name');
-  const types = tree.itemsAt(value, 'spec.metrics').map((at) => untemplatedTextAt(tree, at, 'type'));
+  const types = tree
+    .itemsAt(value, 'spec.metrics')
+    .map((at) => untemplatedTextAt(tree, at, 'type'));
   const isAverage = types.length === 0 || types.some((type) => /Resource|Pods/.test(type ?? ''));
   return kind && name && isAverage ? { kind, name } : undefined;
 }

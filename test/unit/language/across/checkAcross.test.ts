@@ -29,7 +29,9 @@ function check(files: Files, index = new ObjectIndex()): (Diagnostic & { file: s
 
 const codes = (files: Files): string[] =>
   check(files)
-    .filter(({ code }) => code !== 'common-labels' && code !== 'empty-selector')
+    .filter(
+      ({ code }) => !['common-labels', 'empty-selector', 'overlapping-workloads'].includes(code),
+    )
     .map(({ file, code }) => `${file} ${code}`);
 
 /** `name` may go on with more metadata. */
@@ -392,7 +394,7 @@ describe('a version in a selector', () => {
   const chart = (version: string): string => `app: cart, helm.sh/chart: cart-${version}`;
   /** Only the Pods have the version. */
   const running = (name: string, labels: string): string =>
-    workload(name, labels.replace(',', `, own: ${name},`)).replace(/, app\.kub[^,}]*|, helm[^,}]*/, '');
+    workload(name, labels).replace(labels, labels.split(',')[0]!);
   const [OLD, NEW] = [at('1.0.0'), at('2.0.0')];
 
   it.each([
@@ -449,7 +451,7 @@ describe('a version in a selector', () => {
     ['a lone name ends in v2', 1, { 'a.yaml': service('cart', NEW) + running('cart-v2', NEW) }],
     ['a lone name ends in green', 1, { 'a.yaml': service('cart', NEW) + running('a-green', NEW) }],
   ])('is reported if %s', (_, count, files) => {
-    expect(check(files).map(({ code }) => code)).toEqual(
+    expect(codes(files).map((each) => each.split(' ')[1])).toEqual(
       new Array(count).fill('version-in-selector'),
     );
   });

@@ -4,10 +4,20 @@ import { check, codes, deployment, object } from './support';
 
 const WIDE = deployment('mail', 'app: shop');
 const NARROW = deployment('till', 'app: shop, part: till');
-const JOB = object('batch/v1', 'Job', 'load', 'template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: a}]}}');
+const JOB = object(
+  'batch/v1',
+  'Job',
+  'load',
+  'template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: a}]}}',
+);
 
 const autoscaler = (name: string, more = '', metadata = 'scaler'): string =>
-  object('autoscaling/v2', 'HorizontalPodAutoscaler', metadata, `scaleTargetRef: {kind: Deployment, name: ${name}}${more}`);
+  object(
+    'autoscaling/v2',
+    'HorizontalPodAutoscaler',
+    metadata,
+    `scaleTargetRef: {kind: Deployment, name: ${name}}${more}`,
+  );
 
 describe("a workload whose selector matches another's Pods", () => {
   it('gets a remark with the safe steps, and the other gets none', () => {
@@ -34,19 +44,36 @@ describe("a workload whose selector matches another's Pods", () => {
 
   it('is reported for a Job only if it is autoscaled', () => {
     expect(codes({ 'a.yaml': WIDE + JOB })).toEqual([]);
-    expect(codes({ 'a.yaml': WIDE + JOB + autoscaler('mail') })).toEqual(['autoscaler-counts-others']);
+    expect(codes({ 'a.yaml': WIDE + JOB + autoscaler('mail') })).toEqual([
+      'autoscaler-counts-others',
+    ]);
   });
 
   it.each([
     ['in another folder', { 'a/a.yaml': WIDE, 'b/b.yaml': NARROW }],
     ['a copy of it', { 'a.yaml': WIDE, 'b.yaml': WIDE }],
-    ['in another namespace', { 'a.yaml': deployment('a, namespace: a', 'x: z') + deployment('b, namespace: b', 'x: z') }],
+    [
+      'in another namespace',
+      { 'a.yaml': deployment('a, namespace: a', 'x: z') + deployment('b, namespace: b', 'x: z') },
+    ],
   ])('is not reported if the other is %s', (_, files) => {
     expect(codes(files)).toEqual([]);
   });
 
+  it('is not reported if its own kustomization adds a label to the selector', () => {
+    const files = (more: string) => ({
+      'kustomization.yaml': 'resources: [a, b.yaml]',
+      'a/kustomization.yaml': `resources: [a.yaml]\n${more}`,
+      'a/a.yaml': WIDE,
+      'b.yaml': NARROW,
+    });
+    expect(codes(files(''))).toEqual(['overlapping-workloads']);
+    expect(codes(files('labels: [{pairs: {part: mail}, includeSelectors: true}]'))).toEqual([]);
+  });
+
   it('is not reported if a template chooses one of the two', () => {
-    const guarded = (text: string): string => text.replace('---\n', '{{- if .Values.x }}\n') + '{{- end }}\n';
+    const guarded = (text: string): string =>
+      text.replace('---\n', '{{- if .Values.x }}\n') + '{{- end }}\n';
     expect(codes({ 'a.yaml': guarded(WIDE), 'b.yaml': guarded(NARROW) })).toEqual([]);
     expect(codes({ 'a.yaml': WIDE, 'b.yaml': guarded(NARROW) })).toEqual(['overlapping-workloads']);
   });

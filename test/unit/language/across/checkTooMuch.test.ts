@@ -22,7 +22,8 @@ function check(files: Files): Diagnostic[] {
   );
 }
 
-const codes = (files: Files): string[] => check(files).map(({ code }) => code);
+const codes = (files: Files): string[] =>
+  check(files).flatMap(({ code }) => (code === 'overlapping-workloads' ? [] : code));
 const message = (files: Files): string =>
   check(files)
     .map((each) => each.message)

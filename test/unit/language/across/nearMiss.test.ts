@@ -47,7 +47,9 @@ describe('a selector with a near miss beside it', () => {
       'install/b.yaml': deployment('shop, namespace: live', 'app: shop'),
     };
     expect(messages(files)).toEqual([]);
-    expect(messages({ ...files, 'install/b.yaml': deployment('shop', 'app: shop') })).toHaveLength(1);
+    expect(messages({ ...files, 'install/b.yaml': deployment('shop', 'app: shop') })).toHaveLength(
+      1,
+    );
   });
 
   it("is not reported for the label that Argo CD gives to an Application's objects", () => {
@@ -89,19 +91,32 @@ describe('a selector whose last match an edit took away', () => {
 
 describe('labels that a controller adds', () => {
   const workload = (version: string, kind: string, more = ''): string =>
-    object(version, kind, 'shop', `${more}template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: a}]}}`);
+    object(
+      version,
+      kind,
+      'shop',
+      `${more}template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: a}]}}`,
+    );
 
   it.each(['deployment', 'deploymentconfig'])('include %s for a DeploymentConfig only', (key) => {
     const selecting = service('shop', `${key}: till`);
-    expect(codes({ 'a.yaml': selecting + workload('apps.openshift.io/v1', 'DeploymentConfig') })).toEqual([]);
-    expect(codes({ 'a.yaml': selecting + deployment('shop', 'app: shop') })).toEqual(['selects-no-pod']);
+    expect(
+      codes({ 'a.yaml': selecting + workload('apps.openshift.io/v1', 'DeploymentConfig') }),
+    ).toEqual([]);
+    expect(codes({ 'a.yaml': selecting + deployment('shop', 'app: shop') })).toEqual([
+      'selects-no-pod',
+    ]);
   });
 
   it("include those of a Rollout's canaryMetadata", () => {
     const rollout = (canary: string): Files => ({
       'a.yaml':
         service('shop', 'app: shop, track: next') +
-        workload('argoproj.io/v1alpha1', 'Rollout', `selector: {matchLabels: {app: shop}}, strategy: {canary: {${canary}}}, `),
+        workload(
+          'argoproj.io/v1alpha1',
+          'Rollout',
+          `selector: {matchLabels: {app: shop}}, strategy: {canary: {${canary}}}, `,
+        ),
     });
     expect(codes(rollout('canaryMetadata: {labels: {track: next}}'))).toEqual([]);
     expect(codes(rollout(''))).toEqual(['selects-no-pod']);

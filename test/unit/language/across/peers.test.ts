@@ -5,8 +5,12 @@ const pods = (labels: string): string => `podSelector: {matchLabels: {${labels}}
 const inNamespace = (name: string): string =>
   `namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ${name}}}`;
 const policy = (...peers: string[]): string =>
-  object('networking.k8s.io/v1', 'NetworkPolicy', 'rules, namespace: shop',
-    `${pods('app: cart')}, ingress: [{from: [{${peers.join('}, {')}}]}]`);
+  object(
+    'networking.k8s.io/v1',
+    'NetworkPolicy',
+    'rules, namespace: shop',
+    `${pods('app: cart')}, ingress: [{from: [{${peers.join('}, {')}}]}]`,
+  );
 
 const CART = deployment('cart, namespace: shop', 'app: cart');
 const OPERATOR = object('db.example/v1', 'Database', 'books');
@@ -17,8 +21,14 @@ describe('a podSelector and a namespaceSelector as two peers', () => {
   it.each([
     ['the namespace has no such Pods', PARTED + CART],
     ['the podSelector comes first', policy(pods('app: sieve'), inNamespace('mill')) + CART],
-    ['the Pods are in the other namespace', PARTED + deployment('a, namespace: mill', 'app: sieve')],
-    ['the Pods have the name of the other namespace', policy(inNamespace('mill'), pods('app: mill'))],
+    [
+      'the Pods are in the other namespace',
+      PARTED + deployment('a, namespace: mill', 'app: sieve'),
+    ],
+    [
+      'the Pods have the name of the other namespace',
+      policy(inNamespace('mill'), pods('app: mill')),
+    ],
     ['the Pods are those of DNS', policy(inNamespace('kube-system'), pods('k8s-app: kube-dns'))],
   ])('are reported if %s', (_, text) => {
     expect(codes({ 'a.yaml': text })).toEqual(['separate-peers']);
@@ -30,7 +40,10 @@ describe('a podSelector and a namespaceSelector as two peers', () => {
     ["the namespace's Pods are unknown", PARTED],
     ['an operator may create the Pods', PARTED + CART + OPERATOR],
     ['Pods opt in with the label', policy(inNamespace('mill'), pods('client: "true"')) + CART],
-    ['the other peer has Pods of its own', policy(`${inNamespace('mill')}, ${pods('a: b')}`, pods('app: sieve')) + CART],
+    [
+      'the other peer has Pods of its own',
+      policy(`${inNamespace('mill')}, ${pods('a: b')}`, pods('app: sieve')) + CART,
+    ],
   ])('are not reported if %s', (_, text) => {
     expect(codes({ 'a.yaml': text })).toEqual([]);
   });
@@ -48,7 +61,10 @@ describe('a peer with one label more than a workload', () => {
   });
 
   it.each([
-    ['the workload shares only a general label', files('env: live, tier: web', 'app: a, env: live')],
+    [
+      'the workload shares only a general label',
+      files('env: live, tier: web', 'app: a, env: live'),
+    ],
     ['the extra label names another application', files('plane: main, app: mail', 'plane: main')],
     ['an operator may create the Pods', { ...files('app: till, tier: web'), 'c.yaml': OPERATOR }],
   ])('is not reported if %s', (_, all) => {

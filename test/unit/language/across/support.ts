@@ -7,7 +7,10 @@ import { openDocument } from '../../../../server/language/openDocument';
 export type Files = Readonly<Record<string, string>>;
 
 /** The diagnostics of all files, which see each other. `former` has the labels before an edit, by name. */
-export function check(files: Files, former: Record<string, Record<string, string>> = {}): Diagnostic[] {
+export function check(
+  files: Files,
+  former: Record<string, Record<string, string>> = {},
+): Diagnostic[] {
   const index = new ObjectIndex();
   const analyzed = Object.entries(files).map(([file, text]) => {
     const path = resolve('/repo', file);

@@ -4,7 +4,12 @@ import { check, codes, object } from '../across/support';
 
 describe("a selector in a HelmRelease's values", () => {
   const release = (key: string, more = ''): string =>
-    object('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'shop', `values: {${more}spread: {labelSelector: {matchLabels: {${key}: shop}}}}`);
+    object(
+      'helm.toolkit.fluxcd.io/v2',
+      'HelmRelease',
+      'shop',
+      `values: {${more}spread: {labelSelector: {matchLabels: {${key}: shop}}}}`,
+    );
 
   it.each([
     ['app.kubernets.io/name', 'app.kubernetes.io/name'],
