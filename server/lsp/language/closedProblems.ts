@@ -158,5 +158,7 @@ export class ClosedProblems {
 
 function needsCheck({ text, analysis }: AnalyzedFile): boolean {
   if (analysis.selectors.length > 0 || hasSelections(analysis.summary)) return true;
+  // The check of the workspace names such a file.
+  if (analysis.summary?.templatedSelectors) return true;
   return withoutIgnored(text, analysis.diagnostics).length > 0;
 }
