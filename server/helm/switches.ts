@@ -1,5 +1,7 @@
 /** Guesses the values that make a chart render its optional objects, from the conditions around them. */
 import { parseAllDocuments } from 'yaml';
+import { contains } from '../common/sourceText/span';
+import { blockOf } from './output';
 import { isRelevant, isSelectorKey, type Block, type Key, type Template } from './template';
 
 export interface Switch {
@@ -87,11 +89,22 @@ export class GuardReader {
     const keys = template.keys.filter(({ block }) => block?.helper === undefined);
     const isSelecting = keys.some(({ kind }) => SELECTING_KINDS.test(kind ?? ''));
     const isMain = (key: Key): boolean => key.kind !== undefined || isSelectorKey(key);
+    const selectors = keys
+      .filter(isSelectorKey)
+      .slice(0, MAX_GUARDS)
+      .map((key) => blockOf(template.text, key));
+    const isLabel = ({ start }: Key): boolean => selectors.some((each) => contains(each, start));
     return keys
-      .filter((key, i) => isMain(key) || (isSelecting && key.block !== keys[i - 1]?.block))
+      .filter(
+        (key, i) =>
+          isMain(key) || (key.block !== keys[i - 1]?.block && (isSelecting || isLabel(key))),
+      )
       .slice(0, MAX_GUARDS)
       .map((key) => ({ template, key, switches: [...on, ...this.around(key.block)] }))
-      .filter(({ key, switches }) => isMain(key) || switches.every(isOptionalPart));
+      .filter(
+        ({ key, switches }) =>
+          isMain(key) || switches.every(isLabel(key) ? isPlain : isOptionalPart),
+      );
   }
 
   /** The values that each `fail` of a template asks the user to set. */

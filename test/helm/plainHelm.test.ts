@@ -92,6 +92,17 @@ describeHelm('compared with plain Helm', (helm) => {
     expect(found).toEqual(['a.yaml:1 label-value']);
   });
 
+  it('switches on a label of a selector, behind a required that accepts false', async () => {
+    const track = (condition: string): string =>
+      `${LABELS}\n        {{- if ${condition} }}\n        track: trial\n        {{- end }}`;
+    const selector = track('required "Set it." .Values.trial');
+    const { found } = await lint({
+      'values.yaml': 'trial: false',
+      'templates/deployment.yaml': deployment({ selector, labels: track('.Values.trial') }),
+    });
+    expect(found).toEqual([]);
+  });
+
   it('counts no ignored file towards a limit', async () => {
     const many = Object.fromEntries(Array.from({ length: 5_001 }, (_, i) => [`cache/${i}`, '']));
     const { found } = await lint({ ...many, '.helmignore': 'cache/', 'templates/a.yaml': INVALID });
