@@ -17,7 +17,7 @@ export const MAY_IMPORT = {
   'server/reports': server('lists language store kube metrics protocol'),
   'server/notices': server('sources lists store kube etcd metrics protocol'),
   'server/sources': server('lists store kube etcd metrics protocol'),
-  'server/checks': server('helm language'),
+  'server/checks': server('helm language sources lists store kube'),
   'server/helm': server('language kube/selectors'),
   'server/lists': server('store kube etcd metrics'),
   'server/language': server('store kube'),

@@ -24,6 +24,7 @@ import {
   type LimitedDiagnostics,
 } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { withCluster, type ClusterFindings } from './cluster/withCluster';
 import { withoutIgnored } from '../language/ignoreComments';
 
 export interface Known {
@@ -37,15 +38,18 @@ export interface Known {
   readonly kustomize?: KustomizeContext | undefined;
   /** What Helm made of this very text. */
   readonly rendered?: CheckedTemplate | undefined;
+  /** What a cluster shows about the file's objects. */
+  readonly cluster?: ClusterFindings | undefined;
   /** Called if a change of another file may change the result. */
   readonly onNeedsOthers?: () => void;
 }
 
 export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<DocumentAnalysis> {
   const built = await withKustomize(withWorkspace(alone, known), known);
-  const { rendered } = known;
-  if (rendered === undefined) return built;
-  const diagnostics = withRendered(built.diagnostics, rendered).concat(rendered.note ?? []);
+  const { rendered, cluster } = known;
+  let { diagnostics } = built;
+  if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
+  if (cluster) diagnostics = withCluster(diagnostics, cluster);
   return { ...built, diagnostics };
 }
 

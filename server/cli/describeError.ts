@@ -11,7 +11,7 @@ import { ScrapeError } from '../metrics/scrape/errors';
 import { describeFailure } from '../notices/describeFailure';
 import { emptyRootSentence as rootSentence } from '../notices/requestFailures';
 import type { Failure, FailureCode } from '../protocol/failure';
-import { isStoreError, type StoreError, type StoreErrorCode } from '../store/errors';
+import { isStoreError, type StoreError, isUnreadable } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
 import type { EmptyRoot } from '../lists/targets/storedKeys';
 import { recordedError } from '../store/receipt';
@@ -125,12 +125,6 @@ export function commandError(error: unknown): CommandError {
   const recorded = recordedError(error);
   const token = isStoreError(error) ? error.continueToken : undefined;
   return token === undefined ? recorded : { ...recorded, continue: token };
-}
-
-const CODES: ReadonlySet<StoreErrorCode> = new Set(['internal', 'undecodable', 'storeRead']);
-
-export function isUnreadable(error: unknown): error is StoreError {
-  return isStoreError(error) && CODES.has(error.code);
 }
 
 const MAX_NAMED_OBJECTS = 10;

@@ -38,6 +38,8 @@ export interface Diagnostic {
   /** Other objects that the message names. */
   readonly related?: readonly RelatedPlace[];
   readonly omission?: Omission;
+  /** The cluster whose objects show it. */
+  readonly cluster?: string;
 }
 
 /** Marks a diagnostic about something missing. A patch may leave it out, and Kustomize may add labels. */
@@ -58,6 +60,17 @@ export interface RelatedPlace {
   readonly start: LinePosition;
   readonly end: LinePosition;
   readonly message: string;
+  /** Set if it is an object of a cluster, and no file. */
+  readonly object?: StoredName;
+}
+
+export interface StoredName {
+  /** As kubectl names it. */
+  readonly resource: string;
+  readonly kind: string;
+  /** Empty if it has none. */
+  readonly namespace: string;
+  readonly name: string;
 }
 
 export type ErrorReason =

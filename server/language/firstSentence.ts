@@ -9,7 +9,8 @@ import { tokenAdvice, VARIABLE } from './query/repairToken';
 export function shownMessage(shown: Diagnostic, document: string): string {
   const sentence = shown.advice ?? firstSentence(shown, document);
   const caveat = shown.doubtedCode && 'Invalid, unless Kustomize repairs it: check the build.';
-  return withoutWebTokens([caveat, sentence, shown.message].filter(Boolean).join(' '));
+  const cluster = shown.cluster && `Cluster: ${shown.cluster}.`;
+  return withoutWebTokens([caveat, sentence, shown.message, cluster].filter(Boolean).join(' '));
 }
 
 const MAX_COVERED = 4096;

@@ -13,9 +13,9 @@ export interface Rule {
    * What it needs beside its own file. Without that it finds nothing, so a comment that ignores it
    * is never reported as unused. A comment for one rule of `knownLabels` silences them all.
    */
-  readonly needs?: 'files' | 'knownLabels';
+  readonly needs?: 'files' | 'cluster' | 'knownLabels';
   /** An object of this resource that we cannot see may disprove it. */
-  readonly misses?: 'pods' | 'services';
+  readonly misses?: 'pods' | 'services' | 'namespaces';
   /** It says why its selector matches nothing, so no other rule has to. */
   readonly explainsNoMatch?: true;
   /** The text at its place was not understood. */
@@ -55,6 +55,16 @@ export const DIAGNOSTICS = {
     severity: 'error',
     about: 'a selector that does not match the labels of its own template',
     explainsNoMatch: true,
+  },
+  'immutable-selector': {
+    severity: 'error',
+    about: 'a selector that differs from that of the stored workload, and cannot change',
+    needs: 'cluster',
+  },
+  'breaks-selector': {
+    severity: 'warning',
+    about: 'a changed label that leaves a selector of the cluster without any match',
+    needs: 'cluster',
   },
   'probably-invalid': {
     severity: 'warning',
@@ -108,6 +118,7 @@ export const DIAGNOSTICS = {
     severity: 'warning',
     about: 'a peer of a NetworkPolicy that misses its Namespace',
     needs: 'files',
+    misses: 'namespaces',
     explainsNoMatch: true,
   },
   'overlapping-budgets': {
@@ -195,6 +206,7 @@ export const DIAGNOSTICS = {
     severity: 'information',
     about: 'a namespace selector on the label name, which no known Namespace has',
     needs: 'files',
+    misses: 'namespaces',
     explainsNoMatch: true,
   },
   'no-effect': {

@@ -116,3 +116,13 @@ export function isStoreError(error: unknown, code?: StoreErrorCode): error is St
 
 export const asError = (thrown: unknown): Error =>
   thrown instanceof Error ? thrown : new Error(String(thrown));
+
+const UNREADABLE_CODES: ReadonlySet<StoreErrorCode> = new Set([
+  'internal',
+  'undecodable',
+  'storeRead',
+]);
+
+export function isUnreadable(error: unknown): error is StoreError {
+  return isStoreError(error) && UNREADABLE_CODES.has(error.code);
+}

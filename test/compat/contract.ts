@@ -305,6 +305,8 @@ export const findings = {
   'template-fails': 'warning',
   'unset-value': 'information',
   'namespace-name-label': 'information',
+  'immutable-selector': 'error',
+  'breaks-selector': 'warning',
   'probably-invalid': 'warning',
 };
 

@@ -197,8 +197,11 @@ export const lintHelp: HelpText = {
   # Render a Helm chart, and mark the lines of its templates
   etcd-list lint --helm ./chart --values prod.yaml
 
-  # Check standard input
-  kubectl get deploy -o yaml | etcd-list lint -
+  # Before you apply: what will the server refuse, and what will the change break?
+  kustomize build ./prod | etcd-list lint --context . -
+
+  # Find the broken selectors of a running cluster
+  etcd-list lint --context . -A
 
   # Fail a job on warnings too
   etcd-list lint --fail-on warning .
@@ -206,8 +209,9 @@ export const lintHelp: HelpText = {
   # Write SARIF for a code host
   etcd-list lint -o sarif manifests > lint.sarif`,
   notes: `
-Finds selectors and labels that the API server refuses or that cannot match. Nothing is sent to a
-server. Text that a template fills in ({{ … }}, \${…}) is skipped, unless --helm renders it.
+Finds selectors and labels that the API server refuses or that cannot match. It reads a cluster only
+with --context, --kubeconfig, --endpoints, --from-manifest, --snapshot or --live.
+Text that a template fills in ({{ … }}, \${…}) is skipped, unless --helm renders it.
 The nearest .etcd-list.yaml above a file sets severity, exclude, failOn and charts. Flags win.
 Exit codes: 0 passed, 1 errors (see --fail-on), unreadable files or no files, 2 a missing path or
 helm, or a wrong .etcd-list.yaml. A binary or too large file, or a chart that does not render, is

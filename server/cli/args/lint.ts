@@ -2,10 +2,23 @@
 import { type DiagnosticCode, type DiagnosticLevel, SEVERITIES } from '../../language/diagnostics';
 import { DIAGNOSTICS } from '../../language/rules';
 import { releaseNameProblem } from '../../helm/release';
+import type { Environment } from '../context';
 import { usageError } from '../exit';
-import { oneOf, parsed, readFlags, repeated, toggle, type CommandSpec, type Values } from './flags';
+import { CONNECTION_FLAGS, namesEtcd, type ConnectionPlan } from './connection';
+import { contextFlags, contextPlan, sourcePlan } from './contextFlags';
+import {
+  oneOf,
+  parsed,
+  readFlags,
+  repeated,
+  toggle,
+  givenFlags,
+  type CommandSpec,
+  type Given,
+  type Values,
+} from './flags';
 import { lintHelp } from './help';
-import { outputFlag } from './sharedFlags';
+import { outputFlag, parseNamespace } from './sharedFlags';
 
 const CODES = Object.keys(DIAGNOSTICS) as DiagnosticCode[];
 
@@ -17,7 +30,7 @@ function parseRelease(flag: string, raw: string): string {
   return raw;
 }
 
-const FLAGS = {
+const LINT_FLAGS = {
   output: outputFlag(['text', 'json', 'sarif']),
   severity: parsed(
     '--severity <least>',
@@ -36,7 +49,32 @@ const FLAGS = {
   release: parsed('--release <name>', 'Name of the release for --helm', parseRelease),
 };
 
-export interface LintPlan extends Values<typeof FLAGS> {
+const CLUSTER_FLAGS = {
+  live: toggle('--live', 'Also check against the etcd that the environment names'),
+  namespace: parsed(
+    '-n, --namespace <name>',
+    "Namespace to check, or of objects that name none (default: the context's)",
+    parseNamespace,
+  ),
+  allNamespaces: toggle('-A, --all-namespaces', 'Without files, check all namespaces'),
+  yes: toggle('-y, --yes', 'Do not ask before reading all namespaces of a large cluster'),
+};
+
+const SOURCE_FLAGS = {
+  ...contextFlags('Also check against the cluster of this context'),
+  ...CONNECTION_FLAGS,
+};
+
+const FLAGS = { ...LINT_FLAGS, ...CLUSTER_FLAGS, ...SOURCE_FLAGS };
+
+export interface ClusterPlan extends Values<typeof CLUSTER_FLAGS> {
+  readonly connection: ConnectionPlan;
+}
+
+export interface LintPlan extends Values<typeof LINT_FLAGS> {
+  readonly namespace: string | undefined;
+  /** Undefined unless a flag asks for a cluster, whatever the environment holds. */
+  readonly cluster: ClusterPlan | undefined;
   readonly command: 'lint';
   /** Files and folders; `-` is standard input. */
   readonly paths: readonly string[];
@@ -44,21 +82,46 @@ export interface LintPlan extends Values<typeof FLAGS> {
 }
 
 export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
-  description: 'Check selectors and labels in manifests and query files',
+  description: 'Check selectors and labels in manifests, query files or a cluster',
   help: lintHelp,
   operands: { '[files...]': 'files, folders, or - for standard input' },
   flags: FLAGS,
-  plan(paths, given) {
-    if (paths.length === 0) {
+  plan(paths, given, { env }) {
+    const cluster = clusterPlan(paths, given, env);
+    if (paths.length === 0 && cluster === undefined) {
       throw usageError(
-        'FILE is missing: name files, folders, or - for standard input; see "etcd-list lint --help"',
+        'FILE is missing: name files, folders, or - for standard input, or check a cluster with --context; see "etcd-list lint --help"',
       );
     }
-    const flags = readFlags(FLAGS, given);
+    const flags = readFlags(LINT_FLAGS, given);
+    if (flags.helm && paths.length === 0) throw usageError('--helm needs the folder of a chart');
+    const { namespace } = readFlags(CLUSTER_FLAGS, given);
     if (!flags.helm && flags.values.length + flags.set.length > 0)
       throw usageError('--values and --set need --helm');
     if (!flags.helm && flags.release !== undefined) throw usageError('--release needs --helm');
     const codes = flags.ignore.map((code) => oneOf('--ignore', code, CODES));
-    return { command: 'lint', paths, ...flags, ignore: codes };
+    return { command: 'lint', paths, ...flags, ignore: codes, namespace, cluster };
   },
 };
+
+function clusterPlan(
+  paths: readonly string[],
+  given: Given<typeof FLAGS>,
+  env: Environment,
+): ClusterPlan | undefined {
+  const flags = readFlags(CLUSTER_FLAGS, given);
+  if (flags.live || namesEtcd(given, {}) || contextPlan(given) !== undefined) {
+    if (flags.allNamespaces && paths.length > 0)
+      throw usageError(
+        '-A checks what is stored, and files name their own namespaces: leave out one of them',
+      );
+    return { ...flags, connection: sourcePlan(given, env) };
+  }
+  // A chart is rendered for a namespace.
+  const rest = given.helm ? { ...given, namespace: undefined } : given;
+  const [idle] = givenFlags({ ...CLUSTER_FLAGS, ...SOURCE_FLAGS }, rest as typeof given);
+  if (idle === undefined) return undefined;
+  throw usageError(
+    `${idle.name} needs a cluster: add --context, --endpoints, --snapshot or --live`,
+  );
+}

@@ -1,9 +1,9 @@
 /** Prints diagnostics as one JSON document. */
-import { selectorCount, totalCounts, totalHidden, type LintReport } from './report';
+import { fileCount, selectorCount, totalCounts, totalHidden, type LintReport } from './report';
 
-export function lintJson({ files, unread, excluded, charts }: LintReport): string {
+export function lintJson({ files, unread, excluded, charts, cluster }: LintReport): string {
   const report = {
-    files: files.length,
+    files: fileCount(files),
     selectors: selectorCount(files),
     hidden: totalHidden(files),
     counts: totalCounts(files),
@@ -14,6 +14,7 @@ export function lintJson({ files, unread, excluded, charts }: LintReport): strin
     unread,
     excluded: excluded > 0 ? excluded : undefined,
     charts,
+    cluster,
   };
   return `${JSON.stringify(report, null, 2)}\n`;
 }

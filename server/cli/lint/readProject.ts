@@ -21,7 +21,7 @@ export interface Project {
   readonly customResources: readonly KnownCustomResource[];
   readonly index: ObjectIndex;
   /** By path, without most selectors: the analyses that need no definitions from other files. */
-  readonly analyses: ReadonlyMap<string, DocumentAnalysis>;
+  readonly analyses: Map<string, DocumentAnalysis>;
 }
 
 /** A file with more is parsed again, which limits the memory of a run. */

@@ -3,6 +3,7 @@ import { isAbsolute, relative } from 'node:path';
 import {
   type Diagnostic,
   type RelatedPlace,
+  type StoredName,
   type DiagnosticLevel,
   type OmittedCounts,
   sortByPosition,
@@ -13,6 +14,9 @@ import {
   type Severities,
   SEVERITIES,
 } from '../../language/diagnostics';
+import type { Uncertainty } from '../../checks/cluster/appliedFiles';
+import type { ReadCost } from '../../checks/cluster/clusterReader';
+import type { Unread } from '../../checks/cluster/storedObjects';
 import { shownMessage } from '../../language/firstSentence';
 import { sum } from '../../common/sum';
 import { LineIndex, type LinePosition } from '../../common/sourceText/lines';
@@ -21,6 +25,8 @@ import { LineIndex, type LinePosition } from '../../common/sourceText/lines';
 export interface CheckedFile {
   /** As it was given; `stdin` for standard input. */
   readonly name: string;
+  /** Set if this is an object of a cluster. It has no text. */
+  readonly object?: StoredName | undefined;
   readonly text: string;
   readonly diagnostics: readonly Diagnostic[];
   /** Counts of the diagnostics over the limit. */
@@ -32,6 +38,7 @@ export interface CheckedFile {
 /** The result for one file, without its text. */
 export interface LintedFile {
   readonly name: string;
+  readonly object?: StoredName | undefined;
   /** Number of selectors checked. */
   readonly selectors: number;
   /** `chart` is set for a template, and says whether Helm has rendered its chart. */
@@ -68,8 +75,18 @@ export interface LintedChart {
   readonly failure: string | null;
 }
 
+export interface ClusterReport {
+  readonly name: string;
+  readonly read: ReadCost;
+  readonly notChecked: readonly Omit<Unread, 'target'>[];
+  /** Number of selectors that match nothing that was read, but may match what was not. */
+  readonly undecided: number;
+  readonly notCompared: readonly { readonly file: string; readonly reason: Uncertainty }[];
+}
+
 /** The result of one `lint` run. */
 export interface LintReport {
+  readonly cluster?: ClusterReport | undefined;
   /** Only with `--helm`. */
   readonly charts?: readonly LintedChart[] | undefined;
   readonly files: readonly LintedFile[];
@@ -80,6 +97,8 @@ export interface LintReport {
 
 export interface PlacedDiagnostic {
   readonly file: string;
+  readonly cluster?: string;
+  readonly object?: StoredName;
   readonly code: Diagnostic['code'];
   readonly severity: DiagnosticLevel;
   readonly message: string;
@@ -93,13 +112,20 @@ export interface PlacedDiagnostic {
 
 /** Diagnostics of at least this severity, sorted by position. */
 export function placedDiagnostics(
-  { name, text, diagnostics }: Pick<CheckedFile, 'name' | 'text' | 'diagnostics'>,
+  {
+    name,
+    object,
+    text,
+    diagnostics,
+  }: Pick<CheckedFile, 'name' | 'object' | 'text' | 'diagnostics'>,
   least: DiagnosticLevel,
 ): PlacedDiagnostic[] {
   if (diagnostics.length === 0) return [];
   const lines = new LineIndex(text);
   return shown(diagnostics, least).map((found) => ({
     file: name,
+    ...(found.cluster !== undefined && { cluster: found.cluster }),
+    ...(object && { object }),
     code: found.code,
     severity: levelOf(found),
     message: shownMessage(found, text),
@@ -108,7 +134,7 @@ export function placedDiagnostics(
     fixes: found.fixes.map(({ title }) => title),
     ...(found.related && {
       related: found.related.map(({ path, ...rest }) => ({
-        file: isAbsolute(name) ? path : relative('', path),
+        file: rest.object || isAbsolute(name) ? path : relative('', path),
         ...rest,
       })),
     }),
@@ -177,3 +203,6 @@ export function totalHidden(files: readonly LintedFile[]): HiddenSelectors {
 export function selectorCount(files: readonly Pick<LintedFile, 'selectors'>[]): number {
   return files.reduce((sum, { selectors }) => sum + selectors, 0);
 }
+
+export const fileCount = (files: readonly LintedFile[]): number =>
+  files.filter(({ object }) => object === undefined).length;

@@ -3,6 +3,7 @@ import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { DiagnosticLevel } from '../../language/diagnostics';
 import { DIAGNOSTICS } from '../../language/rules';
+import { uncheckedLines } from './clusterText';
 import type { LintReport, PlacedDiagnostic } from './report';
 import { chartFailures, hiddenLines } from './text';
 
@@ -20,7 +21,7 @@ const rules = Object.entries(DIAGNOSTICS).map(([id, { severity, about }]) => ({
 }));
 
 export function sarif(report: LintReport, version: string): string {
-  const { files, unread } = report;
+  const { files, unread, cluster } = report;
   const notes = [
     ...chartFailures(report).map(({ chart, text }) => ({ name: join(chart, 'Chart.yaml'), text })),
     ...files.map(({ name, more }) => ({ name, text: more })),
@@ -32,6 +33,10 @@ export function sarif(report: LintReport, version: string): string {
   const notifications = [
     ...unread.map(({ file, reason }) => notification('error', file, `cannot be read: ${reason}`)),
     ...notes.map(({ name, text }) => notification('note', name, text)),
+    ...(cluster ? uncheckedLines(cluster) : []).map((text) => ({
+      level: 'note',
+      message: { text: escaped(text) },
+    })),
   ];
   const log = {
     $schema:

@@ -9,6 +9,7 @@ import { LineIndex } from '../../common/sourceText/lines';
 import { codeFrame } from '../codeFrame';
 import type { Style } from '../style';
 import {
+  fileCount,
   moreText,
   selectorCount,
   shown,
@@ -27,7 +28,7 @@ export function lintText(file: CheckedFile, least: DiagnosticLevel, style: Style
   const found = shown(file.diagnostics, least)
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
-      const place = style.bold(`${cellText(file.name)}:${line}:${column}:`);
+      const place = style.bold(cellText(file.name) + (file.object ? ':' : `:${line}:${column}:`));
       const severity = coloured(levelOf(found), style);
       const message = cellText(clipped(shownMessage(found, file.text)));
       const code = style.dim(`[${found.code}]`);
@@ -122,6 +123,7 @@ export function lintSummary(report: LintReport): string {
     ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
     ...(report.excluded > 0 ? [`${counted(report.excluded, 'file')} excluded`] : []),
   ];
+  const noun = report.cluster && fileCount(files) === 0 ? 'stored object' : 'file';
   const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
-  return `${ofCharts}${counted(files.length, 'file')}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
+  return `${ofCharts}${counted(files.length, noun)}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
 }

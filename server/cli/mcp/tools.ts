@@ -242,19 +242,29 @@ export const TOOLS = {
 
   lint: tool({
     description:
-      'Use it after you read or change Kubernetes manifests. Finds selectors and labels that the API server refuses, or that match nothing or the wrong thing. Give the whole folder. Cost: reads the files; none for the cluster.',
-    readsCluster: false,
-    input: { paths: paths('Files or folders') },
-    async run(input, call) {
-      const named = await Promise.all(input.paths.map((path) => call.allowedPath(path)));
-      const argv = ['lint', JSON_OUTPUT, ...named];
-      const report = parsedJson(await call.run(argv, { mayFailWithOutput: true, isOffline: true }));
+      'Use it after you read or change Kubernetes manifests. Finds selectors and labels that the API server refuses, or that match nothing or the wrong thing. Give the whole folder. With cluster, it also finds what applying the files would break; without paths, the broken selectors of the running cluster. Cost: reads the files. With cluster, it lists the workloads, Services and policies of the namespaces concerned, and at most 5,000 Pods.',
+    readsCluster: true,
+    input: {
+      paths: paths('Files or folders').optional(),
+      cluster: z.boolean().optional().describe('Also check against the connected cluster'),
+      namespace: text(
+        'With cluster: of objects that name none, or to check without paths. Without both, all',
+      ).optional(),
+    },
+    async run({ paths: given = [], cluster = false, namespace }, call) {
+      const named = await Promise.all(given.map((path) => call.allowedPath(path)));
+      const scope = namespace === undefined && named.length === 0 ? ['-A'] : flagsOf({ namespace });
+      const source = cluster ? ['--live', ...connection(call), ...scope] : [];
+      const argv = ['lint', JSON_OUTPUT, ...source, ...named];
+      const report = parsedJson(
+        await call.run(argv, { mayFailWithOutput: true, isOffline: !cluster }),
+      );
       const findings = ['error', 'warning', 'information'].flatMap((severity) =>
         rowsIn(report['findings']).filter((each) => each['severity'] === severity),
       );
       return {
         findings: pickEach(findings, 'file start severity code message'),
-        ...pick(report, 'counts files selectors hidden unread'),
+        ...pick(report, 'counts files selectors hidden unread cluster'),
       };
     },
   }),

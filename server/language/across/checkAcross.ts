@@ -6,6 +6,7 @@ import type { SelectorInfo } from '../model';
 import { checkBudget, checkScale } from './checkBudgets';
 import { checkMonitorNamespaces } from './checkMonitorNamespaces';
 import { checkOverlap } from './checkOverlap';
+import { checkRevision } from './checkRevision';
 import { checkSelection } from './checkSelection';
 import { checkSibling } from './checkSibling';
 import { checkExtraPods, checkScaffoldLabel, checkScrapedTwice } from './checkTooMuch';
@@ -13,6 +14,7 @@ import { MAX_INDEX_SIZE, nameStem, ObjectIndex, type IndexedObject } from './obj
 import { touchesKey } from './overlays';
 import { checkPatchTargets, patchableObjects } from './patchTargets';
 import { checkOuterPeer, checkSeparatePeers } from './policies';
+import { storedName, titleOf } from './places';
 import { picksVersion } from './picksVersion';
 import { replaceFix } from '../selectors/typos';
 import { isKustomization } from '../manifest/kubeObject';
@@ -34,6 +36,8 @@ const NOT_INDEXED = `Not compared with other objects: the index is full at ${tho
 export interface IndexedPath {
   readonly index: ObjectIndex;
   readonly path: string;
+  /** Where the objects of one file count as being in several folders, the one to check. */
+  readonly folder?: string;
 }
 
 /** An index of nothing but this file. */
@@ -53,7 +57,7 @@ export function withChecksAcross(
   const { summary } = analysis;
   const needsIndex = hasSelections(summary) || analysis.diagnostics.some(isVersionWarning);
   if (summary === undefined || !needsIndex) return analysis;
-  const search = new Search(place.index, place.path);
+  const search = new Search(place.index, place.path, place.folder);
   const found = place.index.isLeftOut(place.path) ? notIndexed(summary) : checkFile(search);
   const own = analysis.diagnostics.filter(
     (each) => !isVersionWarning(each) || !picksVersion(search, analysis.selectors, each.span),
@@ -76,11 +80,12 @@ function checkFile(search: Search): Diagnostic[] {
   const found = unlessTooMany(() => checkPatchTargets(search)) ?? [];
   const isPatch = search.index.overlays.isPatch(search.path);
   for (const owner of search.index.entriesOf(search.path)) {
-    const { selections, offset, outerPeers = [] } = owner.object;
+    if (owner.folder !== search.folder) continue;
+    const { selections, outerPeers = [] } = owner.object;
     const peers = unlessTooMany(() =>
       outerPeers.flatMap((it) => checkOuterPeer(search, owner, it)),
     );
-    found.push(...(peers ?? []).map((each) => shiftDiagnostic(each, offset)));
+    found.push(...(peers ?? []).map((each) => inFile(each, owner)));
     const reported = new Set<number>();
     for (const selection of selections) {
       if (isPatch && selection.purpose !== 'namespaceName') continue;
@@ -89,7 +94,7 @@ function checkFile(search: Search): Diagnostic[] {
       const check = (): Diagnostic[] => checkOne(search, owner, selection);
       const checked = found.length < MAX_FOUND ? unlessTooMany(check) : undefined;
       const shown = checked ?? [diagnostic('not-checked', TOO_MANY, selection.anchor)];
-      found.push(...shown.map((each) => shiftDiagnostic(each, offset)));
+      found.push(...shown.map((each) => inFile(each, owner)));
       if (checked === undefined) return found;
       if (checked.length > 0)
         for (const { span } of selection.requirements) reported.add(span.start);
@@ -98,12 +103,19 @@ function checkFile(search: Search): Diagnostic[] {
   return found;
 }
 
+/** In a dump, a line number does not say which object is meant. */
+function inFile(found: Diagnostic, { object }: IndexedObject): Diagnostic {
+  const shifted = shiftDiagnostic(found, object.offset);
+  const isDumped = object.stored !== undefined && storedName(object) === undefined;
+  return isDumped ? { ...shifted, advice: `${titleOf(object)}:` } : shifted;
+}
+
 /** Further checks for selectors that do match something. */
 const OWN_CHECKS: Readonly<
   Partial<Record<ObjectSelection['purpose'], readonly (typeof checkSelection)[]>>
 > = {
-  budget: [checkBudget, checkScale],
-  service: [checkSibling, checkExtraPods, checkScaffoldLabel],
+  budget: [checkRevision, checkBudget, checkScale],
+  service: [checkRevision, checkSibling, checkExtraPods, checkScaffoldLabel],
   monitor: [checkMonitorNamespaces, checkScrapedTwice, checkScaffoldLabel],
 };
 

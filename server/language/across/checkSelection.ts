@@ -14,7 +14,7 @@ import {
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEffect, mayLabelNamespace } from './policies';
 import { describeEntry, relatedTo } from './places';
-import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
+import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL, templatePath } from '../manifest/roles';
 import { Distance, isMet, isSameObject, mayBeMet, some, take, type Search } from './search';
 import {
   isLostLabel,
@@ -149,6 +149,7 @@ function maySelectSomething(
   const isExplained = open.length > 0 && open.length === miss.failing.length;
   return (
     isExplained ||
+    search.matchesStoredPod(selection) ||
     some(search.matches(query, Distance.folder), counts) ||
     take(search.matches(query, Distance.kustomization), MAX_COPIES).some(counts) ||
     (!isOnlyTypos(miss) && some(search.uncertainMatches(query), counts)) ||
@@ -168,8 +169,10 @@ function isOnlyTypos({ failing, entry }: NearMiss): boolean {
 
 /** Databases and other clustered programs label their own Pods with their current role. */
 function isSetWhileRunning({ key, values }: SelectorRequirement, object: ObjectSummary): boolean {
-  if (object.role !== 'pods' || object.labels.has(key) || object.formerLabels?.has(key))
-    return false;
+  const isWritten = object.labels.has(key) && !(object.pods && templatePath(object.kind) === '');
+  if (object.role !== 'pods' || isWritten || object.formerLabels?.has(key)) return false;
+  // Pods that run would have the key by now, whatever their role.
+  if (object.pods?.some((labels) => labels.has(key)) === false) return false;
   if (ISTIO_LABEL.test(key)) return true;
   if (object.kind === 'DeploymentConfig' && /^deployment(?:config)?$/.test(key)) return true;
   return /active|leader|primary|master/i.test(key) || values.some((value) => ROLES.test(value));
@@ -195,6 +198,8 @@ function mayComeFromElsewhere(
   const { index } = search;
   const beside = (role: string) => index.get(role, 'folder', search.folder);
   const isStrong = (miss.bestLikeness ?? miss.likeness) <= Likeness.spelling;
+  // A stored object shows what was really made.
+  if (isStrong && miss.entry.object.stored) return false;
   const unread = isStrong ? index.get('unread', 'file', owner.path) : beside('unread');
   if (unread.size > 0 || (!isStrong && beside('operator').size > 0)) return true;
   if (isOnlyTypos(miss) || miss.entry.object.role === 'namespaces') return false;

@@ -6,6 +6,7 @@ import { decodeText } from '../../common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from './checkAcross';
+import type { ObjectIndex } from './objectIndex';
 import { Overlays, touchesKey, type Changes, type ReadEdits } from './overlays';
 import { findRepair, Repair } from './repairs';
 import { foldersAbove } from './repository';
@@ -138,13 +139,19 @@ export class KustomizeContext {
       withoutFilledIn({ ...analysis, diagnostics }, overlays, path, this.edits);
     const left = check(index.overlays);
     if (!hasFillable(left.diagnostics, path)) return left;
-    const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
-    // The index has the unsaved edits.
-    const more = found.flatMap(([at, summary]) =>
-      index.overlays.at(at) ? [] : [[at, { summary }] as const],
-    );
-    if (more.length === 0) return left;
-    return check(new Overlays(new Map([...index.overlays.files, ...more])));
+    const overlays = await this.overlaysNear([path], index);
+    return overlays === index.overlays ? left : check(overlays);
+  }
+
+  /** The kustomizations of the index, and those on the disk that may build these files. */
+  async overlaysNear(paths: readonly string[], { overlays }: ObjectIndex): Promise<Overlays> {
+    const more = new Map<string, { readonly summary: FileSummary }>();
+    for (const path of new Map(paths.map((each) => [dirname(each), each])).values()) {
+      const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
+      // The index has the unsaved edits.
+      for (const [at, summary] of found) if (!overlays.at(at)) more.set(at, { summary });
+    }
+    return more.size === 0 ? overlays : new Overlays(new Map([...overlays.files, ...more]));
   }
 
   /** Whether the build of a folder renders a Helm chart. */

@@ -187,7 +187,10 @@ function isConvincing(
   const isInNamespace = search.mayShareNamespace(selection.namespace, entry);
   // The namespace must be the only difference, or none.
   if (isInNamespace === (failing.length === 0)) return false;
-  if (!isInNamespace) return likeness === Likeness.name && distance <= Distance.folder;
+  // In a cluster, monitors often stand beside Prometheus, and forget to look elsewhere.
+  const isNear =
+    distance <= Distance.folder || (selection.purpose === 'monitor' && !!entry.object.stored);
+  if (!isInNamespace) return likeness === Likeness.name && isNear;
   if (distance === Distance.far) {
     return likeness === Likeness.name && isOnlyChoice(search, selection, entry);
   }

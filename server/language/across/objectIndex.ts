@@ -53,7 +53,7 @@ export class ObjectIndex {
   /** `folderOf` groups the files that are applied together, such as all templates of a chart. */
   constructor(
     private readonly maxSize = MAX_INDEX_SIZE,
-    readonly folderOf: (path: string) => string = dirname,
+    readonly folderOf: (path: string, object?: ObjectSummary) => string = (path) => dirname(path),
   ) {}
 
   /**
@@ -137,9 +137,8 @@ export class ObjectIndex {
   }
 
   private add(path: string, summary: FileSummary): void {
-    const folder = this.folderOf(path);
     const entries = summary.objects.map((object) => {
-      const entry = { path, folder, object };
+      const entry = { path, folder: this.folderOf(path, object), object };
       const keys = this.keysOf(entry);
       for (const key of keys) addTo(this.byKey, key, entry);
       return [entry, keys] as const;
@@ -167,6 +166,7 @@ export class ObjectIndex {
     for (const key of object.addedKeys ?? []) keys.push(`adds ${key}`);
     if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
+    if (object.pods !== undefined) keys.push(`running ${namespace}`, 'running');
     if (object.movedFolders !== undefined) keys.push('moves');
     for (const selection of selections) {
       const { purpose } = selection;

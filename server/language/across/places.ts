@@ -1,15 +1,25 @@
 /** Points from a diagnostic to an object in the index. */
 import { dirname, relative } from 'node:path';
-import type { RelatedPlace } from '../diagnostics';
+import type { RelatedPlace, StoredName } from '../diagnostics';
 import type { DocumentObject } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
 
-export function titleOf({ kind, name }: DocumentObject): string {
-  return name === undefined ? `the ${kind}` : `${kind} ${name}`;
+export function titleOf({ kind, name, namespace, stored }: DocumentObject): string {
+  if (name === undefined) return `the ${kind}`;
+  return stored && namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
+}
+
+/** Undefined unless the object was read from a cluster. An operator's object has the name of its first Pod. */
+export function storedName(object: DocumentObject): StoredName | undefined {
+  const { stored, kind, name = '', namespace = '' } = object;
+  if (stored?.resource === undefined) return undefined;
+  const pod = stored.firstPod === undefined ? {} : { kind: 'Pod', name: stored.firstPod };
+  return { resource: stored.resource, kind, namespace, name, ...pod };
 }
 
 /** Such as `Deployment web (../base/web.yaml:12)`, as seen from the file at `from`. */
 export function describeEntry(entry: IndexedObject, from: string): string {
+  if (storedName(entry.object)) return titleOf(entry.object);
   const { line } = entry.object.position;
   const file = entry.path === from ? 'line ' : `${relative(dirname(from), entry.path)}:`;
   return `${titleOf(entry.object)} (${file}${line})`;
@@ -19,7 +29,8 @@ export function describeEntry(entry: IndexedObject, from: string): string {
 export function placeOfEntry({ path, object }: IndexedObject): RelatedPlace {
   const { position: start, span } = object;
   const end = { line: start.line, column: start.column + span.end - span.start };
-  return { path, start, end, message: titleOf(object) };
+  const stored = storedName(object);
+  return { path, start, end, message: titleOf(object), ...(stored && { object: stored }) };
 }
 
 export function relatedTo(entry: IndexedObject, part = 'Labels'): RelatedPlace {

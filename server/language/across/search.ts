@@ -7,7 +7,7 @@ import { misspelledLabel, type Labelled } from '../selectors/typos';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
 import { movesFile } from './repository';
 import { templatePath, CONTROLLER_LABEL } from '../manifest/roles';
-import type { ObjectSummary, ObjectSelection } from '../manifest/summary';
+import type { ObjectSummary, ObjectSelection, PodLabels } from '../manifest/summary';
 
 /** Maximum comparisons for the selectors of one file. */
 export const MAX_LABELS_COMPARED = 2_000_000;
@@ -45,16 +45,14 @@ export function mayBeMet(requirement: SelectorRequirement, object: ObjectSummary
 }
 
 export class Search {
-  readonly folder: string;
   /** Counts towards `MAX_LABELS_COMPARED`. */
   comparisons = 0;
 
   constructor(
     readonly index: ObjectIndex,
     readonly path: string,
-  ) {
-    this.folder = index.folderOf(path);
-  }
+    readonly folder = index.folderOf(path),
+  ) {}
 
   distance({ path, folder }: IndexedObject): number {
     if (path === this.path) return Distance.file;
@@ -114,6 +112,17 @@ export class Search {
       if (reach !== Distance.far && this.distance(entry) > reach) continue;
       if (this.mayShareNamespace(query.namespace, entry)) yield entry;
     }
+  }
+
+  /** Whether a stored Pod matches, with the labels that it got while it ran. */
+  matchesStoredPod({ target, namespace, requirements }: LabelQuery): boolean {
+    const owners = this.index.get('running', ...(namespace === undefined ? [] : [namespace]));
+    const isMatch = (labels: PodLabels): boolean =>
+      requirements.every((each) => isMet(each, { labels }));
+    return (
+      target === 'pods' &&
+      some(this.scan([[owners]]), ({ object }) => object.pods?.some(isMatch) === true)
+    );
   }
 
   /** Objects that match once a kustomization has added its labels, of which one has this key. */

@@ -179,8 +179,9 @@ class SelectionReader {
     const selectsAll =
       selector.alternatives?.length === 1 && ['budget', 'policy'].includes(purpose);
     if (!isTarget(target.resource) || (requirements.length === 0 && !selectsAll)) return undefined;
-    const { resource, namespace } = target;
-    return { purpose, target: resource, namespace, requirements, isComplete, anchor };
+    const { resource, namespace, usesContextNamespace } = target;
+    const place = { namespace, ...(usesContextNamespace && { usesContextNamespace }) };
+    return { purpose, target: resource, ...place, requirements, isComplete, anchor };
   }
 
   /** The labels without templates, unless a template decides which labels there are. */

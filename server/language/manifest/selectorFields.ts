@@ -274,6 +274,10 @@ export const BUILT_IN_TABLE = parseKinds(BUILT_IN_KINDS);
 /** @internal For tests. */
 export const CUSTOM_TABLE = parseKinds(CUSTOM_KINDS);
 
+/** The custom kinds that have a selector which is compared with other objects. */
+export const comparedKinds = (): KindRules[] =>
+  CUSTOM_TABLE.filter(({ rules }) => rules.some(({ options }) => options.purpose));
+
 const METADATA_LABELS = parseFieldRules(['metadata.labels labels'], fragments);
 
 const tables: readonly KindRules[] = [...BUILT_IN_TABLE, ...CUSTOM_TABLE];

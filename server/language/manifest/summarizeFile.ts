@@ -1,4 +1,5 @@
 /** Joins the objects of a file's documents, and reads what the file changes in other files. */
+import { foldOwned } from './foldOwned';
 import { isKustomization } from './kubeObject';
 import { parseKustomization, unreadKustomization } from './kustomization';
 import { MAX_HANDWRITTEN_LENGTH } from './prefilter';
@@ -18,12 +19,13 @@ export function summarizeFile(
 ): FileSummary | undefined {
   if (!mayHaveSummary(fileName, text)) return undefined;
   let lines: LineIndex | undefined;
-  const objects = documents.flatMap(({ offset, objects }) =>
+  const written = documents.flatMap(({ offset, objects }) =>
     objects.map((object) => {
       const position = (lines ??= new LineIndex(text)).positionAt(offset + object.span.start);
       return { ...object, offset, position };
     }),
   );
+  const objects = foldOwned(written);
   if (isKustomization(fileName)) return { objects, ...summarizeKustomization(text, folder) };
   const editsAnyFile = GITOPS_OBJECT.test(text) && /^[ \t]+patches:/m.test(text);
   const isPatch = editsAnyFile || JSON_PATCH.test(text) || DELETES.test(text);

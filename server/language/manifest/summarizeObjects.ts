@@ -6,6 +6,7 @@ import type { SelectorInfo } from '../model';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
 import { readSelections } from './readSelections';
+import { summarizeMetadata } from './summarizeMetadata';
 import { summarizePorts } from './summarizePorts';
 import { isTarget, type DocumentObject } from './summary';
 
@@ -66,6 +67,7 @@ export function summarizeObject(
     ...(scales && { scales }),
     ...(ports.length > 0 && { ports }),
     ...summarizePorts(tree, value, kind),
+    ...summarizeMetadata(tree, value),
     ...(addedKeys.length > 0 && { addedKeys }),
     ...(moved.length > 0 && { movedFolders: moved }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },

@@ -3,6 +3,7 @@ import type { Span } from '../../kube/selectors';
 import { allEdits, type Kustomization } from './kustomization';
 import type { PatchTarget } from './patchEdits';
 import type { Purpose } from './selectorFields';
+import type { Diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import type { LinePosition } from '../../common/sourceText/lines';
 
@@ -35,6 +36,8 @@ export interface ObjectSelection {
   readonly target: Target;
   /** Undefined for any namespace, or if unknown. */
   readonly namespace: string | undefined;
+  /** It selects in its object's namespace, which the file does not name. */
+  readonly usesContextNamespace?: true;
   readonly requirements: readonly SelectorRequirement[];
   /** False if templates fill in more requirements. */
   readonly isComplete: boolean;
@@ -62,6 +65,25 @@ export interface Port {
   readonly name: string;
   /** The port of the Pod: a number, or for a Service or monitor also a name. */
   readonly target: string;
+}
+
+export type ObjectName = Pick<DocumentObject, 'kind' | 'name'>;
+
+export type PodLabels = ReadonlyMap<string, string>;
+
+/** What is known of an object that an API server has stored. A dump gives only `controller`. */
+export interface StoredFacts {
+  readonly controller: ObjectName | undefined;
+  /** As kubectl names it. */
+  readonly resource?: string;
+  /** For an owner that was not read, the name of the Pod that stands for it. */
+  readonly firstPod?: string | undefined;
+  /** What the object shows without any other. */
+  readonly findings?: readonly Diagnostic[];
+  /** What stays after a file without it is applied: keys of labels, and the selector's expressions. */
+  readonly kept?: Readonly<Record<'labels' | 'ownLabels' | 'matchLabels', readonly string[]>> & {
+    readonly matchExpressions: boolean;
+  };
 }
 
 /** Offsets start at the object's YAML document. */
@@ -97,6 +119,9 @@ export interface DocumentObject {
   readonly addedKeys?: readonly string[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */
   readonly movedFolders?: readonly string[];
+  readonly stored?: StoredFacts;
+  /** Its tool deletes it before it applies it again, as with a hook. */
+  readonly isRecreated?: boolean;
   /** A workload without containers or labels, which is probably a patch. */
   readonly isFragment: boolean;
   /** A template may leave out the whole object. */
@@ -113,6 +138,8 @@ export interface ObjectSummary extends DocumentObject {
   readonly offset: number;
   /** Where `span` starts in the file. */
   readonly position: LinePosition;
+  /** The labels of each stored Pod that it owns or is. Absent if none was read. */
+  readonly pods?: readonly PodLabels[] | undefined;
   /** In the editor, the labels that the object had when its file was first read, if they have changed. */
   readonly formerLabels?: ReadonlyMap<string, string>;
 }

@@ -1,0 +1,200 @@
+/** Reads what the checks need from any source, in pages. It never reads a Secret or a ConfigMap. */
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import { toPrintable } from '../../kube/print/printable';
+import type { ObjectSummary } from '../../language/manifest/summary';
+import { readPages, type ListPage } from '../../lists/pages';
+import { plainRequest } from '../../lists/request';
+import { TargetError } from '../../lists/targets/errors';
+import type { StoredValue } from '../../lists/targets/target';
+import { StatusError } from '../../sources/apiServer/client/errors';
+import type { Source } from '../../sources/source';
+import { isUnreadable } from '../../store/errors';
+import { ListFailedError, type ListItem } from '../../store/interfaces';
+import { NAMESPACES, NODES, PODS, storedKinds, type StoredKind } from './storedKinds';
+import { ALL, StoredObjects, type Unread } from './storedObjects';
+import { summarizeStored } from './summarizeStored';
+
+export const CLUSTER_LIMITS = {
+  pageSize: 500,
+  parallelLists: 4,
+  pods: 5_000,
+  /** Of one kind in one namespace, or in all. */
+  objects: 50_000,
+  /** A check of all namespaces with more objects asks first. */
+  withoutAsking: 10_000,
+} as const;
+
+export interface ReadCost {
+  lists: number;
+  objects: number;
+  pods: number;
+  bytes: number;
+}
+
+export interface ReaderOptions extends Pick<StoredObjects, 'cluster' | 'isTarget'> {
+  readonly signal: AbortSignal;
+  readonly onProgress?: (resource: string, cost: ReadCost) => void;
+}
+
+/** Its methods reject if the source cannot be reached. A kind that fails alone becomes `unread`. */
+export class ClusterReader {
+  readonly stored: StoredObjects;
+  readonly cost: ReadCost = { lists: 0, objects: 0, pods: 0, bytes: 0 };
+  private kinds: Promise<readonly StoredKind[]> | undefined;
+  /** Each list that was started, as `NAMESPACE/RESOURCE`. */
+  private readonly started = new Set<string>();
+
+  constructor(
+    private readonly source: Source,
+    private readonly options: ReaderOptions,
+  ) {
+    this.stored = new StoredObjects(options.cluster, options.isTarget);
+  }
+
+  /** The number of objects that reading all namespaces would take, without Pods. */
+  async countAll(): Promise<number> {
+    let total = 0;
+    await this.inParallel(await this.storedKinds(), async (kind) => {
+      const page = await this.list(kind, ALL, 1).catch((error: unknown) => void whyUnread(error));
+      total += page ? page.items.length + Number(page.remainingItemCount ?? 0) : 0;
+    });
+    return total;
+  }
+
+  /** Undefined if the Namespaces cannot be read. */
+  async namespaceNames(): Promise<Set<string | undefined> | undefined> {
+    await this.read(NAMESPACES, ALL);
+    const all = this.stored.objects.filter(({ role }) => role === 'namespaces');
+    return this.stored.isComplete('namespaces', ALL)
+      ? new Set(all.map(({ name }) => name))
+      : undefined;
+  }
+
+  /** Reads workloads and what selects them. ReplicaSets are many, so they are read only if asked for. */
+  async readNamespaces(
+    namespaces: Iterable<string>,
+    more: readonly StoredKind[] = [],
+  ): Promise<void> {
+    const wanted = [...new Set(namespaces)].filter((each) => !this.stored.has(each));
+    if (wanted.length === 0) return;
+    const existing = await this.namespaceNames();
+    const kinds = [...(await this.storedKinds()), ...more];
+    const lists = wanted
+      .filter((each) => each === ALL || existing?.has(each) !== false)
+      .flatMap((each) => kinds.map((kind) => [kind, kind.isEverywhere ? ALL : each] as const));
+    await this.inParallel(lists, ([kind, namespace]) => this.read(kind, namespace));
+    for (const each of wanted) this.stored.namespaces.add(each);
+  }
+
+  /** Reads the labels of Pods in this order, until the limit for all of them is reached. */
+  async readPods(namespaces: Iterable<string>): Promise<void> {
+    for (const namespace of namespaces) {
+      await this.read(PODS, namespace, CLUSTER_LIMITS.pods - this.cost.pods);
+      this.stored.podNamespaces.add(namespace);
+    }
+  }
+
+  readNodes(): Promise<void> {
+    return this.read(NODES, ALL);
+  }
+
+  private storedKinds(): Promise<readonly StoredKind[]> {
+    return (this.kinds ??= this.source.definitionNames(this.options.signal).then(storedKinds));
+  }
+
+  private async inParallel<T>(
+    items: readonly T[],
+    work: (item: T) => Promise<void>,
+  ): Promise<void> {
+    const waiting = [...items];
+    const next = async (): Promise<void> => {
+      for (let item = waiting.shift(); item !== undefined; item = waiting.shift())
+        await work(item).catch((error: unknown) => {
+          waiting.length = 0;
+          throw error;
+        });
+    };
+    await Promise.all(Array.from({ length: CLUSTER_LIMITS.parallelLists }, next));
+  }
+
+  /** Keeps a list only if it is whole. */
+  private async read(
+    kind: StoredKind,
+    namespace: string,
+    most: number = CLUSTER_LIMITS.objects,
+  ): Promise<void> {
+    const { resource, target } = kind;
+    if (this.started.has(`${namespace}/${resource}`)) return;
+    this.started.add(`${namespace}/${resource}`);
+    const found = await this.readAll(kind, namespace, most).catch(whyUnread);
+    if (typeof found === 'string')
+      this.stored.unread.push({ resource, target, namespace, reason: found });
+    else for (const each of found) this.stored.objects.push(each);
+  }
+
+  private async readAll(
+    kind: StoredKind,
+    namespace: string,
+    most: number,
+  ): Promise<ObjectSummary[] | 'tooMany'> {
+    const found: ObjectSummary[] = [];
+    let [left, token] = [most, ''];
+    while (left > 0) {
+      const page = await this.list(kind, namespace, Math.min(left, CLUSTER_LIMITS.pageSize), token);
+      for (const item of page.items) {
+        const summary = summarizeStored(wholeObject(item, kind), kind.resource);
+        if (summary !== undefined) found.push(summary);
+      }
+      left -= page.items.length;
+      token = page.continueToken;
+      if (token === '') return found;
+      if (Number(page.remainingItemCount ?? 0) > left) break;
+    }
+    return 'tooMany';
+  }
+
+  private async list(
+    { resource, onlyMetadata }: StoredKind,
+    namespace: string,
+    limit: number,
+    continueToken = '',
+  ): Promise<ListPage<StoredValue>> {
+    const { source, cost } = this;
+    const { signal, onProgress } = this.options;
+    onProgress?.(resource, cost);
+    const request = { ...plainRequest(resource, namespace, BigInt(limit)), continueToken };
+    const notice = (): void => undefined;
+    const list = await source.prepare(request, { signal, notice, needsContent: true });
+    const { store } = await source.open(list, { signal, metadataOnly: onlyMetadata !== undefined });
+    const items: ListItem<StoredValue>[] = [];
+    const onItems = (some: readonly ListItem<StoredValue>[]): void => void items.push(...some);
+    cost.lists++;
+    const { last, error } = await readPages({ ...list, store, toEnd: false }, { signal, onItems });
+    signal.throwIfAborted();
+    if (last === undefined) throw error as Error;
+    cost.objects += items.length;
+    if (resource === PODS.resource) cost.pods += items.length;
+    for (const { size } of items) cost.bytes += size;
+    return { ...last, items };
+  }
+}
+
+function wholeObject(
+  { object: { object }, key, modRevision }: ListItem<StoredValue>,
+  { onlyMetadata }: StoredKind,
+): JsonObject {
+  if (object === undefined) return {};
+  const { value } = toPrintable(object, { key, modRevision, dropsManagedFields: true });
+  // An API server sends metadata under another kind, and etcd sends more than was asked for.
+  return onlyMetadata ? { ...onlyMetadata, metadata: value.metadata ?? {} } : value;
+}
+
+/** Throws an error that concerns the whole source. */
+function whyUnread(error: unknown): Unread['reason'] {
+  const cause = error instanceof ListFailedError ? error.cause : error;
+  if (cause instanceof StatusError && cause.status === 403) return 'forbidden';
+  // An aggregated API or a conversion webhook may be down, or a definition just deleted.
+  if (cause instanceof StatusError && [404, 500, 503].includes(cause.status)) return 'failed';
+  if (isUnreadable(cause) || cause instanceof TargetError) return 'unreadable';
+  throw error;
+}

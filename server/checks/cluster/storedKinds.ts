@@ -1,0 +1,59 @@
+/** The kinds that are read from a cluster. SECURITY.md lists them, with a role that may read them. */
+import { comparedKinds } from '../../language/manifest/selectorFields';
+import type { Target } from '../../language/manifest/summary';
+
+export interface StoredKind {
+  /** As kubectl names it. */
+  readonly resource: string;
+  /** What its objects are selected as. */
+  readonly target?: Target;
+  /** Set to the type of its objects if their metadata is enough. */
+  readonly onlyMetadata?: { readonly apiVersion: string; readonly kind: string };
+  /** Its objects select from other namespaces, so all are read. */
+  readonly isEverywhere?: boolean;
+}
+
+const labelsOf = (target: Target, kind: string): StoredKind => ({
+  resource: target,
+  target,
+  onlyMetadata: { apiVersion: 'v1', kind },
+});
+
+export const PODS = labelsOf('pods', 'Pod');
+export const NAMESPACES = labelsOf('namespaces', 'Namespace');
+export const NODES: StoredKind = {
+  resource: 'nodes',
+  onlyMetadata: { apiVersion: 'v1', kind: 'Node' },
+};
+
+const workload = (resource: string): StoredKind => ({ resource, target: 'pods' });
+
+/** Workloads that are read only if a file has one, by kind. Otherwise their Pods stand for them. */
+export const RARE_WORKLOADS: ReadonlyMap<string, StoredKind> = new Map([
+  ['ReplicaSet', workload('replicasets.apps')],
+  ['ReplicationController', workload('replicationcontrollers')],
+]);
+
+const BUILT_IN: readonly StoredKind[] = [
+  ...['deployments.apps', 'statefulsets.apps', 'daemonsets.apps'].map(workload),
+  ...['jobs.batch', 'cronjobs.batch'].map(workload),
+  { resource: 'services', target: 'services' },
+  { resource: 'poddisruptionbudgets.policy' },
+  { resource: 'networkpolicies.networking.k8s.io' },
+  { resource: 'horizontalpodautoscalers.autoscaling' },
+];
+
+const CUSTOM: readonly StoredKind[] = [
+  ...['rollouts.argoproj.io', 'deploymentconfigs.apps.openshift.io'].map(workload),
+];
+
+/** `definitions` are the cluster's custom resources, as `PLURAL.GROUP`. */
+export function storedKinds(definitions: readonly string[]): StoredKind[] {
+  const ofTable = comparedKinds().map(({ group, kind }) => ({
+    resource: `${kind.toLowerCase().replace(/y$/, 'ie').replace(/s$/, 'se')}s.${group}`,
+  }));
+  const custom = definitions.flatMap(
+    (name) => [...CUSTOM, ...ofTable].find(({ resource }) => resource === name) ?? [],
+  );
+  return [...BUILT_IN, ...custom];
+}

@@ -1,0 +1,42 @@
+/** What was read from a cluster, and what was not. */
+import type { ObjectSummary, Target } from '../../language/manifest/summary';
+
+/** Stands for all namespaces, and for the namespace of an object that has none. */
+export const ALL = '';
+
+export interface Unread {
+  readonly resource: string;
+  /** What its objects are selected as. Undefined if they only select. */
+  readonly target: Target | undefined;
+  readonly namespace: string;
+  readonly reason: 'forbidden' | 'unreadable' | 'failed' | 'tooMany';
+}
+
+export class StoredObjects {
+  /** Not yet folded into their owners. */
+  readonly objects: ObjectSummary[] = [];
+  readonly unread: Unread[] = [];
+  /** The namespaces whose workloads and Services were asked for. */
+  readonly namespaces = new Set<string>();
+  readonly podNamespaces = new Set<string>();
+
+  constructor(
+    /** Names the context, the etcd or the snapshot. */
+    readonly cluster: string,
+    /** Whether the user has said that the files will be applied to it. */
+    readonly isTarget: boolean,
+  ) {}
+
+  has(namespace: string): boolean {
+    return this.namespaces.has(ALL) || this.namespaces.has(namespace);
+  }
+
+  /** Whether every object is known that a selector could select there. */
+  isComplete(target: Target, namespace: string): boolean {
+    const isRead = target === 'pods' ? this.podNamespaces.has(namespace) : this.has(namespace);
+    const isMissing = (each: Unread): boolean =>
+      each.target === target && (namespace === ALL || [ALL, namespace].includes(each.namespace));
+    const isNamespaced = target === 'pods' || target === 'services';
+    return (isRead || !isNamespaced) && !this.unread.some(isMissing);
+  }
+}

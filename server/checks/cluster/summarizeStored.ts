@@ -1,0 +1,131 @@
+/** Summarizes a stored object with the code for files, from the few fields that the rules read. */
+import { isObject } from '../../kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import { compactJson } from '../../kube/print/json';
+import { analyzeYamlDocument } from '../../language/manifest/analyzeDocument';
+import { templatePath } from '../../language/manifest/roles';
+import {
+  UNREAD_OBJECT,
+  type ObjectSummary,
+  type StoredFacts,
+} from '../../language/manifest/summary';
+import { ruleOf } from '../../language/rules';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+
+const NOWHERE = { offset: 0, position: { line: 1, column: 1 } };
+
+/** Undefined if no check needs the object. */
+export function summarizeStored(whole: JsonObject, resource: string): ObjectSummary | undefined {
+  if (resource === 'pods') return summarizePod(whole);
+  const text = compactJson(slimObject(whole));
+  const { summaries, diagnostics } = analyzeYamlDocument(text, text, {});
+  const [summary] = summaries;
+  if (summary === undefined) return undefined;
+  // Advice on how to write a selector is for files. The API server has accepted this one.
+  const findings = diagnostics.filter(
+    ({ code, doubtedCode }) => ruleOf(code).explainsNoMatch && doubtedCode === undefined,
+  );
+  const stored = { ...storedFacts(whole, resource), findings, kept: keptByApply(whole) };
+  return { ...summary, ...NOWHERE, stored };
+}
+
+/** Pods are many, and only their labels count. */
+function summarizePod(pod: JsonObject): ObjectSummary {
+  return {
+    ...UNREAD_OBJECT,
+    ...NOWHERE,
+    role: 'pods',
+    kind: 'Pod',
+    name: textAt(pod, 'metadata', 'name'),
+    namespace: textAt(pod, 'metadata', 'namespace'),
+    labels: mapAt(pod, 'metadata.labels'),
+    stored: storedFacts(pod, 'pods'),
+  };
+}
+
+function storedFacts(whole: JsonObject, resource: string): StoredFacts {
+  const owners = listAt(whole, 'metadata', 'ownerReferences');
+  const owner = owners.find((each) => valueAt(each, 'controller') === true);
+  const controller = owner && { kind: textAt(owner, 'kind'), name: textAt(owner, 'name') };
+  return { resource, controller: controller || undefined };
+}
+
+function mapAt(value: JsonValue | undefined, path: string): Map<string, string> {
+  const map = valueAt(value, ...path.split('.'));
+  return new Map(Object.keys(isObject(map) ? map : {}).map((key) => [key, textAt(map, key)]));
+}
+
+function pick(value: JsonValue | undefined, ...names: readonly string[]): JsonObject {
+  return Object.fromEntries(
+    names.flatMap((name) => {
+      const member = valueAt(value, name);
+      return member === undefined ? [] : [[name, member]];
+    }),
+  );
+}
+
+/** Parsing takes most of the time, and environment variables may hold passwords. */
+function slimObject(whole: JsonObject): JsonObject {
+  const head = {
+    ...pick(whole, 'apiVersion', 'kind'),
+    metadata: pick(valueAt(whole, 'metadata'), 'name', 'namespace', 'labels'),
+  };
+  const kind = textAt(whole, 'kind');
+  if (templatePath(kind) === '') return { ...head, ...pick(whole, 'spec', 'specs') };
+  if (kind !== 'CronJob') return { ...head, spec: slimWorkload(valueAt(whole, 'spec')) };
+  const spec = slimWorkload(valueAt(whole, 'spec', 'jobTemplate', 'spec'));
+  return { ...head, spec: { jobTemplate: { spec } } };
+}
+
+function slimWorkload(workload: JsonValue | undefined): JsonObject {
+  const pod = valueAt(workload, 'template', 'spec');
+  const containers = (list: string): JsonObject[] =>
+    listAt(pod, list).map((each) => pick(each, 'ports', 'readinessProbe', 'livenessProbe'));
+  const spec = {
+    ...pick(pod, 'nodeSelector', 'affinity', 'topologySpreadConstraints'),
+    containers: containers('containers'),
+    initContainers: containers('initContainers'),
+  };
+  const metadata = pick(valueAt(workload, 'template', 'metadata'), 'labels');
+  return { ...pick(workload, 'selector', 'strategy'), template: { metadata, spec } };
+}
+
+const GITOPS_MARK = /^(?:(?:kustomize|helm)\.toolkit\.fluxcd\.io|argocd\.argoproj\.io)\//;
+const GITOPS_MANAGER = /^(?:argocd|kustomize-controller|helm-controller)/;
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/**
+ * `kubectl apply` removes only what it has applied before. Helm and a server-side apply remove what
+ * the file lacks. Flux and Argo CD add labels that no file has, so all may come back.
+ */
+function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
+  const annotations = mapAt(whole, 'metadata.annotations');
+  const managers = listAt(whole, 'metadata', 'managedFields');
+  const marks = [...annotations.keys(), ...mapAt(whole, 'metadata.labels').keys()];
+  const isGitOps =
+    marks.some((key) => GITOPS_MARK.test(key)) ||
+    managers.some((each) => GITOPS_MANAGER.test(textAt(each, 'manager')));
+  const isReplaced =
+    annotations.has('meta.helm.sh/release-name') ||
+    managers.some((each) => textAt(each, 'operation') === 'Apply' && !textAt(each, 'subresource'));
+  const lastApplied = isReplaced ? whole : parseJson(annotations.get(LAST_APPLIED));
+  const applied = isGitOps ? undefined : lastApplied;
+  const keptAt = (path: string): string[] => {
+    const removed = mapAt(applied, path);
+    return [...mapAt(whole, path).keys()].filter((key) => !removed.has(key));
+  };
+  return {
+    labels: keptAt(`${templatePath(textAt(whole, 'kind'))}metadata.labels`),
+    ownLabels: keptAt('metadata.labels'),
+    matchLabels: keptAt('spec.selector.matchLabels'),
+    matchExpressions: listAt(applied, 'spec', 'selector', 'matchExpressions').length === 0,
+  };
+}
+
+function parseJson(text = ''): JsonValue | undefined {
+  try {
+    return JSON.parse(text) as JsonValue;
+  } catch {
+    return undefined;
+  }
+}

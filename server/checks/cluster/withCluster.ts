@@ -1,0 +1,24 @@
+import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
+import { ruleOf } from '../../language/rules';
+
+export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span).start;
+
+export const isMiss = ({ code }: Diagnostic): boolean =>
+  ruleOf(code).misses !== undefined && ruleOf(code).explainsNoMatch === true;
+
+export interface ClusterFindings {
+  readonly diagnostics: readonly Diagnostic[];
+  /** The anchors of the selectors that select something in the cluster. */
+  readonly matched: readonly number[];
+}
+
+/** What the cluster shows overrules a guess from the files, and adds what they did not show. */
+export function withCluster(
+  own: readonly Diagnostic[],
+  { diagnostics, matched }: ClusterFindings,
+): Diagnostic[] {
+  const kept = own.filter((each) => !isMiss(each) || !matched.includes(startOf(each)));
+  const isNew = (found: Diagnostic): boolean =>
+    !kept.some((each) => each.code === found.code && startOf(each) === startOf(found));
+  return sortByPosition([...kept, ...diagnostics.filter(isNew)]);
+}

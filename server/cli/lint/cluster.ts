@@ -1,0 +1,104 @@
+/** `lint` with a connection: reads the cluster once, before any file is reported on. */
+import { appliedFiles, type ApplyOptions } from '../../checks/cluster/appliedFiles';
+import { CLUSTER_LIMITS, ClusterReader, type ReadCost } from '../../checks/cluster/clusterReader';
+import { readCluster, type ClusterView, type Subject } from '../../checks/cluster/clusterView';
+import { ALL } from '../../checks/cluster/storedObjects';
+import { cellText } from '../../common/text/escape';
+import { counted, thousands } from '../../common/text/numbers';
+import type { ObjectIndex } from '../../language/across/objectIndex';
+import type { Source } from '../../sources/source';
+import type { ClusterPlan } from '../args/lint';
+import { throttledStatus, type Context } from '../context';
+import { failure, usageError } from '../exit';
+import { sourceName, withSession } from '../session';
+import { uncheckedLines } from './clusterText';
+import type { ClusterReport } from './report';
+
+export interface LintedCluster {
+  readonly view: ClusterView;
+  readonly subject: Subject;
+  readonly report: ClusterReport;
+}
+
+/** The files of the run, all of them indexed. */
+export interface IndexedFiles extends Omit<ApplyOptions, 'namespace'> {
+  readonly index: ObjectIndex;
+  /** Undefined if the run has no files. */
+  readonly isReported: ((path: string) => boolean) | undefined;
+}
+
+export function lintCluster(
+  plan: ClusterPlan,
+  { index, isReported, ...options }: IndexedFiles,
+  context: Context,
+): Promise<LintedCluster> {
+  return withSession(plan, context, async ({ source }) => {
+    await source.readContext?.();
+    const ofContext = plan.connection.context && (source.contextNamespace ?? 'default');
+    const namespace = plan.namespace ?? ofContext;
+    const files = appliedFiles(index, { ...options, namespace });
+    const reader = openReader(source, plan, context);
+    try {
+      const subject = isReported
+        ? { paths: [...files.objects.keys()].filter(isReported) }
+        : await storedSubject(reader, plan.allNamespaces ? ALL : (namespace ?? ALL), plan, context);
+      const view = await readCluster(reader, files, subject);
+      const notCompared = [...files.notCompared]
+        .filter(([file]) => isReported?.(file))
+        .map(([file, reason]) => ({ file, reason }));
+      const { cluster: name, unread } = reader.stored;
+      if (reader.cost.objects === 0 && unread.some(({ resource }) => resource === 'services'))
+        throw failure(
+          `nothing could be read from ${name}: ${uncheckedLines({ name, notChecked: unread, undecided: 0, notCompared: [] }).join('; ')}`,
+        );
+      const undecided = view.undecided(subject);
+      const notChecked = unread.map(({ resource, namespace, reason }) => ({
+        resource,
+        namespace,
+        reason,
+      }));
+      return {
+        view,
+        subject,
+        report: { name, read: reader.cost, notChecked, undecided, notCompared },
+      };
+    } finally {
+      context.notes.clearStatus();
+    }
+  });
+}
+
+function openReader(source: Source, { connection }: ClusterPlan, context: Context): ClusterReader {
+  const cluster = source.contextName ?? connection.snapshot ?? sourceName(source, connection);
+  const status = throttledStatus(context);
+  const onProgress = (resource: string, { objects }: ReadCost): void =>
+    status(() => `Reading ${cellText(resource)}: ${counted(objects, 'object')} so far …`);
+  const isTarget = connection.snapshot === undefined;
+  return new ClusterReader(source, { cluster, isTarget, signal: context.signal, onProgress });
+}
+
+/** Throws `CliError` if there is nothing to check, or too much to read without asking. */
+async function storedSubject(
+  reader: ClusterReader,
+  namespace: string,
+  { connection, yes }: ClusterPlan,
+  { confirm, confinement, notes }: Context,
+): Promise<Subject> {
+  const names = await reader.namespaceNames();
+  const { cluster } = reader.stored;
+  if (names?.size === 0) throw failure(`${cluster} has no namespaces: check --root`);
+  if (namespace !== ALL && names?.has(namespace) === false)
+    throw failure(`${cluster} has no namespace ${namespace}`);
+  // A file can be read whole without loading a server.
+  if (namespace !== ALL || yes || connection.snapshot !== undefined) return { namespace };
+  const count = await reader.countAll();
+  if (count <= CLUSTER_LIMITS.withoutAsking) return { namespace };
+  const size = `all namespaces have ${thousands(count)} objects to read`;
+  if (confinement) throw usageError(`${size}: name one namespace`);
+  if (confirm === undefined)
+    throw usageError(`${size}, and there is no terminal to ask on: use -n or --yes`);
+  notes.clearStatus();
+  if (!(await confirm(`Read all namespaces? They have ${thousands(count)} objects. [y/N] `)))
+    throw failure('nothing was checked');
+  return { namespace };
+}

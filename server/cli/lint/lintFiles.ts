@@ -1,0 +1,243 @@
+/** Checks the files of a `lint` run, or else the objects of its cluster. */
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { checkFile, withComments } from '../../checks/checkFile';
+import type { ProjectFiles } from '../../checks/project/projectFiles';
+import { isBelow } from '../../common/localPath';
+import type { CheckedTemplate } from '../../helm/model';
+import { KustomizeContext } from '../../language/across/kustomizeContext';
+import { storedName, titleOf } from '../../language/across/places';
+import {
+  diagnostic,
+  withoutCodes,
+  type Diagnostic,
+  type DiagnosticCode,
+} from '../../language/diagnostics';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
+import { codesOf } from '../../language/ignoreComments';
+import { openDocument } from '../../language/openDocument';
+import type { ClusterPlan, LintPlan } from '../args/lint';
+import { warn, type Context } from '../context';
+import { interruptible } from '../interruptible';
+import { STDIN, UnreadableFileError } from '../readText';
+import type { LintedCharts } from './charts';
+import type { LintedCluster } from './cluster';
+import { findFiles, readManifest, type FoundFile } from './files';
+import { hiddenSelectors, partlyReadBuild } from './hiddenSelectors';
+import { levelsFor, projectFilesOf, withSeverities } from './projectSetup';
+import { readProject, type Project } from './readProject';
+import {
+  countBySeverity,
+  moreText,
+  omittedCounts,
+  placedDiagnostics,
+  type CheckedFile,
+  type LintedFile,
+  type LintReport,
+  type UnreadFile,
+} from './report';
+import { lintText } from './text';
+
+/** Lints one file after another, so that each text is freed before the next is read. */
+export async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> {
+  const setups = projectFilesOf(plan.paths, context);
+  const helm = plan.helm
+    ? await (await import('./charts')).lintCharts(plan, context, setups)
+    : undefined;
+  const templates = new Map(helm?.templates);
+  const project = await readProject(plan.paths, context, setups);
+  const kustomize = new KustomizeContext(context.signal, context.confinement?.mayEnter);
+  const texts = new Map<string, string>();
+  const known = { project, setups, kustomize, templates, helm, texts };
+  const cluster = plan.cluster && (await readCluster(plan, plan.cluster, context, known));
+  const state = { ...known, cluster, matched: new Set<DiagnosticCode>() };
+  const files = plan.paths.length === 0 ? await lintStored(plan, context, state) : [];
+  const unread: UnreadFile[] = [];
+  let excluded = 0;
+  for await (const found of findFiles(plan.paths)) {
+    context.signal.throwIfAborted();
+    if (found.path !== STDIN && setups.of(resolve(found.path)) === 'excluded') {
+      excluded += 1;
+      continue;
+    }
+    try {
+      if (found instanceof UnreadableFileError) throw found;
+      files.push(await lintFile(found, plan, context, state));
+    } catch (error) {
+      if (!(error instanceof UnreadableFileError)) throw error;
+      unread.push({ file: nameOf(error.path), reason: error.why });
+      context.notes.line(`${context.style.red('error:')} ${error.message}`);
+    }
+  }
+  // A search of folders passes over links, and over templates with endings such as `.tpl`.
+  // A Chart.yaml stands for its templates.
+  const folders = plan.paths.map((each) =>
+    basename(each) === 'Chart.yaml' ? dirname(each) : each,
+  );
+  for (const [path, { selectors, diagnostics, note }] of templates) {
+    const given = folders.find((each) => isBelow(resolve(each), path));
+    if (given === undefined || (selectors.length + diagnostics.length === 0 && !note)) continue;
+    if (setups.of(path) === 'excluded') continue;
+    const found = { path: join(given, relative(given, path)), isNamed: false };
+    files.push(await lintFile(found, plan, context, state));
+  }
+  const unused = plan.ignore.filter((code) => !state.matched.has(code));
+  for (const code of unused) context.notes.line(`--ignore ${code} matches no diagnostic`);
+  return { files, unread, excluded, charts: helm?.charts, cluster: cluster?.report };
+}
+
+interface LintState {
+  readonly project: Project;
+  readonly setups: ProjectFiles;
+  readonly kustomize: KustomizeContext;
+  /** The rendered templates that are not reported yet, by absolute path. */
+  readonly templates: Map<string, CheckedTemplate>;
+  readonly helm: LintedCharts | undefined;
+  /** The texts that were read ahead, by their paths as given. A pipe can be read only once. */
+  readonly texts: Map<string, string>;
+  readonly cluster: LintedCluster | undefined;
+  /** Codes of `--ignore` that left something out. */
+  readonly matched: Set<DiagnosticCode>;
+}
+
+/** Indexes the named files first: they say which namespaces to read. */
+async function readCluster(
+  { paths }: LintPlan,
+  plan: ClusterPlan,
+  context: Context,
+  { project, setups, kustomize, texts }: Omit<LintState, 'cluster' | 'matched'>,
+): Promise<LintedCluster> {
+  const { index } = project;
+  for await (const found of findFiles(paths)) {
+    if (found instanceof UnreadableFileError || !found.isNamed) continue;
+    // An unreadable file is reported where it is checked.
+    const text = await readManifest(found.path, context).catch(() => undefined);
+    if (text === undefined) continue;
+    texts.set(found.path, text);
+    const analyze = (): DocumentAnalysis => analyzeAlone({ ...found, text }, project);
+    project.analyses.set(found.path, await interruptible(analyze, context.signal, text.length));
+  }
+  const onDisk = [...index.overlays.files.keys()].filter((path) => path !== resolve(nameOf(STDIN)));
+  const overlays = await kustomize.overlaysNear(onDisk, index);
+  const isReported =
+    paths.length > 0 ? (path: string) => setups.of(path) !== 'excluded' : undefined;
+  const { lintCluster } = await import('./cluster');
+  return lintCluster(plan, { index, overlays, isReported }, context);
+}
+
+async function lintStored(
+  plan: LintPlan,
+  context: Context,
+  state: LintState,
+): Promise<LintedFile[]> {
+  const { cluster } = state;
+  const linted: LintedFile[] = [];
+  for (const { path, object } of cluster?.view.entriesOf(cluster.subject) ?? []) {
+    if (object.selections.length === 0 && object.role === 'namespaces') continue;
+    const diagnostics = cluster?.view.check(path).map((each) => ({ ...each, span: NOWHERE })) ?? [];
+    const file = { name: titleOf(object), object: storedName(object), text: '', omitted: {} };
+    const reported = await reportOn({ ...file, diagnostics }, STDIN, plan, context, state);
+    const hidden = { selectors: 0, commands: [] };
+    linted.push({ ...reported, selectors: object.selections.length, hidden, isFullyChecked: true });
+  }
+  return linted;
+}
+
+async function lintFile(
+  { path, isNamed }: FoundFile,
+  plan: LintPlan,
+  context: Context,
+  state: LintState,
+): Promise<LintedFile> {
+  const { project, kustomize, templates, helm, texts, cluster } = state;
+  const text = texts.get(path) ?? (await readManifest(path, context));
+  if (path === STDIN && text.trim() === '')
+    warn(context, 'standard input is empty: did the command before the pipe fail?');
+  const rendered = templates.get(resolve(path));
+  templates.delete(resolve(path));
+  const analyze = (): DocumentAnalysis => analyzeAlone({ path, isNamed, text }, project);
+  const built = await checkFile(await interruptible(analyze, context.signal, text.length), {
+    place: { index: project.index, path: resolve(nameOf(path)) },
+    kustomize: path === STDIN ? undefined : kustomize,
+    rendered,
+    cluster: cluster?.view.findingsOf(resolve(nameOf(path))),
+  });
+  const { omitted, selectorCount, summary, buildFolders } = built;
+  const file = { name: nameOf(path), text: isText(text) ? text : '', omitted };
+  const diagnostics = withComments(file.text, resolve(path), built);
+  const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths);
+  return {
+    ...(await reportOn({ ...file, diagnostics }, path, plan, context, state)),
+    selectors: Math.max(
+      selectorCount,
+      new Set(rendered?.selectors.map(({ anchor }) => anchor.start)).size,
+    ),
+    hidden:
+      helm?.isRendered(resolve(path)) === true
+        ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
+        : await hiddenSelectors(path, selectorCount, summary, builds, kustomize),
+    isFullyChecked: isText(text) && !built.diagnostics.some(isUnchecked),
+  };
+}
+
+/** Applies the flags, and the project file of `path`. Text is printed at once. */
+async function reportOn(
+  file: CheckedFile,
+  path: string,
+  plan: LintPlan,
+  context: Context,
+  { setups, matched }: LintState,
+): Promise<Omit<LintedFile, 'selectors' | 'hidden' | 'isFullyChecked'>> {
+  const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
+  const { severities, failOn, least } = levelsFor(path, plan, setups);
+  const kept = file.diagnostics.filter((found) => !codesOf(found).some(isIgnored));
+  const checked = {
+    ...file,
+    diagnostics: withSeverities(kept, severities),
+    omitted: withoutCodes(file.omitted, isIgnored),
+    severities,
+  };
+  for (const code of file.diagnostics.flatMap(codesOf)) if (isIgnored(code)) matched.add(code);
+  const isPrinted = plan.output === 'text';
+  if (isPrinted) await context.rows.write(lintText(checked, least, context.rowStyle));
+  return {
+    name: file.name,
+    object: file.object,
+    failOn,
+    counts: countBySeverity(checked),
+    diagnostics: isPrinted ? [] : placedDiagnostics(checked, least),
+    omitted: omittedCounts(checked, least),
+    more: moreText(checked, least),
+  };
+}
+
+const nameOf = (path: string): string => (path === STDIN ? 'stdin' : path);
+
+function isText(text: string): boolean {
+  return !text.includes('\0');
+}
+
+const NOWHERE = { start: 0, end: 0 };
+
+const isUnchecked = ({ code }: Diagnostic): boolean => code === 'not-checked';
+
+function binaryFile(text: string, isNamed: boolean): Diagnostic {
+  const isUtf16 = /^(?:[^\0]\0){4}|^(?:\0[^\0]){4}/.test(text);
+  return isUtf16 && isNamed
+    ? diagnostic('syntax', 'Save this file as UTF-8: it is UTF-16 without its mark.', NOWHERE)
+    : diagnostic('not-checked', 'Not checked: this is a binary file.', NOWHERE);
+}
+
+/** Analyzes a file, and indexes it if it was not read before, such as standard input. */
+function analyzeAlone(
+  { path, isNamed, text }: FoundFile & { text: string },
+  { customResources, index, analyses }: Project,
+): DocumentAnalysis {
+  if (!isText(text)) return { ...EMPTY_ANALYSIS, diagnostics: [binaryFile(text, isNamed)] };
+  const known = analyses.get(path);
+  if (known !== undefined) return known;
+  const document = { uri: path, languageId: '', text, isNamed };
+  const analysis =
+    openDocument(document, undefined, () => customResources)?.analyze() ?? EMPTY_ANALYSIS;
+  index.set(resolve(nameOf(path)), analysis.summary);
+  return analysis;
+}

@@ -1,0 +1,135 @@
+/** An API server that lists the objects it is given, and the objects for it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { BUILT_IN } from '../../server/kube/resources/resources';
+import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
+
+type Labels = Record<string, string>;
+
+export interface KubeJson {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { name: string; namespace?: string; [field: string]: unknown };
+  readonly [field: string]: unknown;
+}
+
+const pluralOf = (kind: string) => `${kind.toLowerCase().replace(/y$/, 'ie').replace(/s$/, 'se')}s`;
+
+/** `failures` has the status with which the lists of a plural fail. */
+export async function startFakeCluster(objects: KubeJson[], failures: Record<string, number> = {}) {
+  const builtIn = BUILT_IN.map(({ group, kind = '', resource, namespaced = true }) => {
+    const version = group === 'autoscaling' ? 'v2' : 'v1';
+    return { apiVersion: group ? `${group}/${version}` : 'v1', kind, name: resource, namespaced };
+  });
+  const custom = objects
+    .filter(({ kind }) => !builtIn.some((each) => each.kind === kind))
+    .map(({ apiVersion, kind }) => ({ apiVersion, kind, name: pluralOf(kind), namespaced: true }));
+  const resources = [...builtIn, ...custom];
+  const groups = [...new Set(resources.map(({ apiVersion }) => apiVersion))]
+    .filter((each) => each !== 'v1')
+    .map((groupVersion) => {
+      const [name, version] = groupVersion.split('/');
+      const preferredVersion = { groupVersion, version };
+      return { name, versions: [preferredVersion], preferredVersion };
+    });
+  /** Each list as `NAMESPACE/PLURAL`, or `/PLURAL` for all namespaces. */
+  const lists: string[] = [];
+  const reply = ({ pathname, searchParams }: URL): [number, object] => {
+    if (pathname === '/apis') return [200, { groups }];
+    const group = groups.find(({ name }) => pathname === `/apis/${name}`);
+    if (group) return [200, group];
+    const [, apiVersion, namespace = '', plural] =
+      /^\/apis?\/((?:[^/]+\/)?v\d\w*)(?:\/namespaces\/([^/]+)(?=\/))?(?:\/(\w+))?$/.exec(
+        pathname,
+      ) ?? [];
+    const served = resources.filter((each) => each.apiVersion === apiVersion);
+    if (plural === undefined) return [served.length > 0 ? 200 : 404, { resources: served }];
+    lists.push(`${namespace}/${plural}`);
+    const code = failures[plural];
+    if (code) return [code, { kind: 'Status', code, message: `${plural} fails` }];
+    const kind = served.find(({ name }) => name === plural)?.kind;
+    const all = objects.filter(
+      (each) => each.kind === kind && ['', each.metadata.namespace].includes(namespace),
+    );
+    const token = Buffer.from(searchParams.get('continue') ?? '', 'base64url').toString();
+    const start = Number(/"start":"(\d+)"/.exec(token)?.[1] ?? 0);
+    const end = start + Number(searchParams.get('limit') ?? all.length);
+    const next = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 1, start: String(end) });
+    const more = end < all.length && {
+      continue: Buffer.from(next).toString('base64url'),
+      remainingItemCount: all.length - end,
+    };
+    const metadata = { resourceVersion: '1', ...more };
+    return [200, { kind: `${kind}List`, apiVersion, metadata, items: all.slice(start, end) }];
+  };
+  const server = await startFakeApiServer((request, response) => {
+    const [status, body] = reply(new URL(request.url ?? '', 'http://127.0.0.1'));
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  });
+  const folder = mkdtempSync(join(tmpdir(), 'fake-cluster-'));
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true });
+  });
+  const kubeconfig = join(folder, 'config');
+  writeFileSync(kubeconfig, kubeconfigText({ server: server.url }));
+  return { kubeconfig, lists, requests: server.requests };
+}
+
+/** An object in the namespace `shop`, unless `metadata` names another. */
+export const object = (
+  type: string,
+  name: string,
+  spec?: object,
+  metadata: object = {},
+): KubeJson => {
+  const [apiVersion = '', kind = ''] = type.split(' ');
+  return { apiVersion, kind, metadata: { name, namespace: 'shop', ...metadata }, spec };
+};
+
+export const namespace = (name: string, labels: Labels = {}): KubeJson => ({
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: { name, labels },
+});
+
+export const deployment = (name: string, selector: Labels, more: Labels = {}, metadata = {}) =>
+  object(
+    'apps/v1 Deployment',
+    name,
+    {
+      selector: { matchLabels: selector },
+      template: {
+        metadata: { labels: { ...selector, ...more } },
+        spec: { containers: [{ name: 'main', image: 'none', ports: [{ containerPort: 80 }] }] },
+      },
+    },
+    metadata,
+  );
+
+export const service = (name: string, selector: Labels, metadata = {}) =>
+  object('v1 Service', name, { selector, ports: [{ port: 80 }] }, metadata);
+
+export const budget = (name: string, matchLabels: Labels) =>
+  object('policy/v1 PodDisruptionBudget', name, { minAvailable: 1, selector: { matchLabels } });
+
+/** `owner` is such as `Cluster/db`. A Deployment owns its Pods through a ReplicaSet. */
+export function pod(name: string, labels: Labels, owner?: string): KubeJson {
+  const [kind, ownerName] = owner?.split('/') ?? [];
+  const isDeployment = kind === 'Deployment';
+  const direct = isDeployment
+    ? { kind: 'ReplicaSet', name: `${ownerName}-5d9c` }
+    : { kind, name: ownerName };
+  return object('v1 Pod', name, undefined, {
+    uid: name,
+    labels: { ...labels, ...(isDeployment && { 'pod-template-hash': '5d9c' }) },
+    ...(owner && { ownerReferences: [{ ...direct, controller: true }] }),
+  });
+}
+
+/** The object as `kubectl apply` leaves it. */
+export function applied(each: KubeJson): KubeJson {
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(each) };
+  return { ...each, metadata: { ...each.metadata, annotations } };
+}
