@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { Readable } from 'node:stream';
-import { parseDocument, stringify } from 'yaml';
+import { isScalar, parseDocument, stringify } from 'yaml';
 import { manifestFiles, SKIPPED_FOLDERS } from '../common/manifestFiles';
 import { readAtMost } from '../common/smallFile';
 import { tarEntries } from '../common/tarEntries';
@@ -227,8 +227,11 @@ export class ChartFiles {
       if (isPresent || folder !== undefined) dependencies.push(item);
       else this.missing.push(name);
     }
+    // The node keeps the text of `1.0`, which our advice quotes.
+    const appVersion = document.get('appVersion', true);
     const changed = {
       ...metadata,
+      ...(isScalar(appVersion) && { appVersion }),
       kubeVersion: undefined,
       ...(items.length > 0 && { dependencies }),
     };

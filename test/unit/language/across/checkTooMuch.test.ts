@@ -350,7 +350,7 @@ describe('an old node label', () => {
 
   it('gets a warning if only a toleration has the new one', () => {
     expect(codes(pod(required('master'), `tolerations: [${role('control-plane')}]`))).toEqual([
-      'common-labels',
+      'deprecated',
     ]);
   });
 });
