@@ -10,6 +10,7 @@ import { inputLimits, usageLimits } from './inputLimits';
 import { editorLimits, fileLimits } from './limits';
 import { manifest, texts } from './manifest';
 import { connectionFields, diagnostics, settings } from './settings';
+import { projectSchema } from './projectSchema';
 import { querySchema } from './querySchema';
 import { reasons } from './reasons';
 import { diagnosis, usageCauses, verdicts } from './thresholds';
@@ -41,6 +42,7 @@ const json = (value: unknown): string => JSON.stringify(value, null, 2);
 const FILES: Readonly<Record<string, () => string>> = {
   'package.json': () => json(manifest),
   'package.nls.json': () => json(texts),
+  'client/assets/etcdlist.project.schema.json': () => json(projectSchema()),
   'client/assets/etcdlist.query.schema.json': () => json(querySchema()),
   'server/language/query/getFlags.ts': getFlags,
 };

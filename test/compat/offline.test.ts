@@ -101,6 +101,16 @@ describe('lint', () => {
     expect({ ...found, ...others }).toEqual(contract.findings);
   });
 
+  it('reads .etcd-list.yaml', async () => {
+    const result = await run(['lint', '-o', 'json', 'project']);
+    expect(result.code).toBe(exitCodes.failed);
+    expect(JSON.parse(result.stdout)).toMatchObject({
+      excluded: 2,
+      findings: [{ file: join('project', 'map.yaml'), code: 'label-value', severity: 'warning' }],
+    });
+    expect(outcome(await run(['lint', '--fail-on=error', 'project']))).toBe(0);
+  });
+
   it('prints text as FILE:LINE:COLUMN: SEVERITY: … [CODE]', async () => {
     const { stdout } = await run(['lint', 'findings.etcdlist']);
     expect(stdout).toMatch(/^findings\.etcdlist:2:32: error: .+ \[label-selector\]$/m);

@@ -19,6 +19,7 @@ const shipped = [
   'extension/SECURITY.md',
   'extension/changelog.md',
   'extension/client/assets/etcdlist.language-configuration.json',
+  'extension/client/assets/etcdlist.project.schema.json',
   'extension/client/assets/etcdlist.query.schema.json',
   'extension/client/assets/etcdlist.snippets.json',
   'extension/client/assets/etcdlist.tmLanguage.json',
