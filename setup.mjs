@@ -41,7 +41,8 @@ export function ensureInstalled() {
   console.log('Installing the packages of package-lock.json (npm ci)');
   const cli = process.env.npm_execpath;
   // Without `--ignore-scripts` npm would run `prepare`, which runs this file.
-  const args = ['ci', '--include=dev', '--ignore-scripts'];
+  // A global install from a Git URL, as pre-commit makes, passes its `--global` on to scripts.
+  const args = ['ci', '--include=dev', '--ignore-scripts', '--global=false'];
   const own = cli?.endsWith('npm-cli.js');
   const { status } = own
     ? spawnSync(process.execPath, [cli, ...args], { cwd: root, stdio: 'inherit' })

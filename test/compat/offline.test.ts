@@ -90,8 +90,9 @@ describe('lint', () => {
     const report = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };
     expectShape(report, contract.lint);
     const found = Object.fromEntries(report.findings.map((one) => [one.code, one.severity]));
-    // The first needs a file with thousands of findings, the next two an editor, and the last two Helm.
+    // These need an editor, a file with thousands of findings, or Helm.
     const others = {
+      'project-file': 'error',
       'more-findings': 'information',
       'selects-nothing': 'hint',
       'probably-misspelled': 'warning',

@@ -31,6 +31,8 @@ it('setup.mjs installs the packages when it is called through a symbolic link to
   for (const called of ['project/setup.mjs', 'link.mjs', 'folder/setup.mjs']) {
     const env = { ...process.env, npm_execpath: npm };
     const said = execFileSync(process.execPath, [join(box, called)], { env, encoding: 'utf8' });
-    expect(said.split('\n')).toContain(`${project} ci --include=dev --ignore-scripts`);
+    expect(said.split('\n')).toContain(
+      `${project} ci --include=dev --ignore-scripts --global=false`,
+    );
   }
 });
