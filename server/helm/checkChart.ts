@@ -271,6 +271,7 @@ class ChartCheck {
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
       chart: this.request.chart,
+      namespace: this.request.release?.namespace,
       analyses,
       isLeftOut: (target) => leftOut.some((each) => mayHold(each, target)),
       mayBeAbsent: (target) =>

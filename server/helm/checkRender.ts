@@ -21,6 +21,8 @@ import { placeOfEntry } from '../language/across/places';
 
 export interface Render {
   readonly chart: string;
+  /** That of the release. */
+  readonly namespace: string | undefined;
   readonly analyses: ReadonlyMap<Output, DocumentAnalysis>;
   /** Whether a template that failed may hold such objects. */
   readonly isLeftOut: (target: Target) => boolean;
@@ -57,7 +59,10 @@ export class RenderChecker {
 
   constructor(private readonly render: Render) {
     for (const [output, { summary }] of render.analyses)
-      this.index.set(this.pathOf(output), summary && placedSummary(summary, output));
+      this.index.set(
+        this.pathOf(output),
+        summary && placedSummary(summary, output, render.namespace),
+      );
   }
 
   check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
@@ -145,13 +150,17 @@ export class RenderChecker {
 }
 
 /** Gives each object the release's namespace, as Helm does, and its position in the template. */
-function placedSummary(summary: FileSummary, output: Output): FileSummary {
+function placedSummary(
+  summary: FileSummary,
+  output: Output,
+  namespace: string = RELEASE.namespace,
+): FileSummary {
   const lines = new LineIndex(output.template.text);
   const objects = summary.objects
     .filter(({ offset, span }) => !output.isInTest(offset + span.start))
     .map((object) => ({
       ...object,
-      namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : RELEASE.namespace),
+      namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : namespace),
       position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
     }));
   return { ...summary, objects };

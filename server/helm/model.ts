@@ -17,6 +17,12 @@ export const CHART_LIMITS = {
 /** The names that `helm template` uses. */
 export const RELEASE = { name: 'release-name', namespace: 'default' } as const;
 
+/** Valid names that replace those of `RELEASE`. */
+export interface Release {
+  readonly name?: string | undefined;
+  readonly namespace?: string | undefined;
+}
+
 export interface ChartRequest {
   /** The absolute path of the program. */
   readonly helm: string;
@@ -30,6 +36,7 @@ export interface ChartRequest {
   /** The user's values files, and the arguments of `--set`. They win over our switches. */
   readonly values?: readonly { readonly name: string; readonly text: string }[];
   readonly set?: readonly string[];
+  readonly release?: Release | undefined;
   /** Analyzes rendered manifests, in a way that the front end can interrupt. */
   readonly analyze: (text: string) => Promise<DocumentAnalysis>;
   readonly signal: AbortSignal;

@@ -46,7 +46,7 @@ export class Renderer {
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcd-list-helm-'));
   private readonly texts = new Map<string, string>();
   private readonly failures: string[] = [];
-  private readonly args = ['template', RELEASE.name, './chart', '--values=switches.json'];
+  private readonly args = ['template'];
 
   constructor(
     private readonly request: ChartRequest,
@@ -78,15 +78,18 @@ export class Renderer {
     this.defineFail('');
     // A missing subchart would have brought values.
     if (this.chart.missing.length > 0) this.allowMissing();
-    const { values = [], set = [] } = this.request;
+    const { values = [], set = [], release } = this.request;
     // Helm would download a values file whose name is a URL.
     values.forEach(({ text }, i) => this.write(`values-${i}.yaml`, text));
     this.args.push(
+      release?.name ?? RELEASE.name,
+      './chart',
+      '--values=switches.json',
       ...values.map((_, i) => `--values=values-${i}.yaml`),
       ...set.map((each) => `--set=${each}`),
       ...apiVersions(templates).map((each) => `--api-versions=${each}`),
       `--kube-version=${KUBERNETES_VERSION}`,
-      `--namespace=${RELEASE.namespace}`,
+      `--namespace=${release?.namespace ?? RELEASE.namespace}`,
       '--debug',
     );
   }

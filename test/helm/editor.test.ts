@@ -115,6 +115,18 @@ describeHelm('the language server', (helm) => {
     return join(bin, 'pid');
   };
 
+  it('renders with the values and the release of .etcd-list.yaml, and follows unsaved values', async () => {
+    const setup = 'charts: {oven: {values: [prod.yaml], release: web}}';
+    const beside = { '.etcd-list.yaml': setup, 'prod.yaml': 'app: stove' };
+    const code = await start(ovenWith(BY_VALUE, beside));
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+    await code.hover().toContain('release=web');
+    await code.open('../prod.yaml');
+    await code.type('../prod.yaml', 'app: oven');
+    await code.marks().toEqual([]);
+  });
+
   it('marks an unsaved mistake, offers its fix, and removes the mark', async () => {
     const code = await start(ovenWith({}));
     await code.open(SERVICE);

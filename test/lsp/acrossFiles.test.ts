@@ -104,6 +104,86 @@ it('follows unsaved edits, and files that are changed, deleted and added', async
   await shows('service.yaml', /new\.yaml:5\) has app=added/);
 });
 
+describe('.etcd-list.yaml', () => {
+  const FILE = '.etcd-list.yaml';
+  const MISSED = { 'app/pod.yaml': pod('carts'), 'app/service.yaml': SERVICE };
+
+  it('sets the severities of open and closed files, and is watched', async () => {
+    const files = {
+      ...MISSED,
+      'app/closed.yaml': SERVICE,
+      [FILE]: 'severity: {selects-no-pod: error}',
+    };
+    const { open, save, shows } = await editor(files);
+    const bothShow = (pattern: RegExp) =>
+      Promise.all([shows('app/service.yaml', pattern), shows('app/closed.yaml', pattern)]);
+    await open('app/service.yaml', SERVICE);
+    await bothShow(/"severity":1/);
+    await save(FILE, 'exclude: [app]');
+    await bothShow(NONE);
+    await save(FILE, undefined);
+    await bothShow(/"severity":2/);
+    await save(`app/${FILE}`, 'severity: {selects-no-pod: off}');
+    await bothShow(NONE);
+  });
+
+  it("gives way to the user's own settings, also for a wider code", async () => {
+    const text = 'severity: {selects-no-pod: off, label-value: hint, common-labels: off}';
+    const { client, open, shows } = await editor({ ...MISSED, [FILE]: text });
+    const settings = { 'diagnostics.severity': { 'selects-no-pod': 'error', deprecated: 'error' } };
+    await client.notify('etcdList/settings', settings);
+    await open('app/service.yaml', SERVICE);
+    await open('invalid.yaml', pod('-a-'));
+    await open('other/kustomization.yaml', 'commonLabels: {app: cart}\n');
+    await shows('app/service.yaml', /"severity":1/);
+    await shows('invalid.yaml', /"severity":4/);
+    await shows('other/kustomization.yaml', /"severity":1/);
+  });
+
+  it("is not read above the workspace's folder", async () => {
+    const { open, shows } = await editor({ ...MISSED, [FILE]: 'exclude: [app]' }, 'app');
+    await open('app/service.yaml', SERVICE);
+    await shows('app/service.yaml', /selects-no-pod/);
+  });
+
+  it('marks its own mistakes, offers the right key, and still applies', async () => {
+    const text = 'severity: {selects-no-pod: error}\nfailon: hint\n';
+    const { open, shows, ask } = await editor({ ...MISSED, [FILE]: text });
+    await open('app/service.yaml', SERVICE);
+    await shows('app/service.yaml', /"severity":1/);
+    const diagnostics = await shows(FILE, /change it to failOn/);
+    const range = { start: { line: 1, character: 0 }, end: { line: 1, character: 6 } };
+    expect(diagnostics).toMatchObject([{ code: 'project-file', severity: 1, range }]);
+    await open(FILE, text);
+    const context = { diagnostics };
+    const actions = await ask<CodeAction[]>('codeAction', FILE, { range, context });
+    expect(actions.map(({ title }) => title)).toEqual(['Change to failOn']);
+  });
+
+  it('loses its mark when the chart that it names appears', async () => {
+    const text = 'charts: {app: {}}';
+    const { open, save, shows } = await editor({ ...MISSED, [FILE]: text });
+    await open(FILE, text);
+    await shows(FILE, /Chart.yaml is not a file/);
+    await shows('app/service.yaml', /selects-no-pod/);
+    await save('app/Chart.yaml', 'name: app');
+    await shows(FILE, NONE);
+  });
+
+  it("applies to MCP's lint, unless it is above the roots", async () => {
+    const { folder } = await editor({ ...MISSED, [FILE]: 'severity: {selects-no-pod: error}' });
+    const app = join(folder, 'app');
+    for (const [root, severity] of [
+      [folder, 'error'],
+      [app, 'warning'],
+    ] as const) {
+      const { client, call } = await connectMcp(['mcp'], { roots: [root] });
+      const { json } = await call('lint', { paths: [app] }).finally(() => client.close());
+      expect(json.findings).toMatchObject([{ code: 'selects-no-pod', severity }]);
+    }
+  });
+});
+
 it('points to the near miss, and offers a fix', async () => {
   const { open, shows, ask, uriOf } = await editor({ 'pod.yaml': pod('carts') });
   await open('service.yaml', SERVICE);

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve, win32 } from 'node:path';
 import { mayRead } from '../../helm/find';
+import type { Release } from '../../helm/model';
 import { namespaceProblem, releaseNameProblem } from '../../helm/release';
 import {
   SEVERITIES,
@@ -20,8 +21,7 @@ export const isProjectFile = (path: string): boolean => basename(path) === PROJE
 export interface ChartSetup {
   /** Absolute paths. */
   readonly values: readonly string[];
-  readonly release: string | undefined;
-  readonly namespace: string | undefined;
+  readonly release: Release;
 }
 
 /** The valid parts of the file, and a diagnostic for each of the others. */
@@ -58,6 +58,11 @@ export function parseProjectFile(path: string, text: string): ProjectFile {
   };
 }
 
+/** Undefined for other files. No comment silences these. */
+export function projectProblems(path: string, text: string): readonly Diagnostic[] | undefined {
+  return isProjectFile(path) ? parseProjectFile(path, text).problems : undefined;
+}
+
 function readGlob(field: YamlField): Glob | undefined {
   const pattern = field.text(patternProblem);
   if (pattern === undefined) return undefined;
@@ -81,13 +86,13 @@ function pathProblem(path: string): string | undefined {
 function readChart(folder: string, key: YamlField, value: YamlField): [string, ChartSetup][] {
   const fields = value.fields(['values', 'release', 'namespace']);
   const files = fields.get('values')?.items() ?? [];
-  const setup = {
-    values: files.flatMap((item) => readPath(folder, item) ?? []),
-    release: fields.get('release')?.text(releaseNameProblem),
+  const values = files.flatMap((item) => readPath(folder, item) ?? []);
+  const release = {
+    name: fields.get('release')?.text(releaseNameProblem),
     namespace: fields.get('namespace')?.text(namespaceProblem),
   };
   const chartFile = readPath(folder, key, 'Chart.yaml');
-  return chartFile === undefined ? [] : [[dirname(chartFile), setup]];
+  return chartFile === undefined ? [] : [[dirname(chartFile), { values, release }]];
 }
 
 /** The absolute path of the file that the field names, or of the file `inside` that folder. */

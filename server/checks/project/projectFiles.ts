@@ -5,7 +5,13 @@ import { decodeText } from '../../common/decodedText';
 import { isBelow } from '../../common/localPath';
 import { readAtOnce } from '../../common/manifestFiles';
 import { mayRead } from '../../helm/find';
-import { isProjectFile, parseProjectFile, PROJECT_FILE, type ProjectFile } from './projectFile';
+import {
+  isProjectFile,
+  parseProjectFile,
+  PROJECT_FILE,
+  type ChartSetup,
+  type ProjectFile,
+} from './projectFile';
 import { MAX_PROJECT_BYTES } from './yamlField';
 
 export interface ProjectSearch {
@@ -30,6 +36,11 @@ export class ProjectFiles {
   of(path: string): Found {
     const found = this.inFolder(dirname(path));
     return excludes(found, path) && !isProjectFile(path) ? 'excluded' : found;
+  }
+
+  chart(folder: string): ChartSetup | undefined {
+    const found = this.inFolder(folder);
+    return found === 'excluded' ? undefined : found?.charts.get(folder);
   }
 
   /** A project file in an excluded folder is not read. */

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { basename, isAbsolute, relative, resolve } from 'node:path';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
-import { checkChart } from '../../helm/checkChart';
+import { checkRelease } from '../../helm/checkRelease';
 import { chartToRender, findHelm, isTemplate, rootOf } from '../../helm/find';
 import { ChartError, type CheckedTemplate } from '../../helm/model';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
@@ -52,11 +52,22 @@ export async function lintCharts(
   const charts = await findCharts(plan.paths, folders, setups);
   const waiting = [...charts];
   const templates = new Map<string, CheckedTemplate>();
-  const request = { helm, env, values, set: plan.set, analyze, signal };
+  const request = { helm, env, set: plan.set, analyze, signal };
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [chart, linted] = next;
-      const checked = await checkChart({ ...request, chart, root: rootOf(chart, folders) });
+      const setup = setups.chart(chart);
+      const shared = await Promise.all(
+        (setup?.values ?? []).map((path) => readValues(path, context)),
+      );
+      const checked = await checkRelease({
+        ...request,
+        chart,
+        root: rootOf(chart, folders),
+        // The last values win.
+        values: [...shared, ...values],
+        release: { ...setup?.release, name: plan.release ?? setup?.release.name },
+      });
       if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
       charts.set(chart, { ...linted, failure: checked.failure ?? null });
       for (const [path, each] of checked.templates) templates.set(path, each);

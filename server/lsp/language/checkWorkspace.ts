@@ -9,12 +9,14 @@ import type { Router } from '../router';
 import type { ClosedProblems } from './closedProblems';
 import type { DiagnosticsPublisher } from './diagnosticsPublisher';
 import type { OpenCharts } from './openCharts';
+import type { ProjectSettings } from './projectSettings';
 import type { WorkspaceFiles } from './workspaceFiles';
 
 export interface WorkspaceChecks {
   readonly diagnostics: DiagnosticsPublisher;
   readonly closed: ClosedProblems;
   readonly charts: OpenCharts;
+  readonly projects: ProjectSettings;
   /** Undefined if the editor cannot watch its folders. */
   readonly readFiles: () => Promise<WorkspaceFiles | undefined>;
 }
@@ -34,12 +36,14 @@ export function registerCheckWorkspace(
 }
 
 async function checkWorkspace(
-  { diagnostics, closed, charts, readFiles }: WorkspaceChecks,
+  { diagnostics, closed, charts, projects, readFiles }: WorkspaceChecks,
   progress: Progress,
 ): Promise<CheckedWorkspace> {
   const { signal } = progress;
   const files = await readFiles();
-  const paths = (await files?.paths()) ?? [];
+  const setups = await projects.files();
+  const isChecked = (path: string): boolean => setups.of(path) !== 'excluded';
+  const paths = ((await files?.paths()) ?? []).filter(isChecked);
   const skipped = new Set([...(files?.skipped ?? []), ...partlyChecked(closed)]);
   const chartFiles = paths.filter((path) => basename(path) === 'Chart.yaml');
   const folders = [...new Set(chartFiles.flatMap((path) => chartToRender(path) ?? []))];
@@ -63,7 +67,7 @@ async function checkWorkspace(
     errors: count(DiagnosticSeverity.Error),
     warnings: count(DiagnosticSeverity.Warning),
     failedCharts,
-    skipped: [...skipped].sort(),
+    skipped: [...skipped].filter(isChecked).sort(),
   };
 }
 

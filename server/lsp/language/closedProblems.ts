@@ -5,13 +5,8 @@ import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
 import { checkFile, withComments } from '../../checks/checkFile';
-import {
-  chosenLevel,
-  totalCount,
-  withoutCodes,
-  type Classified,
-  type Severities,
-} from '../../language/diagnostics';
+import { isProjectFile, projectProblems } from '../../checks/project/projectFile';
+import { chosenLevel, totalCount, withoutCodes, type Classified } from '../../language/diagnostics';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 import { withoutIgnored } from '../../language/ignoreComments';
 import { isKubeObject } from '../../language/manifest/prefilter';
@@ -19,6 +14,7 @@ import { hasSelections } from '../../language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import type { DocumentWorker, After } from './documentWorker';
 import type { OpenCharts } from './openCharts';
+import type { SeveritiesOf } from './projectSettings';
 import type { WorkspaceObjects } from './workspaceObjects';
 import { Turns } from '../../common/turns';
 import { systemClock } from '../../common/clock';
@@ -31,7 +27,7 @@ export interface ClosedParts {
   readonly objects: WorkspaceObjects;
   readonly charts: OpenCharts;
   readonly isOn: () => boolean;
-  readonly severities: () => Severities;
+  readonly severities: SeveritiesOf;
   readonly port: Pick<Connection, 'sendDiagnostics' | 'console'>;
   readonly after: After;
 }
@@ -58,7 +54,7 @@ export class ClosedProblems {
 
   /** Replaces or removes a saved file. One in which no check can find anything is not kept. */
   setSaved(path: string, file?: AnalyzedFile): void {
-    if (file !== undefined && needsCheck(file)) this.saved.set(path, file);
+    if (file !== undefined && (needsCheck(file) || isProjectFile(path))) this.saved.set(path, file);
     else this.saved.delete(path);
     this.refresh([path]);
   }
@@ -136,9 +132,9 @@ export class ClosedProblems {
     const rendered = latest?.text === text ? latest : undefined;
     const known = { ...objects.knownAt({ index: objects.index, path }), rendered };
     const built = await checkFile(analysis, known);
-    const kept = withComments(text, path, built);
+    const kept = projectProblems(path, text) ?? withComments(text, path, built);
     if (kept.length + totalCount(built.omitted) === 0) return [];
-    const severities = this.parts.severities();
+    const severities = await this.parts.severities(pathToFileURL(path).href);
     const isLeftOut = (found: Classified): boolean =>
       !['error', 'warning'].includes(chosenLevel(found, severities)) ||
       (found.code === 'syntax' && !isKubeObject(text));

@@ -6,13 +6,10 @@ import {
   type Range,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { projectProblems } from '../../checks/project/projectFile';
+import { localPath } from '../../common/localPath';
 import type { Edit, Span } from '../../common/sourceText/span';
-import {
-  chosenLevel,
-  type Diagnostic,
-  type CodeAction,
-  type Severities,
-} from '../../language/diagnostics';
+import { chosenLevel, type Diagnostic, type CodeAction } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ignoreAction, withoutIgnored } from '../../language/ignoreComments';
 import { similarLabelFixes } from '../../language/stored/similarLabels';
@@ -22,6 +19,7 @@ import { copyChoices } from '../../language/selectors/copySelector';
 import { commands } from '../../protocol/names';
 import { SOURCE } from './diagnosticsPublisher';
 import { diagnosticsAt, touches } from './documentDiagnostics';
+import type { SeveritiesOf } from './projectSettings';
 import { currentResult, rangeOf } from './queryFeatures';
 import { storedIndex } from './matchCounts';
 import type { SelectorParts } from './selectorFeatures';
@@ -36,7 +34,7 @@ export const ACTION_KINDS: CodeActionKind[] = [
 ];
 
 export interface ActionParts extends SelectorParts {
-  readonly severities: () => Severities;
+  readonly severities: SeveritiesOf;
 }
 
 interface CodeActionRequest {
@@ -53,11 +51,13 @@ export async function codeActions(
   const { document, range, context } = request;
   const { version } = document;
   const result = await parts.analyses.get(document);
+  const severities = await parts.severities(document.uri);
   if (document.version !== version || !result.answered) return [];
   const start = document.offsetAt(range.start);
   const chosen = { start, end: document.offsetAt(range.end) };
-  const severities = parts.severities();
-  const near = diagnosticsAt(result, parts, chosen);
+  const problems = projectProblems(localPath(document.uri) ?? '', document.getText());
+  const near =
+    problems ?? diagnosticsAt(result, { ...parts, severities: () => severities }, chosen);
   const diagnostics = withoutIgnored(document.getText(), near, false).filter(
     (it) => chosenLevel(it, severities) !== 'off' && touches(it.span, chosen),
   );
@@ -71,8 +71,8 @@ export async function codeActions(
   if (document.version !== version) return [];
   const searched = wants(context, CodeActionKind.QuickFix) ? selectors.slice(0, MAX_SEARCHED) : [];
   const similar = searched.flatMap((each) => similarNameFixes(parts, each, diagnostics, chosen));
-  // JSON has no comments.
-  const ignorable = document.languageId.startsWith('json') ? [] : diagnostics;
+  // JSON has no comments, and none makes a project file valid.
+  const ignorable = document.languageId.startsWith('json') || problems ? [] : diagnostics;
   const all = [
     ...diagnostics.flatMap((found) => fixActions(request, found, found.fixes)),
     ...similar.map((fix) => editAction(document, fix, CodeActionKind.QuickFix)),

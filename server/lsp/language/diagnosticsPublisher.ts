@@ -8,6 +8,7 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
 import { withComments } from '../../checks/checkFile';
+import { projectProblems } from '../../checks/project/projectFile';
 import {
   diagnostic,
   type Diagnostic,
@@ -28,6 +29,7 @@ import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';
 import type { MatchCounts } from './matchCounts';
+import type { SeveritiesOf } from './projectSettings';
 import { rangeOf } from './queryFeatures';
 import type { After } from './documentWorker';
 
@@ -55,7 +57,7 @@ export interface PublisherParts {
   readonly analyses: AnalysisCache;
   readonly stored: StoredLabels;
   readonly counts: MatchCounts;
-  readonly severities: () => Severities;
+  readonly severities: SeveritiesOf;
   readonly publish: (params: PublishDiagnosticsParams) => void;
   readonly after: After;
   /** Milliseconds of a monotonic clock. */
@@ -130,12 +132,14 @@ export class DiagnosticsPublisher {
       this.open.get(uri) === open && document.version === version && open.update === update;
     const startedAt = this.parts.now();
     const result = await this.parts.analyses.get(document);
+    const severities = await this.parts.severities(uri);
     if (!isCurrent()) return;
-    const found = await documentDiagnostics(result, this.parts, isCurrent);
+    const sources = { ...this.parts, severities: () => severities };
+    const found = await documentDiagnostics(result, sources, isCurrent);
     if (!isCurrent()) return;
     open.tookMs = this.parts.now() - startedAt;
-    const kept = withComments(document.getText(), localPath(uri) ?? '', found);
-    const severities = this.parts.severities();
+    const [path, text] = [localPath(uri) ?? '', document.getText()];
+    const kept = projectProblems(path, text) ?? withComments(text, path, found);
     const diagnostics = lspDiagnostics(document, { ...found, diagnostics: kept }, severities);
     open.shown = diagnostics;
     this.parts.publish({ uri, version, diagnostics });

@@ -12,6 +12,7 @@ import { ObjectIndex } from '../../language/across/objectIndex';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
+import type { ProjectSettings } from './projectSettings';
 import { decodeText } from '../../common/decodedText';
 
 const CHART_DELAY_MS = 500;
@@ -19,6 +20,7 @@ const CHART_DELAY_MS = 500;
 export interface ChartParts {
   readonly worker: DocumentWorker;
   readonly settings: () => Pick<Settings, 'helm.enabled' | 'helm.valuesFiles'>;
+  readonly projects: ProjectSettings;
   readonly isTrusted: () => boolean;
   readonly after: After;
   readonly folders: () => Promise<string[]>;
@@ -30,6 +32,8 @@ interface OpenChart {
   /** Cancels the check that is scheduled or running. */
   cancel?: () => void;
   result?: CheckedChart | undefined;
+  /** From the project file, at the last check. */
+  values?: readonly string[] | undefined;
   /** Stays up to date without an open file. */
   isKept?: true;
   /** From the last render that worked: a selector that is half typed may break the next. */
@@ -72,7 +76,7 @@ export class OpenCharts {
   /** Checks the charts that use these files again, or all charts. */
   refresh(paths?: readonly string[]): void {
     for (const [chart, open] of this.charts) {
-      const read = [chart, ...this.valuesFiles(chart), ...(open.result?.nearby ?? [])];
+      const read = [chart, ...this.valuesFiles(chart, open), ...(open.result?.nearby ?? [])];
       // Of a deleted folder, the editor reports no files.
       const isRead = (path: string): boolean =>
         isBelow(path, chart) || read.some((each) => isBelow(each, path));
@@ -136,8 +140,10 @@ export class OpenCharts {
     );
   }
 
-  private valuesFiles(chart: string): string[] {
-    return this.parts.settings()['helm.valuesFiles'].map((name) => resolve(chart, name));
+  /** The last one wins. */
+  private valuesFiles(chart: string, { values = [] }: OpenChart): string[] {
+    const own = this.parts.settings()['helm.valuesFiles'].map((name) => resolve(chart, name));
+    return [...values, ...own];
   }
 
   private enqueue(chart: string, open: OpenChart, stop: AbortSignal): Promise<void> {
@@ -147,7 +153,7 @@ export class OpenCharts {
 
   private async update(chart: string, open: OpenChart, signal: AbortSignal): Promise<void> {
     const isOn = this.parts.settings()['helm.enabled'] && !signal.aborted;
-    const result = isOn ? await this.check(chart, signal).catch(failedChart) : undefined;
+    const result = isOn ? await this.check(chart, open, signal).catch(failedChart) : undefined;
     if (!signal.aborted) this.setResult(chart, open, result);
   }
 
@@ -160,23 +166,29 @@ export class OpenCharts {
     this.parts.checked(this.urisOf(chart, paths), paths);
   }
 
-  private async check(chart: string, signal: AbortSignal): Promise<CheckedChart> {
+  private async check(chart: string, open: OpenChart, signal: AbortSignal): Promise<CheckedChart> {
     if (!this.parts.isTrusted()) return failedChart('trust this workspace to let Helm render it');
     const folders = await this.parts.folders();
     if (!folders.some((folder) => isBelow(folder, chart)))
       return failedChart(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);
+    const setups = await this.parts.projects.files();
+    if (setups.inFolder(chart) === 'excluded') return { templates: new Map() };
+    const setup = setups.chart(chart);
+    open.values = setup?.values;
     const helm = findHelm(process.env, folders);
     const root = rootOf(chart, folders);
     const unsaved = new Map(
       [...this.files].map(([path, { document }]) => [path, document.getText()]),
     );
     // The setting is for all charts, and not each has each file.
-    const values = this.valuesFiles(chart)
+    const values = this.valuesFiles(chart, open)
       .filter((path) => mayRead(root, path))
       .map((name) => ({ name, text: unsaved.get(name) ?? decodeText(readFileSync(name)) }));
-    const { checkChart } = await import('../../helm/checkChart');
+    const { checkRelease } = await import('../../helm/checkRelease');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
-    return checkChart({ helm, env: process.env, chart, root, unsaved, values, analyze, signal });
+    const { env } = process;
+    const release = setup?.release;
+    return checkRelease({ helm, env, chart, root, unsaved, values, release, analyze, signal });
   }
 
   /** The worker limits the time and memory that a chart's output may take. */

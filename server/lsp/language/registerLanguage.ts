@@ -7,6 +7,8 @@ import type {
   TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { isProjectFile } from '../../checks/project/projectFile';
+import { NOT_READ } from '../../checks/project/projectFiles';
 import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
 import { isKubeObject } from '../../language/manifest/prefilter';
 import type { Settings } from '../../protocol/settings';
@@ -33,6 +35,7 @@ import {
 import { goToSelected } from './goToSelected';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
+import { ProjectSettings, type SeveritiesOf } from './projectSettings';
 import { watchWorkspace, workspaceFolders } from './watchWorkspace';
 import type { WorkspaceFiles } from './workspaceFiles';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
@@ -49,6 +52,7 @@ export const languageCapabilities = {
 
 export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
   readonly documents: TextDocuments<TextDocument>;
+  /** The user's own. */
   readonly severities: () => Severities;
   readonly settings: () => Settings;
   readonly startProgress: StartProgress;
@@ -85,7 +89,7 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   );
   port.onCodeAction(
     answer((document, { range, context }, signal) =>
-      codeActions(all, { document, range, context, signal }),
+      codeActions({ ...all, severities: checks.severities }, { document, range, context, signal }),
     ),
   );
   port.onCodeLens(
@@ -133,6 +137,7 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
 
 interface Checks extends Workspace, WorkspaceChecks {
   readonly analyses: AnalysisCache;
+  readonly severities: SeveritiesOf;
   readonly definitionsChanged: () => void;
 }
 
@@ -145,8 +150,19 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   }, isTrusted);
   objects.awaitSearch();
   const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
+  const projects = new ProjectSettings({
+    folders: () => workspaceFolders(port),
+    ownSeverities: parts.severities,
+    onRead: (path, text) => {
+      if (text === undefined) port.console.warn(`${path} ${NOT_READ}.`);
+      // The watchers report its changes.
+      void readWorkspace();
+    },
+  });
+  const severities: SeveritiesOf = (uri) => projects.severities(uri);
   const charts = new OpenCharts({
     ...parts,
+    projects,
     folders: () => {
       // The watchers report a chart's files that change outside the editor.
       void readWorkspace();
@@ -158,7 +174,14 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       parts.refresh();
     },
   });
-  const closed: ClosedProblems = new ClosedProblems({ ...parts, port, objects, charts, isOn });
+  const closed: ClosedProblems = new ClosedProblems({
+    ...parts,
+    port,
+    objects,
+    charts,
+    isOn,
+    severities,
+  });
   const analyses = new AnalysisCache(worker, objects, charts);
   const definitionsChanged = (): void => {
     analyses.clear();
@@ -166,15 +189,26 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       if (HAS_FIELD_SELECTOR.test(text) || path.includes('.etcdlist')) objects.readAgain?.(path);
     diagnostics.refresh();
   };
+  const filesChanged = (paths?: readonly string[]): void => {
+    projects.forget();
+    const concernsAll = paths?.some(isProjectFile) ?? true;
+    // A project file has a mark for each missing file that it names.
+    const isConcerned = (path: string): boolean => concernsAll || isProjectFile(path);
+    diagnostics.refresh(documents.keys().filter(isConcerned));
+    closed.refresh(concernsAll ? undefined : [...closed.saved.keys()].filter(isConcerned));
+    if (concernsAll) charts.refresh();
+  };
   let reading: Promise<WorkspaceFiles | undefined> | undefined;
   const search = async (): Promise<WorkspaceFiles | undefined> => {
     const progress = startProgress('Checking selectors against the workspace', false);
+    projects.forget();
     const files = await watchWorkspace(port, {
       worker,
       objects,
       closed,
       charts,
       definitionsChanged,
+      filesChanged,
     }).catch(
       (error: unknown) => void port.console.debug(`Cannot watch the workspace: ${String(error)}`),
     );
@@ -190,12 +224,13 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     const place = analyses.placeOf(uri);
     if (place !== undefined && objects.needsOthers(place.path)) return true;
     const text = documents.get(uri)?.getText() ?? '';
-    return HAS_FIELD_SELECTOR.test(text) || (isOn() && isKubeObject(text));
+    return HAS_FIELD_SELECTOR.test(text) || (isOn() && isKubeObject(text)) || isProjectFile(uri);
   };
   const diagnostics = new DiagnosticsPublisher({
     ...parts,
     analyses,
     counts,
+    severities,
     now: () => performance.now(),
     publish: (params) => {
       void port.sendDiagnostics(params);
@@ -221,6 +256,8 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   });
   return {
     analyses,
+    projects,
+    severities,
     diagnostics,
     closed,
     charts,

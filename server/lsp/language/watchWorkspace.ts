@@ -4,6 +4,7 @@ import {
   WatchKind,
   type Connection,
 } from 'vscode-languageserver/node';
+import { isProjectFile } from '../../checks/project/projectFile';
 import { localPath } from '../../common/localPath';
 import { mayNeedAnalysis } from '../../language/manifest/prefilter';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
@@ -26,6 +27,8 @@ export interface WatchParts {
   readonly closed: ClosedProblems;
   readonly definitionsChanged: () => void;
   readonly charts: OpenCharts;
+  /** Receives the paths that have changed, or none if the workspace's folders have. */
+  readonly filesChanged: (paths?: readonly string[]) => void;
 }
 
 /**
@@ -34,7 +37,7 @@ export interface WatchParts {
  */
 export async function watchWorkspace(
   port: Connection,
-  { worker, objects, closed, charts, definitionsChanged }: WatchParts,
+  { worker, objects, closed, charts, definitionsChanged, filesChanged }: WatchParts,
 ): Promise<WorkspaceFiles> {
   // The worker limits the time and memory that a file may take.
   const files: WorkspaceFiles = new WorkspaceFiles({
@@ -42,7 +45,8 @@ export async function watchWorkspace(
     urgent: () => objects.urgent(),
     parse: async (text) => (await worker.requestOnce('definitions', 'definitions:', text)) ?? [],
     summarize: async (path, text) => {
-      const isWanted = mayHaveSummary(path, text) || mayHaveFindings(path, text);
+      const isWanted =
+        mayHaveSummary(path, text) || mayHaveFindings(path, text) || isProjectFile(path);
       const analysis = isWanted ? await worker.requestOnce('analyze', path, text) : undefined;
       if (isWanted && analysis === undefined) files.skipped.add(path);
       closed.setSaved(path, analysis && { text, analysis });
@@ -64,8 +68,12 @@ export async function watchWorkspace(
     await files.pathsChanged(paths);
     objects.flush();
   };
-  port.workspace.onDidChangeWorkspaceFolders(() => void readFolders());
+  port.workspace.onDidChangeWorkspaceFolders(() => {
+    filesChanged();
+    void readFolders();
+  });
   port.onDidChangeWatchedFiles(({ changes }) => {
+    filesChanged(localPaths(changes));
     charts.refresh(localPaths(changes));
     void readAgain(localPaths(changes));
   });
