@@ -52,6 +52,8 @@ export interface Omission {
   readonly isNamespace?: boolean;
   /** A patch may fill in a monitor's placeholder, such as `matchNames: []`. */
   readonly hasNamespaceSelector?: boolean;
+  /** Any patch may repair it, and so may a label in its metadata with one of these keys. */
+  readonly patchedKeys?: readonly string[];
 }
 
 export interface RelatedPlace {

@@ -107,6 +107,17 @@ export const DIAGNOSTICS = {
     misses: 'pods',
     explainsNoMatch: true,
   },
+  'selects-no-node': {
+    severity: 'warning',
+    about: 'a node selector that misses the Nodes by a typo, or by "" against "true"',
+    needs: 'files',
+    explainsNoMatch: true,
+  },
+  'no-prometheus': {
+    severity: 'warning',
+    about: 'a monitor or rule that no Prometheus selects',
+    needs: 'files',
+  },
   'selects-no-service': {
     severity: 'warning',
     about: 'a monitor or policy that misses its Service',

@@ -285,6 +285,8 @@ export const findings = {
   syntax: 'error',
   'probably-misspelled': 'warning',
   'selects-no-pod': 'warning',
+  'selects-no-node': 'warning',
+  'no-prometheus': 'warning',
   'selects-no-service': 'warning',
   'selects-no-namespace': 'warning',
   'overlapping-budgets': 'warning',

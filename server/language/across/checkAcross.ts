@@ -4,6 +4,8 @@ import { diagnostic, sortByPosition, type Diagnostic } from '../diagnostics';
 import { shiftDiagnostic } from '../manifest/manifestFile';
 import type { SelectorInfo } from '../model';
 import { checkBudget, checkScale } from './checkBudgets';
+import { checkMonitored } from './checkMonitored';
+import { checkNodes } from './checkNodes';
 import { checkMonitorNamespaces } from './checkMonitorNamespaces';
 import { checkOverlap } from './checkOverlap';
 import { checkRevision } from './checkRevision';
@@ -86,6 +88,10 @@ function checkFile(search: Search): Diagnostic[] {
       outerPeers.flatMap((it) => checkOuterPeer(search, owner, it)),
     );
     found.push(...(peers ?? []).map((each) => inFile(each, owner)));
+    for (const check of isPatch ? [] : [checkMonitored, checkNodes]) {
+      const own = unlessTooMany(() => check(search, owner)) ?? [];
+      found.push(...own.map((each) => inFile(each, owner)));
+    }
     const reported = new Set<number>();
     for (const selection of selections) {
       if (isPatch && selection.purpose !== 'namespaceName') continue;

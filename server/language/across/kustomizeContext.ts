@@ -66,6 +66,8 @@ export function withoutFilledIn<T extends Analysis>(
   const isFilledIn = (omission: Omission): boolean =>
     (omission.isNamespace === true && overlays.isMoved(path)) ||
     (omission.hasNamespaceSelector === true && mayFillSelector) ||
+    (omission.patchedKeys !== undefined && mayChangeAnything) ||
+    labels.some(({ key }) => omission.patchedKeys?.includes(key)) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
   const isPatch = overlays.isPatch(path);
   const diagnostics = analysis.diagnostics.flatMap((found: LabelDiagnostic): LabelDiagnostic[] => {

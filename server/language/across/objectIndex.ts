@@ -168,6 +168,8 @@ export class ObjectIndex {
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
     if (object.pods !== undefined) keys.push(`running ${namespace}`, 'running');
     if (object.movedFolders !== undefined) keys.push('moves');
+    if (role === 'operator' || object.monitoring) keys.push(`kind ${object.kind}`);
+    if (object.isNode === true) keys.push('nodes');
     for (const selection of selections) {
       const { purpose } = selection;
       keys.push(`${purpose} folder ${folder}`, `${purpose} in ${namespace}`);

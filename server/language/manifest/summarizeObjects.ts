@@ -7,6 +7,8 @@ import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../y
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
 import { readSelections } from './readSelections';
 import { summarizeMetadata } from './summarizeMetadata';
+import { requiredNodes } from './requiredNodes';
+import { summarizeMonitoring } from './summarizeMonitoring';
 import { summarizePorts } from './summarizePorts';
 import { isTarget, type DocumentObject } from './summary';
 
@@ -49,7 +51,10 @@ export function summarizeObject(
   const moved = object.isBuiltIn ? [] : readMovedFolders(tree, value, kind);
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
   const isNeeded = role !== 'other' || scales || [...selections, ...addedKeys, ...moved].length > 0;
-  if (!isNeeded) return undefined;
+  const monitoring = summarizeMonitoring(tree, value, kind, selectors);
+  const isNode = object.resource === 'nodes';
+  const nodes = role === 'pods' ? requiredNodes(tree, value, kind, selectors) : [];
+  if (!isNeeded && !monitoring && !isNode) return undefined;
   const name = untemplatedTextAt(tree, value, 'metadata.name');
   const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
@@ -68,6 +73,9 @@ export function summarizeObject(
     ...(ports.length > 0 && { ports }),
     ...summarizePorts(tree, value, kind),
     ...summarizeMetadata(tree, value),
+    ...(monitoring && { monitoring }),
+    ...(isNode && { isNode }),
+    ...(nodes.length > 0 && { requiredNodes: nodes }),
     ...(addedKeys.length > 0 && { addedKeys }),
     ...(moved.length > 0 && { movedFolders: moved }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },

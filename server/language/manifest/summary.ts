@@ -4,7 +4,8 @@ import { allEdits, type Kustomization } from './kustomization';
 import type { PatchTarget } from './patchEdits';
 import type { Purpose } from './selectorFields';
 import type { Diagnostic } from '../diagnostics';
-import type { SelectorRequirement } from '../model';
+import type { Monitoring } from './summarizeMonitoring';
+import type { SelectorInfo, SelectorRequirement } from '../model';
 import type { LinePosition } from '../../common/sourceText/lines';
 
 /**
@@ -113,6 +114,10 @@ export interface DocumentObject {
   readonly isHeadless?: boolean;
   /** The workload that an autoscaler scales by an average over its Pods. */
   readonly scales?: { readonly kind: string; readonly name: string };
+  readonly isNode?: boolean;
+  /** What a Node must match to run its Pods. */
+  readonly requiredNodes?: readonly SelectorInfo[];
+  readonly monitoring?: Monitoring;
   /** A Helm hook that runs only before the installation, or at its removal. */
   readonly isIdleHook?: boolean;
   /** Label keys that Flux or Argo CD adds to the Namespaces that this object applies. */
@@ -183,6 +188,8 @@ export const UNREAD_FILE: FileSummary = {
 export function hasSelections(summary: FileSummary | undefined): boolean {
   const selects = ({ selections, outerPeers }: DocumentObject): boolean =>
     selections.length > 0 || outerPeers !== undefined;
+  const waits = (it: DocumentObject): unknown => it.requiredNodes ?? it.monitoring?.monitored;
+  if (summary?.objects.some(waits) === true) return true;
   return summary?.objects.some(selects) === true || patchTargetsOf(summary).length > 0;
 }
 

@@ -1,0 +1,163 @@
+/** Reports a monitor or rule that no Prometheus selects, by the rules of prometheus-operator. */
+import { encodeText } from '../../common/sourceText/encodeText';
+import type { Edit } from '../../common/sourceText/span';
+import { diagnostic, optionalFix, type CodeAction, type Diagnostic } from '../diagnostics';
+import { NAMESPACE_NAME_LABEL } from '../manifest/roles';
+import {
+  MONITORED_KINDS,
+  NEW_LABEL,
+  SERVER_KINDS,
+  type ServerSelector,
+} from '../manifest/summarizeMonitoring';
+import { wantedValues, type ObjectSummary } from '../manifest/summary';
+import type { SelectorRequirement } from '../model';
+import type { IndexedObject } from './objectIndex';
+import { touchesKey } from './overlays';
+import { describeEntry, relatedTo } from './places';
+import { costOf, Distance, isMet, mayBeMet, some, type Search } from './search';
+
+/** Why one server does not select the object. */
+interface Miss {
+  readonly server: IndexedObject;
+  /** Undefined if the server has no selector for this kind. */
+  readonly unmet: readonly SelectorRequirement[] | undefined;
+  readonly isOutside: boolean;
+}
+
+export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic[] {
+  const { object } = owner;
+  const monitored = object.monitoring?.monitored;
+  if (monitored === undefined) return [];
+  const misses = ofKinds(search, [...SERVER_KINDS.keys()])
+    .filter((server) => server.object.monitoring?.selects?.has(object.kind))
+    .map((server) => findMiss(search, owner, server));
+  if (!misses.every((miss) => miss !== undefined)) return [];
+  // A server in files that are not applied with this one may be an example.
+  const counts = ({ server }: Miss): boolean =>
+    (object.stored ?? server.object.stored) !== undefined || search.distance(server) < Distance.far;
+  const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
+  if (nearest === undefined || mayHaveOtherReader(search, object)) return [];
+  const { server, isOutside } = nearest;
+  const message = `No ${server.object.kind} here selects this ${object.kind}, so it has no effect. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
+  const fixes = isOutside ? [] : addLabelFix(nearest, object, monitored.addLabel);
+  const omission = {
+    isNamespace: misses.some((miss) => miss.isOutside),
+    patchedKeys: misses.flatMap(({ unmet = [] }) => unmet.map(({ key }) => key)),
+  };
+  const found = diagnostic('no-prometheus', message, monitored.span, fixes);
+  return [{ ...found, omission, related: [relatedTo(server, 'Selectors')] }];
+}
+
+const ofKinds = (search: Search, kinds: readonly string[]): IndexedObject[] => [
+  ...search.scan([kinds.map((kind) => search.index.get('kind', kind))]),
+];
+
+/** A server without a selector for the kind is the least likely to be meant. */
+const differences = ({ unmet, isOutside }: Miss): number =>
+  (unmet?.length ?? Number.MAX_SAFE_INTEGER) + Number(isOutside);
+
+/** Helm, Argo CD and Flux add these labels to all that they apply. */
+const TOOL_LABEL = /^(?:app\.kubernetes\.io\/(?:instance|managed-by)$|argocd\.|\w+\.toolkit\.)/;
+
+/** Undefined if the server may select the object. */
+function findMiss(search: Search, owner: IndexedObject, server: IndexedObject): Miss | undefined {
+  const { kind, ownLabels: labels = new Map<string, string>(), stored } = owner.object;
+  const selectors = server.object.monitoring?.selects?.get(kind);
+  if (selectors === undefined || search.index.overlays.buildsOf(server.path).mayChangeAnything)
+    return undefined;
+  if (selectors.labels === 'missing') return { server, unmet: undefined, isOutside: false };
+  const wanted = selectors.labels === 'unknown' ? [] : selectors.labels;
+  search.count(costOf(wanted));
+  const mayGet = ({ key }: SelectorRequirement): boolean =>
+    !stored && ((TOOL_LABEL.test(key) && !labels.has(key)) || mayBeAdded(search, owner, key));
+  const unmet = wanted.filter((each) => !isMet(each, { labels }) && !mayGet(each));
+  const isOutside = !mayLookIn(search, owner, server, selectors.namespaces);
+  return unmet.length > 0 || isOutside ? { server, unmet, isOutside } : undefined;
+}
+
+const mayBeAdded = ({ index }: Search, { path }: IndexedObject, key: string): boolean =>
+  index.get('adds', key).size > 0 ||
+  index.overlays.changesTo(path).some((changes) => touchesKey(changes, key));
+
+function mayLookIn(
+  search: Search,
+  { object: { namespace, stored } }: IndexedObject,
+  server: IndexedObject,
+  selector: ServerSelector,
+): boolean {
+  const { index } = search;
+  const isMoved = index.overlays.isMoved(search.path) || (!stored && index.get('moves').size > 0);
+  if (namespace === undefined || selector === 'unknown' || isMoved) return true;
+  if (selector === 'missing') return search.mayShareNamespace(namespace, server);
+  const labels = new Map([[NAMESPACE_NAME_LABEL, namespace]]);
+  const known = [...index.get('namespaces', 'label', `${NAMESPACE_NAME_LABEL}=${namespace}`)];
+  return selector.every((each) => {
+    if (each.key === NAMESPACE_NAME_LABEL) return isMet(each, { labels });
+    const mayMeet = (entry: IndexedObject): boolean =>
+      mayBeMet(each, entry.object) || mayBeAdded(search, entry, each.key);
+    return known.length === 0 || known.some(mayMeet);
+  });
+}
+
+/** In files, these may install a Prometheus that no file describes. */
+const INSTALLERS = ['HelmRelease', 'HelmChart', 'Application', 'ApplicationSet', 'MonitoringStack'];
+const OTHER_READERS = [
+  'VMAgent',
+  'VMAlert',
+  'OpenTelemetryCollector',
+  'TargetAllocator',
+  'GrafanaAgent',
+  'Alloy',
+];
+const READER_APPS = ['alloy', 'alloy-metrics', 'grafana-agent', 'victoria-metrics-operator'];
+
+function mayHaveOtherReader(search: Search, { stored }: ObjectSummary): boolean {
+  const { index } = search;
+  const runs = (name: string): boolean =>
+    index.get('pods', 'label', `app.kubernetes.io/name=${name}`).size > 0 ||
+    index.get('pods', 'named', name).size > 0;
+  if (ofKinds(search, OTHER_READERS).length > 0 || READER_APPS.some(runs)) return true;
+  if (stored !== undefined) return false;
+  const isHidden = (entry: IndexedObject): boolean =>
+    entry.object.role === 'unread' || index.overlays.at(entry.path)?.hasCharts === true;
+  return (
+    some(ofKinds(search, INSTALLERS), ({ object }) => object.stored === undefined) ||
+    some(search.scan([search.near('unread')]), isHidden) ||
+    some(search.scan([search.near('operator')]), isHidden)
+  );
+}
+
+function describeMiss({ server, unmet, isOutside }: Miss, object: ObjectSummary): string {
+  const field = MONITORED_KINDS.get(object.kind) ?? '';
+  if (unmet === undefined) return `has no ${field}Selector, and so selects none`;
+  const parts = [];
+  if (unmet.length > 0)
+    parts.push(`asks for ${unmet.map((each) => describeUnmet(each, object)).join(' and ')}`);
+  const isMissing = server.object.monitoring?.selects?.get(object.kind)?.namespaces === 'missing';
+  const why = isMissing ? 'it has no' : 'see its';
+  if (isOutside)
+    parts.push(`skips the namespace ${object.namespace ?? ''}: ${why} ${field}NamespaceSelector`);
+  return parts.join(', and ');
+}
+
+function describeUnmet(requirement: SelectorRequirement, { ownLabels }: ObjectSummary): string {
+  const { key, operator } = requirement;
+  const own = ownLabels?.get(key);
+  const wanted = wantedValues(requirement).map((value) => `${key}=${value}`);
+  if (own === undefined) return operator === 'exists' ? `a label ${key}` : wanted.join(' or ');
+  return wanted.length > 0
+    ? `${wanted.join(' or ')} instead of ${key}=${own}`
+    : `objects without ${key}=${own}`;
+}
+
+/** Never replaces a label, which a server that we do not see may ask for. */
+function addLabelFix({ unmet }: Miss, object: ObjectSummary, edit?: Edit): CodeAction[] {
+  const [only, ...others] = unmet ?? [];
+  const [value, ...alternatives] = only ? wantedValues(only) : [];
+  if (!only || !value || !edit || others.length + alternatives.length > 0) return [];
+  const { key } = only;
+  const needsQuotes = [key, value].some((text) => encodeText(text, 'yaml') !== text);
+  if (needsQuotes || object.ownLabels?.has(key) === true) return [];
+  const text = edit.text.replace(NEW_LABEL.value, value).replace(NEW_LABEL.key, key);
+  return optionalFix(`Add the label ${key}=${value}`, [{ ...edit, text }]);
+}

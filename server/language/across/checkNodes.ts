@@ -1,0 +1,82 @@
+/**
+ * Reports a node selector that misses the known Nodes by a slip. Any other may be meant for Nodes that
+ * come later, such as those of a pool that is scaled to zero.
+ */
+import { editDistance } from '../../common/nearest';
+import { parseLabelSelector } from '../../kube/selectors';
+import { diagnostic, type Diagnostic } from '../diagnostics';
+import { wantedValues } from '../manifest/summary';
+import type { SelectorInfo, SelectorRequirement } from '../model';
+import { unlessInvalid } from '../selectors/copySelector';
+import { replaceFix } from '../selectors/typos';
+import type { IndexedObject } from './objectIndex';
+import { touchesKey } from './overlays';
+import { describeEntry, relatedTo } from './places';
+import { Distance, isMet, type Search } from './search';
+
+const labelsOf = ({ object }: IndexedObject): ReadonlyMap<string, string> =>
+  object.ownLabels ?? new Map();
+
+export function checkNodes(search: Search, { object }: IndexedObject): Diagnostic[] {
+  if (object.requiredNodes === undefined) return [];
+  const nodes = [...search.scan([[search.index.get('nodes')]])].filter(
+    (node) => node.object.stored !== undefined || search.distance(node) < Distance.far,
+  );
+  return object.requiredNodes
+    .filter((selector) => nodes.length > 0 && matchesNone(selector, nodes))
+    .flatMap(({ requirements }) => requirements)
+    .filter(({ key }) => !touchesKey(search.index.overlays.anywhere, key))
+    .flatMap((requirement) => checkRequirement(search, requirement, nodes));
+}
+
+/** The terms of an affinity are alternatives. Their fields count as met. */
+function matchesNone({ alternatives }: SelectorInfo, nodes: readonly IndexedObject[]): boolean {
+  const terms = unlessInvalid(() => alternatives?.map(({ labels }) => parseLabelSelector(labels)));
+  return terms?.every((term) => !nodes.some((node) => term.matches(labelsOf(node)))) === true;
+}
+
+function checkRequirement(
+  search: Search,
+  requirement: SelectorRequirement,
+  nodes: readonly IndexedObject[],
+): Diagnostic[] {
+  const { key, valueLocations } = requirement;
+  search.count(nodes.length * requirement.values.length);
+  if (nodes.some((node) => isMet(requirement, { labels: labelsOf(node) }))) return [];
+  return wantedValues(requirement).flatMap((wanted, i) => {
+    const node = nodes.find((each) => isMeant(wanted, labelsOf(each).get(key)));
+    const value = node && labelsOf(node).get(key);
+    if (node === undefined || value === undefined) return [];
+    const message = `No Node matches, so these Pods cannot run: ${describeEntry(node, search.path)} has ${key}="${value}" instead of "${wanted}".`;
+    const place = valueLocations?.[i];
+    const span = place?.span ?? requirement.span;
+    const found = diagnostic('selects-no-node', message, span, replaceFix(place, value));
+    const omission = { patchedKeys: [] };
+    return { ...found, anchor: requirement.span, related: [relatedTo(node)], omission };
+  });
+}
+
+/** Installers disagree on whether a role has the value "" or "true". */
+const FLAG = /^(?:true)?$/;
+
+/** Stricter than for Pods: `gpu-pool`, `m5a.large`, `xlarge` and `eu-west-1b` all have close siblings. */
+function isMeant(wanted: string, value: string | undefined): boolean {
+  if (value === undefined) return false;
+  if (FLAG.test(wanted) && FLAG.test(value)) return true;
+  const [ours, theirs] = [wordsOf(wanted), wordsOf(value)];
+  if (ours.length !== theirs.length) return false;
+  const pairs = ours.map((word, i) => [word, theirs[i] ?? ''] as const);
+  const different = pairs.filter(([a, b]) => a !== b);
+  return different.length <= 1 && different.every(([a, b]) => isMisspelled(a, b));
+}
+
+const wordsOf = (text: string): string[] => text.toLowerCase().split(/[-_.]/);
+
+/** Siblings differ at the start or the end of a word, or in a short one. */
+function isMisspelled(a: string, b: string): boolean {
+  if (Math.max(a.length, b.length) < 5 || /\d|xlarge/.test(a + b)) return false;
+  if (editDistance(a, b) !== 1) return false;
+  const letters = (word: string): string => word.split('').sort().join('');
+  const hasSameEnds = a.at(0) === b.at(0) && a.at(-1) === b.at(-1);
+  return hasSameEnds || letters(a) === letters(b) || `${a}s` === b || a === `${b}s`;
+}
