@@ -6,6 +6,7 @@ import type { MvccStore, DemoObject } from './mvcc';
 import { namespace, node } from './seedBasics';
 import { widget, widgetDefinition } from './seedCustom';
 import { podEvent } from './seedEvents';
+import { wrongSelectors } from './seedFaults';
 import { seedHistory } from './seedHistory';
 import { lateCount, planCluster, type SeedPlan, type SeedPod, type Workload } from './seedPlan';
 import { encodePod, podTemplate, type PodTemplate } from './seedPods';
@@ -93,12 +94,13 @@ function* objectsOf(
   for (const one of plan.nodes) yield counted('minions', node(one, seeding));
   yield counted('apiextensions.k8s.io/customresourcedefinitions', widgetDefinition(seeding.random));
   const templates = new Map<Workload, PodTemplate>();
+  const faults = wrongSelectors(plan.workloads);
   for (const workload of plan.workloads) {
     const template = podTemplate(workload);
     templates.set(workload, template);
     yield counted('configmaps', configMap(workload, seeding));
     yield counted('secrets', secret(workload, seeding));
-    yield counted('services/specs', service(workload, seeding));
+    yield counted('services/specs', service(workload, seeding, faults.get(workload)));
     yield counted('deployments', deployment(workload, template, seeding));
     yield counted('replicasets', replicaSet(workload, template, seeding));
   }

@@ -63,7 +63,7 @@ const serviceFields = {
   },
 };
 
-export function service(workload: Workload, { random, out }: Seeding): DemoObject {
+export function service(workload: Workload, { random, out }: Seeding, selector = workload.labels): DemoObject {
   const { namespace, name } = workload;
   const ip = `172.20.${random.below(256)}.${1 + random.below(254)}`;
   const ips = [ip, `fd00:20::${random.hex(4)}`] as const;
@@ -76,7 +76,7 @@ export function service(workload: Workload, { random, out }: Seeding): DemoObjec
   const value = out.object('v1', 'Service', (f) => {
     const meta = { ...metaOf(workload, name, random), annotations };
     f.meta(1, meta, helm(workload, annotations, serviceFields));
-    f.message(2, (spec) => writeServiceSpec(spec, workload, ips));
+    f.message(2, (spec) => writeServiceSpec(spec, selector, ips));
     f.message(3, (status) => status.message(1, () => undefined));
   });
   return stored(`services/specs/${namespace}/${name}`, value);
@@ -84,7 +84,7 @@ export function service(workload: Workload, { random, out }: Seeding): DemoObjec
 
 function writeServiceSpec(
   f: SeedFields,
-  { labels }: Workload,
+  labels: Workload['labels'],
   [ip, second]: readonly [string, string],
 ): void {
   for (const { name, number, protocol } of ports) {
