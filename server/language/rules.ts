@@ -110,13 +110,13 @@ export const DIAGNOSTICS = {
   'selects-no-node': {
     severity: 'warning',
     about: 'a node selector that misses the Nodes by a typo, or by "" against "true"',
-    needs: 'files',
+    needs: 'cluster',
     explainsNoMatch: true,
   },
   'no-prometheus': {
     severity: 'warning',
     about: 'a monitor or rule that no Prometheus selects',
-    needs: 'files',
+    needs: 'cluster',
   },
   'selects-no-service': {
     severity: 'warning',

@@ -13,7 +13,7 @@ import { wantedValues, type ObjectSummary } from '../manifest/summary';
 import type { SelectorRequirement } from '../model';
 import type { IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
-import { describeEntry, relatedTo } from './places';
+import { describeEntry, relatedTo, storedName } from './places';
 import { costOf, Distance, isMet, mayBeMet, some, type Search } from './search';
 
 /** Why one server does not select the object. */
@@ -34,7 +34,7 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   if (!misses.every((miss) => miss !== undefined)) return [];
   // A server in files that are not applied with this one may be an example.
   const counts = ({ server }: Miss): boolean =>
-    (object.stored ?? server.object.stored) !== undefined || search.distance(server) < Distance.far;
+    [object, server.object].some(storedName) || search.distance(server) < Distance.far;
   const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
   if (nearest === undefined || mayHaveOtherReader(search, object)) return [];
   const { server, isOutside } = nearest;

@@ -11,7 +11,7 @@ import { unlessInvalid } from '../selectors/copySelector';
 import { replaceFix } from '../selectors/typos';
 import type { IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
-import { describeEntry, relatedTo } from './places';
+import { describeEntry, relatedTo, storedName } from './places';
 import { Distance, isMet, type Search } from './search';
 
 const labelsOf = ({ object }: IndexedObject): ReadonlyMap<string, string> =>
@@ -20,7 +20,7 @@ const labelsOf = ({ object }: IndexedObject): ReadonlyMap<string, string> =>
 export function checkNodes(search: Search, { object }: IndexedObject): Diagnostic[] {
   if (object.requiredNodes === undefined) return [];
   const nodes = [...search.scan([[search.index.get('nodes')]])].filter(
-    (node) => node.object.stored !== undefined || search.distance(node) < Distance.far,
+    (node) => storedName(node.object) !== undefined || search.distance(node) < Distance.far,
   );
   return object.requiredNodes
     .filter((selector) => nodes.length > 0 && matchesNone(selector, nodes))

@@ -63,7 +63,11 @@ const serviceFields = {
   },
 };
 
-export function service(workload: Workload, { random, out }: Seeding, selector = workload.labels): DemoObject {
+export function service(
+  workload: Workload,
+  { random, out }: Seeding,
+  selector = workload.labels,
+): DemoObject {
   const { namespace, name } = workload;
   const ip = `172.20.${random.below(256)}.${1 + random.below(254)}`;
   const ips = [ip, `fd00:20::${random.hex(4)}`] as const;

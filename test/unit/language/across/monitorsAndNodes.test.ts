@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkFile } from '../../../../server/checks/checkFile';
+import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import { openDocument } from '../../../../server/language/openDocument';
 import { fixed } from '../manifest/support';
@@ -88,18 +89,38 @@ describe('a monitor that no Prometheus selects', () => {
     ['there is no Prometheus', monitor()],
     ['a ThanosRuler reads no monitors', prometheus('', 'main', 'ThanosRuler') + monitor()],
     ['another Prometheus selects it', MAIN + prometheus(wants(''), 'all') + monitor()],
-    ['it shares the namespace', prometheus('podMonitorSelector: {}').replace('tower', 'shop') + monitor()],
+    [
+      'it shares the namespace',
+      prometheus('podMonitorSelector: {}').replace('tower', 'shop') + monitor(),
+    ],
     ['its Namespace is unknown', prometheus(looksIn('team: a')) + monitor()],
     ['its Namespace matches', prometheus(looksIn('team: a')) + namespace('team: a') + monitor()],
-    ['it names no namespace', prometheus('podMonitorSelector: {}') + monitoring('PodMonitor', 'name: a')],
+    [
+      'it names no namespace',
+      prometheus('podMonitorSelector: {}') + monitoring('PodMonitor', 'name: a'),
+    ],
     ['its label is a template', MAIN + monitor('release: "{{ .Release.Name }}"')],
     ['the selector is a template', prometheus(wants('release: "${NAME}"')) + monitor()],
     ['Argo CD adds the label', prometheus(wants('app.kubernetes.io/instance: a')) + monitor()],
     ['the Prometheus is far', { 'examples/a.yaml': MAIN, 'app/b.yaml': monitor() }],
     ['a far one selects it', { 'a/a.yaml': prometheus(wants('')), 'b/b.yaml': MAIN + monitor() }],
     ['an overlay adds the label', { 'all.yaml': MAIN + monitor(), 'kustomization.yaml': labelled }],
-    ['an overlay patches', { 'all.yaml': MAIN + monitor(), 'kustomization.yaml': kustomization('patches: [{path: a.yaml}]') }],
-    ['an overlay has a chart', { 'all.yaml': MAIN + monitor(), 'kustomization.yaml': kustomization('kind: Kustomization\napiVersion: kustomize.config.k8s.io/v1beta1\nhelmCharts: [{name: a}]') }],
+    [
+      'an overlay patches',
+      {
+        'all.yaml': MAIN + monitor(),
+        'kustomization.yaml': kustomization('patches: [{path: a.yaml}]'),
+      },
+    ],
+    [
+      'an overlay has a chart',
+      {
+        'all.yaml': MAIN + monitor(),
+        'kustomization.yaml': kustomization(
+          'kind: Kustomization\napiVersion: kustomize.config.k8s.io/v1beta1\nhelmCharts: [{name: a}]',
+        ),
+      },
+    ],
     ['Flux adds the label', besides('kustomize.toolkit.fluxcd.io/v1', 'Kustomization', flux)],
     ['a HelmRelease may install one', besides('helm.toolkit.fluxcd.io/v2', 'HelmRelease')],
     ['a VMAgent may read it', besides('operator.victoriametrics.com/v1beta1', 'VMAgent')],
@@ -182,6 +203,22 @@ describe('a node selector', () => {
   });
 
   it('gets the value of the Node from a quick fix', () => {
-    expect(fixed(node('true') + asks(''), 'selects-no-node')).toMatch(/nodeSelector: \{pool: .true.\}/);
+    expect(fixed(node('true') + asks(''), 'selects-no-node')).toMatch(
+      /nodeSelector: \{pool: .true.\}/,
+    );
   });
+});
+
+it('counts a Prometheus and a Node that were read from a cluster at any distance', () => {
+  const analyze = (text: string) =>
+    openDocument({ uri: 'a.yaml', languageId: '', text })!.analyze();
+  const far = analyze(MAIN + object('v1', 'Node', 'name: hand, labels: {pool: worker}')).summary!;
+  const stored = { controller: undefined, resource: 'any' };
+  const own = analyze(monitor() + object('v1', 'Pod', 'name: a', 'nodeSelector: {pool: wroker}'));
+  const index = new ObjectIndex();
+  const path = resolve('/repo/a.yaml');
+  index.set(path, own.summary);
+  index.set(resolve('/tower/a'), { ...far, objects: far.objects.map((it) => ({ ...it, stored })) });
+  const { diagnostics } = withChecksAcross(own, { index, path });
+  expect(diagnostics.map(({ code }) => code)).toEqual(['no-prometheus', 'selects-no-node']);
 });
