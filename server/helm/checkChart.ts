@@ -266,7 +266,12 @@ class ChartCheck {
     for (const [output, analysis] of analyses)
       analyses.set(
         output,
-        withSafeAdvice(analysis, output, { templates: this.templates, unprinted, values }),
+        withSafeAdvice(
+          analysis,
+          output,
+          { templates: this.templates, unprinted, values },
+          this.request.release?.name,
+        ),
       );
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({

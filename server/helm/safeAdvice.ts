@@ -2,6 +2,7 @@
 import type { ChartObject } from '../language/across/checkTooMuch';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { isJob } from '../language/manifest/roles';
+import { RELEASE } from './model';
 import type { Output } from './output';
 import { steadyLabels } from './steadyLabels';
 import { mayBe, type Key, type Template } from './template';
@@ -11,6 +12,7 @@ export function withSafeAdvice(
   analysis: DocumentAnalysis,
   output: Output,
   chart: { templates: readonly Template[]; unprinted: readonly Key[]; values: readonly string[] },
+  release: string = RELEASE.name,
 ): DocumentAnalysis {
   const { templates, unprinted, values } = chart;
   const { summary } = analysis;
@@ -22,7 +24,7 @@ export function withSafeAdvice(
   const hasOthers = unprinted.some(({ kind }) => mayBe(kind, 'pods') && !isJob(kind ?? ''));
   const objects = summary.objects.map((each): ChartObject => ({
     ...each,
-    steadyKeys: hasOthers ? [] : steadyLabels(each, output, templates),
+    steadyKeys: hasOthers ? [] : steadyLabels(each, output, templates, release),
   }));
   return { ...analysis, diagnostics, summary: { ...summary, objects } };
 }

@@ -2,7 +2,6 @@
 import { columnOf } from '../common/sourceText/lines';
 import { contains } from '../common/sourceText/span';
 import type { ObjectSummary } from '../language/manifest/summary';
-import { RELEASE } from './model';
 import type { Output } from './output';
 import { calleeOf, lineOf, MAX_CALL_DEPTH, type Action, type Key, type Template } from './template';
 
@@ -12,6 +11,7 @@ export function steadyLabels(
   pods: ObjectSummary,
   output: Output,
   all: readonly Template[],
+  release: string,
 ): string[] {
   const { template } = output;
   const path = output.parents(pods.offset + pods.span.start).map((at) => output.nearestKey(at));
@@ -26,7 +26,7 @@ export function steadyLabels(
   const span = { start: labels.start, end: next?.start ?? Infinity };
   const isSteady: PartTest = ({ block, start }) => block === spec?.block && contains(span, start);
   const lines = writtenLines([template], isSteady, all).map((line) =>
-    line.replace(/\{\{ *\.Release\.Name *\}\}/, RELEASE.name).replace(/["']/g, ''),
+    line.replace(/\{\{ *\.Release\.Name *\}\}/, release).replace(/["']/g, ''),
   );
   return [...pods.labels.keys()].filter((key) => lines.includes(`${key}: ${pods.labels.get(key)}`));
 }
