@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import { isTemplate } from '../helm/find';
 import type { CheckedTemplate } from '../helm/model';
 import { withRendered } from '../helm/withRendered';
+import type { Builds } from '../language/across/builds';
 import {
   isVersionWarning,
   withChecksAcross,
@@ -36,6 +37,8 @@ export interface Known {
   readonly readSoFar?: 'nothing' | 'folder' | undefined;
   /** Finds kustomizations on the disk. Without it, only those of the index count. */
   readonly kustomize?: KustomizeContext | undefined;
+  /** The Kustomize builds of the place's index. */
+  readonly builds?: Builds | undefined;
   /** What Helm made of this very text. */
   readonly rendered?: CheckedTemplate | undefined;
   /** What a cluster shows about the file's objects. */
@@ -45,7 +48,7 @@ export interface Known {
 }
 
 export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<DocumentAnalysis> {
-  const built = await withKustomize(withWorkspace(alone, known), known);
+  const built = withBuilds(await withKustomize(withWorkspace(alone, known), known), known);
   const { rendered, cluster } = known;
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
@@ -80,6 +83,14 @@ function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis 
   const typos = typosOf(alone.selectors, inWorkspace, found);
   const diagnostics = typos.length === 0 ? found : sortByPosition([...found, ...typos]);
   return { ...alone, diagnostics, inWorkspace };
+}
+
+function withBuilds(analysis: DocumentAnalysis, known: Known): DocumentAnalysis {
+  const { place, builds, readSoFar } = known;
+  // A file may become a patch later.
+  if (analysis.summary !== undefined) known.onNeedsOthers?.();
+  if (builds === undefined || readSoFar !== undefined) return analysis;
+  return { ...analysis, diagnostics: builds.apply(analysis.diagnostics, place.path) };
 }
 
 function withKustomize(

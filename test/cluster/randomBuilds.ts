@@ -1,109 +1,267 @@
-/** Small Kustomize builds: one Deployment in a base, with an overlay and a component that may change it. */
+/** Small Kustomize trees: a workload and its selectors in a base, and the layers that may change them. */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-
-/** Texts by path. The folder to build is `overlay`. */
-export type Build = Readonly<Record<string, string>>;
+import type { Files } from '../support/overlayTrees';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const value = fc.constantFrom<unknown>('web', 'web', 'web', 'web', 'web', 'old', '_UNSET_', 1);
-const labels = fc.oneof(
-  { weight: 5, arbitrary: fc.record({ app: value }, { noNullPrototype: true }) },
-  { weight: 1, arbitrary: fc.constantFrom<Fields>({}, { tier: 'x' }, { app: 'web', tier: 'x' }) },
-);
-const selector = fc.oneof(
-  { weight: 5, arbitrary: labels.map((matchLabels) => ({ matchLabels })) },
-  {
-    weight: 1,
-    arbitrary: fc
-      .constantFrom(['web'], [])
-      .map((values) => ({ matchExpressions: [{ key: 'app', operator: 'In', values }] })),
-  },
-);
-
-const HEAD = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' } };
-const POD = { containers: [{ name: 'main', image: 'web' }] };
-const WEB = { app: 'web' };
-const target = { kind: 'Deployment' };
-const POD_LABELS = { path: 'spec/template/metadata/labels', create: true, ...target };
-
-const deployment = (selector: unknown, labels: unknown, spec?: unknown): string =>
-  stringify({ ...HEAD, spec: { selector, template: { metadata: { labels }, spec } } });
-
-const JSON_PATCH = stringify([
-  { op: 'add', path: '/spec/selector', value: { matchLabels: { ...WEB } } },
-  { op: 'add', path: '/spec/template/metadata/labels', value: { ...WEB } },
-]);
-
-const replacement = (path: string): Fields => ({
-  source: { ...target, fieldPath: 'metadata.name' },
-  targets: [{ select: target, fieldPaths: [path], options: { create: true } }],
-});
-
-/** The files that the changes name. */
-const NAMED_FILES: Build = {
-  'json-patch.yaml': JSON_PATCH,
-  'transformer.yaml': stringify({
-    apiVersion: 'builtin',
-    kind: 'LabelTransformer',
-    metadata: { name: 'labels' },
-    labels: WEB,
-    fieldSpecs: [POD_LABELS],
-  }),
-  'configuration.yaml': stringify({
-    commonLabels: [{ ...POD_LABELS, path: 'spec/template/spec/nodeSelector' }],
-  }),
+/** The kinds that the API server of the tests has, with their API version and resource. */
+export const KINDS: Readonly<Record<string, readonly [string, string]>> = {
+  Deployment: ['apps/v1', 'deployments'],
+  StatefulSet: ['apps/v1', 'statefulsets'],
+  DaemonSet: ['apps/v1', 'daemonsets'],
+  ReplicaSet: ['apps/v1', 'replicasets'],
+  ReplicationController: ['v1', 'replicationcontrollers'],
+  Job: ['batch/v1', 'jobs'],
+  CronJob: ['batch/v1', 'cronjobs'],
+  Service: ['v1', 'services'],
+  PodDisruptionBudget: ['policy/v1', 'poddisruptionbudgets'],
+  NetworkPolicy: ['networking.k8s.io/v1', 'networkpolicies'],
 };
 
-const change = fc.constantFrom<Fields>(
-  { namespace: 'default' },
-  { images: [{ name: 'web', newTag: 'v2' }] },
-  { commonAnnotations: WEB },
-  { commonLabels: WEB },
-  { commonLabels: { tier: 'x' } },
-  { commonLabels: WEB, configurations: ['configuration.yaml'] },
-  { labels: [{ pairs: WEB }] },
-  { labels: [{ pairs: WEB, includeTemplates: true }] },
-  { labels: [{ pairs: { app: 'old' }, includeTemplates: true }] },
-  { labels: [{ pairs: WEB, includeSelectors: true }] },
-  { labels: [{ pairs: WEB, fields: [POD_LABELS] }] },
-  { patches: [{ path: 'patch.yaml' }] },
-  { patchesStrategicMerge: ['patch.yaml'] },
-  { patches: [{ patch: deployment({ matchLabels: { ...WEB } }, { ...WEB }) }] },
-  { patches: [{ patch: JSON_PATCH, target }] },
-  { patches: [{ path: 'json-patch.yaml', target }] },
-  { replacements: [replacement('spec.selector.matchLabels.app')] },
-  { replacements: [replacement('spec.template.metadata.labels.app')] },
-  { transformers: ['transformer.yaml'] },
-);
+const WORKLOADS = Object.keys(KINDS).slice(0, 7);
+const WEB = { app: 'web' };
 
-const layer = fc.record({
-  changes: fc.array(change, { maxLength: 2 }),
-  patch: fc.tuple(selector, labels).map(([first, second]) => deployment(first, second)),
-});
-
-function folder(name: string, own: Fields, changes: readonly Fields[], patch: string): Build {
-  const fields = Object.fromEntries([own, ...changes].flatMap((each) => Object.entries(each)));
-  const text = stringify(fields, { aliasDuplicateObjects: false });
-  const named = Object.entries({ ...NAMED_FILES, 'patch.yaml': patch }).filter(([file]) =>
-    text.includes(` ${file}`),
+const mostly = <T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
+  fc.oneof(
+    { weight: 4, arbitrary: fc.constant(usual) },
+    { weight: 1, arbitrary: fc.constantFrom(...others) },
   );
-  return Object.fromEntries([
-    [`${name}/kustomization.yaml`, text],
-    ...named.map(([file, content]) => [`${name}/${file}`, content] as const),
-  ]);
+
+const yaml = (value: unknown): string => stringify(value, { aliasDuplicateObjects: false });
+
+const nested = (path: string, value: unknown): Fields =>
+  path.split('/').reduceRight((inner, key) => ({ [key]: inner }), value) as Fields;
+
+function head(kind: string, metadata: Fields = {}): Fields {
+  const [apiVersion = 'monitoring.coreos.com/v1'] = KINDS[kind] ?? [];
+  return { apiVersion, kind, metadata: { name: 'web', ...metadata } };
 }
 
-export const randomBuild: fc.Arbitrary<Build> = fc
-  .record({ selector, labels, base: layer, overlay: layer, part: layer, hasPart: fc.boolean() })
-  .map(({ selector, labels, base, overlay, part, hasPart }) => {
-    const component = { apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component' };
-    const top = { resources: ['../base'], ...(hasPart && { components: ['../part'] }) };
+const templateOf = (kind: string): string =>
+  kind === 'CronJob' ? 'spec/jobTemplate/spec/template' : 'spec/template';
+
+function selectorOf(kind: string): string {
+  if (kind === 'Service' || kind === 'ReplicationController') return 'spec/selector';
+  return `spec/${kind === 'NetworkPolicy' ? 'podSelector' : 'selector'}/matchLabels`;
+}
+
+const labels = mostly<Fields>(
+  WEB,
+  { app: 'old' },
+  { app: 'wbe' },
+  { app: '_UNSET_' },
+  { app: 1 },
+  {},
+  { tier: 'x' },
+  { app: 'web', tier: 'x' },
+);
+
+const OWN = { labels: { team: 'a', app: 'web' }, annotations: { note: 'a' } };
+
+function workload(kind: string): fc.Arbitrary<Fields> {
+  const expression = (values: string[]): Fields => ({
+    matchExpressions: [{ key: 'app', operator: 'In', values }],
+  });
+  const selector =
+    kind === 'ReplicationController'
+      ? labels
+      : fc.oneof(
+          { weight: 6, arbitrary: labels.map((matchLabels) => ({ matchLabels })) },
+          { weight: 1, arbitrary: mostly(expression(['web']), expression([])) },
+        );
+  const term = mostly<Fields | undefined>(undefined, WEB, { app: '_UNSET_' });
+  return fc.tuple(selector, labels, term).map(([selector, labels, matchLabels]) => {
+    const terms = [{ topologyKey: 'zone', labelSelector: { matchLabels } }];
+    const spec = {
+      containers: [{ name: 'main', image: 'web' }],
+      ...(kind.endsWith('Job') && { restartPolicy: 'Never' }),
+      ...(matchLabels &&
+        nested('affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution', terms)),
+    };
+    const template = { metadata: { labels }, spec };
+    if (kind === 'CronJob')
+      return {
+        ...head(kind, OWN),
+        spec: { schedule: '@daily', jobTemplate: { spec: { template } } },
+      };
+    return { ...head(kind, OWN), spec: kind === 'Job' ? { template } : { selector, template } };
+  });
+}
+
+const SELECTING: Readonly<Record<string, (labels: Fields) => Fields>> = {
+  Service: (selector) => ({ selector, ports: [{ name: 'http', port: 80 }] }),
+  PodDisruptionBudget: (matchLabels) => ({ selector: { matchLabels }, minAvailable: 1 }),
+  NetworkPolicy: (matchLabels) => ({ podSelector: { matchLabels } }),
+  ServiceMonitor: (matchLabels) => ({ selector: { matchLabels }, endpoints: [{ port: 'http' }] }),
+};
+
+/** A kustomization's fields, and the files that they name. */
+interface Change {
+  readonly fields: Fields;
+  readonly files?: Files;
+}
+
+function target(kind: string): fc.Arbitrary<Fields> {
+  const [version, group = ''] = String(head(kind)['apiVersion']).split('/').reverse();
+  const more = fc.constantFrom<Fields>(
+    {},
+    { group, version },
+    { group: 'example.com' },
+    { version: 'v2' },
+    { name: 'web' },
+    { name: 'w.*' },
+    { name: 'a-web' },
+    { name: 'other' },
+    { namespace: 'default' },
+    { namespace: 'shop' },
+    { labelSelector: 'team=a' },
+    { labelSelector: 'team!=a' },
+    { labelSelector: 'tier=x' },
+    { annotationSelector: 'note=a' },
+    { annotationSelector: 'note=b' },
+  );
+  return more.map((fields) => ({ kind, ...fields }));
+}
+
+/** Sets, removes or replaces labels in one map of an object, or deletes the object. */
+function patch(kind: string): fc.Arbitrary<Change> {
+  const maps = ['metadata/labels'];
+  if (!kind.endsWith('Job')) maps.push(selectorOf(kind), selectorOf(kind));
+  if (WORKLOADS.includes(kind))
+    maps.push(...Array<string>(3).fill(`${templateOf(kind)}/metadata/labels`));
+  const content = fc
+    .tuple(
+      fc.constantFrom(...maps),
+      mostly('app', 'tier', 'team'),
+      fc.constantFrom('web', 'web', 'new', 'x'),
+    )
+    .chain(([map, key, value]) =>
+      fc.constantFrom<Fields | Fields[]>(
+        nested(`${map}/${key}`, value),
+        nested(`${map}/${key}`, value),
+        nested(`${map}/${key}`, null),
+        nested(map, { $patch: 'replace', [key]: value }),
+        { $patch: 'delete' },
+        [{ op: 'add', path: `/${map}/${key}`, value }],
+        [{ op: 'replace', path: `/${map}/${key}`, value }],
+        [{ op: 'remove', path: `/${map}/${key}` }],
+        [{ op: 'add', path: `/${map}`, value: { [key]: value } }],
+      ),
+    );
+  const form = fc.constantFrom('inline', 'file', 'old');
+  return fc
+    .tuple(content, target(kind), fc.boolean(), form, fc.nat())
+    .map(([content, target, hasTarget, form, n]) => {
+      const isJson = Array.isArray(content);
+      const metadata = (content as Fields)['metadata'] as Fields | undefined;
+      const text = yaml(isJson ? content : { ...content, ...head(kind, metadata) });
+      const path = `patch-${n}.yaml`;
+      const aimed = isJson || hasTarget ? { target } : {};
+      if (form === 'inline') return { fields: { patches: [{ patch: text, ...aimed }] } };
+      const files = { [path]: text };
+      if (form === 'file') return { fields: { patches: [{ path, ...aimed }] }, files };
+      const named = { path, target: { name: 'web', ...target } };
+      return {
+        fields: isJson ? { patchesJson6902: [named] } : { patchesStrategicMerge: [path] },
+        files,
+      };
+    });
+}
+
+function otherChange(kind: string): fc.Arbitrary<Change> {
+  const podLabels = { path: `${templateOf(kind)}/metadata/labels`, create: true, kind };
+  const replacement = (map: string): Change => {
+    const fieldPaths = [`${map.replaceAll('/', '.')}.app`];
+    const targets = [{ select: { kind }, fieldPaths, options: { create: true } }];
     return {
-      'base/web.yaml': deployment(selector, labels, POD),
-      ...folder('base', { resources: ['web.yaml'] }, base.changes, base.patch),
-      ...folder('overlay', top, overlay.changes, overlay.patch),
-      ...(hasPart && folder('part', component, part.changes, part.patch)),
+      fields: { replacements: [{ source: { kind, fieldPath: 'metadata.name' }, targets }] },
+    };
+  };
+  const transformer = { apiVersion: 'builtin', kind: 'LabelTransformer', metadata: { name: 'a' } };
+  const pairs = fc.constantFrom<Fields>(WEB, WEB, { app: 'new' }, { tier: 'x' });
+  const labelled = pairs.chain((pairs) =>
+    fc.constantFrom<Fields>(
+      { commonLabels: pairs },
+      { commonlabels: pairs },
+      { labels: [{ pairs }] },
+      { labels: [{ pairs, includeTemplates: true }] },
+      { labels: [{ pairs, includeSelectors: true }] },
+      { labels: [{ Pairs: pairs, includeselectors: true }] },
+    ),
+  );
+  return fc.oneof(
+    { weight: 4, arbitrary: labelled.map((fields) => ({ fields })) },
+    {
+      weight: 3,
+      arbitrary: fc.constantFrom<Change>(
+        { fields: { namespace: 'shop' } },
+        { fields: { namePrefix: 'a-' } },
+        { fields: { images: [{ name: 'web', newTag: 'v2' }] } },
+        { fields: { commonAnnotations: { note: 'b' } } },
+      ),
+    },
+    fc.constantFrom<Change>(
+      { fields: { labels: [{ pairs: WEB, fields: [podLabels] }] } },
+      replacement(podLabels.path),
+      replacement(selectorOf(kind)),
+      {
+        fields: { transformers: ['transformer.yaml'] },
+        files: {
+          'transformer.yaml': yaml({ ...transformer, labels: WEB, fieldSpecs: [podLabels] }),
+        },
+      },
+    ),
+  );
+}
+
+/** Joins the lists of the changes. Of other fields, the last one counts. */
+function folder(name: string, own: Fields, changes: readonly Change[]): Files {
+  const fields = new Map(Object.entries(own));
+  for (const [key, value] of changes.flatMap((it) => Object.entries(it.fields))) {
+    const old = fields.get(key);
+    fields.delete(key === 'commonLabels' ? 'commonlabels' : key.replace('nlabels', 'nLabels'));
+    fields.set(key, Array.isArray(old) ? old.concat(value) : value);
+  }
+  const files = changes.flatMap((it) => Object.entries(it.files ?? {}));
+  files.push(['kustomization.yaml', yaml(Object.fromEntries(fields))]);
+  return Object.fromEntries(files.map(([file, text]) => [`${name}/${file}`, text]));
+}
+
+const COMPONENT = { apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component' };
+
+/** The folder to build is `overlay`. */
+export const randomBuild: fc.Arbitrary<Files> = fc
+  .tuple(fc.constantFrom(...WORKLOADS), fc.subarray(Object.keys(SELECTING)))
+  .chain(([kind, others]) => {
+    const patches = fc.constantFrom(kind, kind, ...others).chain(patch);
+    const layer = (maxLength: number) =>
+      fc.array(fc.oneof(patches, otherChange(kind)), { maxLength });
+    const selecting = others.map((other) =>
+      // The API server of the tests cannot refuse a monitor, since it lacks that kind.
+      labels
+        .filter(({ app }) => other in KINDS || app !== 1)
+        .map((it) => ({ ...head(other, OWN), spec: SELECTING[other]!(it) })),
+    );
+    return fc.record({
+      objects: fc.tuple(workload(kind), ...selecting),
+      base: layer(1),
+      middle: fc.option(layer(2), { freq: 2 }),
+      part: fc.option(layer(2), { freq: 2 }),
+      overlay: layer(3),
+    });
+  })
+  .map(({ objects, base, middle, part, overlay }) => {
+    const names = objects.map(({ kind }: Fields) => `${String(kind).toLowerCase()}.yaml`);
+    const top = {
+      resources: [middle ? '../middle' : '../base'],
+      ...(part && { components: ['../part'] }),
+    };
+    return {
+      ...Object.fromEntries(names.map((name, i) => [`base/${name}`, yaml(objects[i])])),
+      ...folder('base', { resources: names }, base),
+      ...(middle && folder('middle', { resources: ['../base'] }, middle)),
+      ...(part && folder('part', COMPONENT, part)),
+      ...folder('overlay', top, overlay),
     };
   });

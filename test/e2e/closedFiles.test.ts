@@ -25,7 +25,24 @@ const LABELS = '{ app: checkout, tier: backend }';
 const object = (apiVersion: string, kind: string, spec: string): string =>
   `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: checkout\nspec:\n  ${spec}\n`;
 
+const ofKiln = (text: string): string => text.replaceAll('checkout', 'kiln');
+
+/** The target of the patch has one letter too many, so the patch changes nothing yet. */
+const OVERLAY = `resources: [../base]
+patches:
+  - path: tier.yaml
+    target:
+      kind: Deployment
+      name: kilns
+`;
+
 const files = {
+  'kiln/base/kustomization.yml': 'resources: [kiln.yaml, kiln-service.yaml]\n',
+  'kiln/base/kiln.yaml': ofKiln(DEPLOYMENT),
+  'kiln/base/kiln-service.yaml': ofKiln(object('v1', 'Service', `selector: ${LABELS}`)),
+  'kiln/live/kustomization.yaml': OVERLAY,
+  'kiln/live/tier.yaml':
+    '- op: replace\n  path: /spec/template/metadata/labels/tier\n  value: live\n',
   'checkout.yaml': DEPLOYMENT,
   'checkout-service.yaml': object('v1', 'Service', `selector: ${LABELS}`),
   'checkout-budget.yaml': object(
@@ -80,6 +97,28 @@ describeVSCode(
       await page.locator('.peekview-title', { hasText: /References \(3\)/ }).waitFor();
       await code.screenshot('references');
       await page.keyboard.press('Escape');
+    });
+
+    it('marks the label in a closed patch while a kustomization applies it', async () => {
+      const code = workbench();
+      const { page } = code;
+      const rows = page.locator('.markers-panel .monaco-list-row');
+      const marked = rows.filter({ hasText: /selector of Service kiln .* has tier=live/ });
+
+      await code.openFile('kiln/live/kustomization.yaml');
+      await code.palette('Problems: Focus on Problems View');
+      await page.locator('.view-line', { hasText: /name:\skilns/ }).click();
+      await page.keyboard.press('End');
+      await page.keyboard.press('Backspace');
+      await expect.poll(() => marked.count()).toBe(1);
+      expect(await rows.first().innerText()).toContain('tier.yaml');
+      expect(await page.locator('.tab[data-resource-name="tier.yaml"]').count()).toBe(0);
+      await code.screenshot('patch');
+
+      await page.keyboard.insertText('s');
+      await expect.poll(() => marked.count()).toBe(0);
+      await page.keyboard.press('Control+S');
+      await page.locator('.tab.active:not(.dirty)').waitFor();
     });
   },
 );

@@ -559,3 +559,62 @@ describe('the check of the workspace', () => {
     expect(await skipped()).toEqual(['templated.yaml']);
   });
 });
+
+describe('a label that Kustomize writes', () => {
+  const patch = (app: string): string =>
+    `- op: replace\n  path: /metadata/labels/app\n  value: ${app}\n`;
+  const overlay = (name: string, more = ''): string =>
+    `resources: [../base]\npatches: [{path: patch.yaml, target: {kind: Pod, name: ${name}}}]\n${more}`;
+  const files = {
+    'base/kustomization.yaml': 'resources: [pod.yaml, service.yaml]',
+    'base/pod.yaml': pod('cart'),
+    'base/service.yaml': SERVICE,
+    'prod/kustomization.yaml': overlay('cart'),
+    'prod/patch.yaml': patch('till'),
+  };
+  const MISSED = /has app=till instead of app=cart/;
+
+  it('is marked in a closed patch, and follows unsaved edits of each file', async () => {
+    const { open, type, close, shows, uriOf } = await editor(files);
+    await open('base/pod.yaml', pod('cart'));
+    const [found] = await shows('prod/patch.yaml', MISSED);
+    expect(found?.range.start).toEqual({ line: 2, character: 9 });
+    expect(found?.relatedInformation).toMatchObject([
+      { location: { uri: uriOf('base/service.yaml'), range: { start: { line: 4 } } } },
+    ]);
+    for (const [name, text] of [
+      ['prod/patch.yaml', patch('cart')],
+      ['prod/kustomization.yaml', overlay('other')],
+      ['base/service.yaml', SERVICE.replace('app: cart', 'app: till')],
+    ] as const) {
+      await open(name, files[name]);
+      await type(name, text);
+      await shows('prod/patch.yaml', NONE);
+      await close(name);
+      await shows('prod/patch.yaml', MISSED);
+    }
+  });
+
+  it('is marked in a closed kustomization', async () => {
+    const text = 'resources: [../base]\nlabels: [{pairs: {app: till}}]';
+    const { open, shows } = await editor({ ...files, 'prod/kustomization.yaml': text });
+    await open('base/pod.yaml', pod('cart'));
+    await shows('prod/kustomization.yaml', MISSED);
+  });
+
+  it.each([
+    ['prod/patch.yaml', patch('cart'), 10, true],
+    ['prod/patch.yaml', patch('till'), 10, false],
+    ['prod/kustomization.yaml', overlay('cart', 'labels: [{pairs: {app: cart}}]'), 19, true],
+  ])('has references and a hover in %s: %j', async (name, text, character, isUsed) => {
+    const { open, ask, uriOf, progress } = await editor(files);
+    await open(name, text);
+    await waitFor(() => progress.length === 2, { what: 'the end of the search' });
+    const at = { position: { line: 2, character } };
+    const references = await ask<Location[]>('references', name, at);
+    const service = { uri: uriOf('base/service.yaml'), range: { start: { line: 4 } } };
+    expect(references).toMatchObject(isUsed ? [service] : []);
+    const hover = await ask<HoverText>('hover', name, at);
+    expect(hover.contents.value).toMatch(isUsed ? /by Service cart/ : /^Found no selector/);
+  });
+});

@@ -158,6 +158,7 @@ async function lintFile(
   const built = await checkFile(await interruptible(analyze, context.signal, text.length), {
     place: { index: project.index, path: resolve(nameOf(path)) },
     kustomize: path === STDIN ? undefined : kustomize,
+    builds: project.builds,
     rendered,
     cluster: cluster?.view.findingsOf(resolve(nameOf(path))),
   });

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isVersionWarning } from '../../language/across/checkAcross';
 import { unmetSelectors } from '../../language/across/compareWithWorkspace';
+import { Builds } from '../../language/across/builds';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
 import { mergeDefinitions } from '../../language/knownResources';
@@ -20,6 +21,7 @@ export interface Project {
   /** The custom resources that the files define. */
   readonly customResources: readonly KnownCustomResource[];
   readonly index: ObjectIndex;
+  readonly builds: Builds;
   /** By path, without most selectors: the analyses that need no definitions from other files. */
   readonly analyses: Map<string, DocumentAnalysis>;
 }
@@ -56,7 +58,12 @@ export async function readProject(
     const isKept = analysis.isFinal && kept.diagnostics.length <= MAX_KEPT_DIAGNOSTICS;
     if (isKept && !index.isLeftOut(resolve(file.path))) analyses.set(file.path, kept);
   }
-  return { customResources: mergeDefinitions(definitions.flat()), index, analyses };
+  return {
+    customResources: mergeDefinitions(definitions.flat()),
+    index,
+    builds: new Builds(index),
+    analyses,
+  };
 }
 
 /** The analysis is final unless it asked for the definitions, or a later check needs its selectors. */

@@ -8,7 +8,8 @@ import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from './checkAcross';
 import type { ObjectIndex } from './objectIndex';
 import { Overlays, touchesKey, type Changes, type ReadEdits } from './overlays';
-import { findRepair, Repair } from './repairs';
+import { Reach } from './buildSteps';
+import { findRepair } from './repairs';
 import { foldersAbove } from './repository';
 import { versionText } from '../manifest/checkVersionLabels';
 import { summarizeFile } from '../manifest/summarizeFile';
@@ -78,8 +79,8 @@ export function withoutFilledIn<T extends Analysis>(
     // The base of a patch may have the labels that the patch lacks.
     const own = faults.filter(({ mismatch: it }) => !isPatch || !it || it.label !== undefined);
     const repair = Math.min(...own.map((fault) => findRepair(fault, path, overlays, read)));
-    if (repair === Repair.maybe) return [{ ...found, code: 'probably-invalid', doubtedCode: code }];
-    return repair === Repair.none ? [found] : [];
+    if (repair === Reach.maybe) return [{ ...found, code: 'probably-invalid', doubtedCode: code }];
+    return repair === Reach.none ? [found] : [];
   });
   const isChanged =
     mayChangeAnything ||
@@ -95,14 +96,16 @@ export function withoutFilledIn<T extends Analysis>(
 }
 
 /** Parses each patch once. Like Kustomize, it reads none outside the kustomization's folder. */
-function editReader(): ReadEdits {
+export function editReader(openTexts?: ReadonlyMap<string, string>): ReadEdits {
   const known = new WeakMap<EditFile, readonly FieldEdit[]>();
   const read: ReadEdits = ({ file, target }, kustomization) => {
     const bytes = isInside(file, dirname(kustomization))
       ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
       : undefined;
-    if (bytes === undefined) return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
-    return parseEdits(decodeText(bytes), target);
+    const text = bytes && (openTexts?.get(file) ?? decodeText(bytes));
+    if (text === undefined || text.length > MAX_HANDWRITTEN_LENGTH)
+      return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
+    return parseEdits(text, target);
   };
   return (patch, kustomization) => cached(known, patch, () => read(patch, kustomization));
 }

@@ -22,6 +22,8 @@ export class Overlays {
   readonly editFiles = new Set<string>();
   private readonly labelers = new Map<string, Set<string>>();
   private readonly components = new Map<string, string>();
+  /** The kustomization of each folder that has one. */
+  readonly byFolder = new Map<string, string>();
   private readonly knownAbove = new Map<string, ReadonlySet<string>>();
   private readonly knownChanges = new Map<string, Changes>();
   private readonly knownNamespaces = new Map<string, readonly string[]>();
@@ -38,6 +40,7 @@ export class Overlays {
       if (summary.editsAnyFile) for (const key of summary.editedKeys) keys.add(key);
       if (summary.overlay === undefined) continue;
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
+      this.byFolder.set(dirname(path), path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
       for (const it of allEdits(summary.overlay)) if ('file' in it) this.editFiles.add(it.file);
       for (const patch of summary.overlay.patches) this.patches.add(patch, path);

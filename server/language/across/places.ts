@@ -1,7 +1,7 @@
 /** Points from a diagnostic to an object in the index. */
 import { dirname, relative } from 'node:path';
 import type { RelatedPlace, StoredName } from '../diagnostics';
-import type { DocumentObject } from '../manifest/summary';
+import type { DocumentObject, ObjectSelection } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
 
 export function titleOf({ kind, name, namespace, stored }: DocumentObject): string {
@@ -21,7 +21,8 @@ export function storedName(object: DocumentObject): StoredName | undefined {
 export function describeEntry(entry: IndexedObject, from: string): string {
   if (storedName(entry.object)) return titleOf(entry.object);
   const { line } = entry.object.position;
-  const file = entry.path === from ? 'line ' : `${relative(dirname(from), entry.path)}:`;
+  const path = entry.object.writtenIn ?? entry.path;
+  const file = path === from ? 'line ' : `${relative(dirname(from), path)}:`;
   return `${titleOf(entry.object)} (${file}${line})`;
 }
 
@@ -31,6 +32,14 @@ export function placeOfEntry({ path, object }: IndexedObject): RelatedPlace {
   const end = { line: start.line, column: start.column + span.end - span.start };
   const stored = storedName(object);
   return { path, start, end, message: titleOf(object), ...(stored && { object: stored }) };
+}
+
+/** The entry with one of its selectors as its place. */
+export function atSelector(
+  entry: IndexedObject,
+  { anchor, position }: ObjectSelection,
+): IndexedObject {
+  return { ...entry, object: { ...entry.object, span: anchor, ...(position && { position }) } };
 }
 
 export function relatedTo(entry: IndexedObject, part = 'Labels'): RelatedPlace {

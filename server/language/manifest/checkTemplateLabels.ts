@@ -92,12 +92,7 @@ export function checkTemplateLabels(
   const [first] = unmet;
   if (first === undefined) return;
   const labels = new Map(template.read.labels.map(({ key, value }) => [key, value]));
-  const json = goJsonMap(isMap(template.labels?.node) ? labels : null);
-  const { message } = invalid(
-    'spec.template.metadata.labels',
-    { json },
-    '`selector` does not match template `labels`',
-  );
+  const message = mismatchMessage(isMap(template.labels?.node) ? labels : null);
   const { key, span: anchor, typo, isOmission } = unmet.find((each) => !each.isOmission) ?? first;
   // Either side may have the typo, and the selector of a running workload cannot change.
   const inSelector =
@@ -110,6 +105,11 @@ export function checkTemplateLabels(
   const mismatches = unmet.map((each) => ({ ...each, label: labels.get(each.key) }));
   const found = { ...diagnostic('template-labels', message, typo?.span ?? anchor, fixes), anchor };
   collector.push({ ...found, mismatches, ...(isOmission && { omission: { label: key } }) });
+}
+
+export function mismatchMessage(labels: ReadonlyMap<string, string> | null): string {
+  const detail = '`selector` does not match template `labels`';
+  return invalid('spec.template.metadata.labels', { json: goJsonMap(labels) }, detail).message;
 }
 
 const WORKLOAD = /^(?:deployments|replicasets|daemonsets|statefulsets)\.apps$/;

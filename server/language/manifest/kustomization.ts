@@ -1,5 +1,6 @@
 /** Reads what a kustomization says about other files. Upstream: `sigs.k8s.io/kustomize/api/types`. */
 import { resolve } from 'node:path';
+import type { Span } from '../../kube/selectors';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
@@ -50,6 +51,7 @@ export interface AddedLabel {
   readonly key: string;
   /** Undefined if a template or placeholder sets it. */
   readonly value: string | undefined;
+  readonly span: Span;
   /** Every label is added to the objects' metadata; these say where else. */
   readonly isInSelectors: boolean;
   readonly isInTemplates: boolean;
@@ -75,11 +77,16 @@ export function parseKustomization(text: string, folder: string): Kustomization 
     const written = tree.field(item, 'target');
     const target = written && parseTarget(tree, written);
     const [file] = paths([item]);
-    const patch = stringValue(tree.field(item, 'patch') ?? item);
+    const patch = tree.mappedText((tree.field(item, 'patch') ?? item).node);
     // With `allowNameChange`, later targets use a name that we do not follow.
     const renames = target && tree.field(item, 'options') ? [{ target, path: NAME_PATH }] : [];
     if (file !== undefined) return [{ file, target }, ...renames];
-    return patch === undefined ? editsOf(tree, item) : [...parseEdits(patch, target), ...renames];
+    if (patch === undefined) return editsOf(tree, item);
+    const edits = parseEdits(patch.text, target).map((edit) => {
+      const span = edit.span && patch.toDocument(edit.span);
+      return { ...edit, span, ...(span && tree.overlapsTemplate(span) && { text: null }) };
+    });
+    return [...edits, ...renames];
   };
   const resources = paths(items('resources', 'bases', 'components'));
   const guessed = tree.syntaxFault ? unreadKustomization(text, folder).resources : [];
@@ -141,6 +148,15 @@ function addedLabels(
 ): AddedLabel[] {
   if (map === undefined) return [];
   const read = parseLabels(tree, map, { ...DEFAULT_LABEL_RULES, isTyped: true });
-  const unknown = read.unknownValues.map(({ key }) => ({ key, value: undefined }));
-  return [...read.labels, ...unknown].map(({ key, value }) => ({ key, value, ...where }));
+  const unknown = read.unknownValues.map(({ key, entry }) => ({
+    key,
+    value: undefined,
+    span: entry.keySpan,
+  }));
+  return [...read.labels, ...unknown].map(({ key, value, span }) => ({
+    key,
+    value,
+    span,
+    ...where,
+  }));
 }

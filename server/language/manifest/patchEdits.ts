@@ -1,6 +1,11 @@
 /** Reads which fields of which objects a patch or a replacement changes. */
 import { isCollection, isMap, isSeq } from 'yaml';
-import { labelKeyErrors, labelValueErrors, validateLabelExpression } from '../../kube/selectors';
+import {
+  labelKeyErrors,
+  labelValueErrors,
+  validateLabelExpression,
+  type Span,
+} from '../../kube/selectors';
 import type { SelectorRequirement } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
 import { tryParseYaml } from '../yaml/parseYaml';
@@ -30,6 +35,8 @@ export interface FieldEdit {
   readonly mayBeInvalid?: boolean;
   /** The string that it writes. Undefined for a removal, null for anything else. */
   readonly text?: string | null | undefined;
+  /** Where it is written. */
+  readonly span?: Span | undefined;
 }
 
 /** A patch or replacement in a file of its own. */
@@ -85,31 +92,47 @@ export function editsOf(tree: YamlTree, item: YamlValue, target?: PatchTarget): 
   }
   const [name, namespace] = [text('metadata.name'), text('metadata.namespace')];
   const id = { ...splitApiVersion(text('apiVersion')), kind: text('kind'), name, namespace };
+  const own = { ...id, usesAnyName: true };
   // Custom kinds have no schema, so their lists are replaced.
   const mergesLists = !text('apiVersion').includes('.');
   return mergedFields(tree, item, mergesLists, [])
     .filter(([path]) => !/^(?:apiVersion|kind|metadata\.name(?:space)?)$/.test(path.join('.')))
-    .map(([path, at]) => ({
-      target: target ?? { ...id, usesAnyName: true },
-      path,
-      mayBeInvalid: !isValid(tree, at, path),
-      text: isValid(tree, at, path) && !isCollection(at?.node) ? stringValue(at) : null,
-    }));
+    .flatMap((field) => fieldEdits(tree, target ?? own, field));
+}
+
+/** A map of valid labels replaces a field by removing it, and then setting each label. */
+function fieldEdits(
+  tree: YamlTree,
+  target: PatchTarget,
+  [path, at]: Field,
+  span = at?.span,
+): FieldEdit[] {
+  const mayBeInvalid = !isValid(tree, at, path);
+  const isOpen = at && (isCollection(at.node) || tree.isTemplated(stringValue(at) ?? '', at.span));
+  const text = mayBeInvalid || isOpen ? null : stringValue(at);
+  const edit = { target, path, mayBeInvalid, text, span };
+  const isLabelMap = /^(?:labels|matchLabels|\w*[sS]elector)$/.test(path.at(-1) ?? '');
+  if (!at || !isMap(at.node) || !isLabelMap || mayBeInvalid) return [edit];
+  const labels = tree.entries(at, (key) => key !== '$patch');
+  const parts = labels.flatMap((it) =>
+    fieldEdits(tree, target, [[...path, String(it.key.value)], it]),
+  );
+  return [{ ...edit, text: undefined }, ...parts];
 }
 
 function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): FieldEdit[] {
   const field = (name: string): string => stringValue(tree.field(item, name)) ?? '';
   if (field('op') === 'test') return [];
-  return (field('op') === 'move' ? ['path', 'from'] : ['path']).map((name) => {
+  return (field('op') === 'move' ? ['path', 'from'] : ['path']).flatMap((name) => {
     const steps = field(name).split('/').slice(1);
     const path = steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
     // Later operations reach the other items of the list by new indexes.
     const shifts = field('op') !== 'replace' && /^\d+$/.test(path.at(-1) ?? '');
     const value = tree.field(item, 'value');
-    const mayBeInvalid = field('from') !== '' || !isValid(tree, value, path);
-    const list = { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
-    const text = mayBeInvalid || isCollection(value?.node) ? null : stringValue(value);
-    return { ...(shifts ? list : { target, path }), mayBeInvalid, text };
+    const edits = fieldEdits(tree, target, [path, value], (value ?? tree.field(item, name))?.span);
+    const unknown = field('from') === '' ? {} : { mayBeInvalid: true, text: null };
+    const list = shifts && { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
+    return edits.map((edit) => ({ ...edit, ...unknown, ...list }));
   });
 }
 
@@ -129,7 +152,7 @@ const MERGED_LIST = /^(?:containers|initContainers|volumes|topologySpreadConstra
 /** No selector is nested deeper. Aliases may form a cycle. */
 const MAX_STEPS = 20;
 
-type Field = readonly [FieldPath, YamlValue?];
+type Field = readonly [FieldPath, (YamlValue | undefined)?];
 
 /** The fields that a strategic merge patch sets or deletes. */
 function mergedFields(tree: YamlTree, at: YamlValue, lists: boolean, path: FieldPath): Field[] {

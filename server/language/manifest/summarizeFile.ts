@@ -4,6 +4,7 @@ import { isKustomization } from './kubeObject';
 import { parseKustomization, unreadKustomization } from './kustomization';
 import { MAX_HANDWRITTEN_LENGTH } from './prefilter';
 import { LineIndex } from '../../common/sourceText/lines';
+import type { Span } from '../../common/sourceText/span';
 import { DELETION, type DocumentObject, type FileSummary } from './summary';
 
 export interface SummarizedDocument {
@@ -21,8 +22,9 @@ export function summarizeFile(
   let lines: LineIndex | undefined;
   const written = documents.flatMap(({ offset, objects }) =>
     objects.map((object) => {
-      const position = (lines ??= new LineIndex(text)).positionAt(offset + object.span.start);
-      return { ...object, offset, position };
+      const at = ({ start }: Span) => (lines ??= new LineIndex(text)).positionAt(offset + start);
+      const selections = object.selections.map((it) => ({ ...it, position: at(it.anchor) }));
+      return { ...object, selections, offset, position: at(object.span) };
     }),
   );
   const objects = foldOwned(written);

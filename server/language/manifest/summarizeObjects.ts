@@ -61,6 +61,7 @@ export function summarizeObject(
   const summary = {
     role,
     kind,
+    apiVersion: untemplatedTextAt(tree, value, 'apiVersion'),
     name,
     namespace,
     isNamespaceTemplated,

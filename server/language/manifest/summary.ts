@@ -43,6 +43,8 @@ export interface ObjectSelection {
   /** False if templates fill in more requirements. */
   readonly isComplete: boolean;
   readonly anchor: Span;
+  /** Where `anchor` starts in the file, once that is summarized. */
+  readonly position?: LinePosition;
   /** For a NetworkPolicy, the directions that it restricts, and those with rules. */
   readonly traffic?: { readonly restricts: readonly string[]; readonly allows: readonly string[] };
   /** A peer that names its namespace, which no kustomization replaces. */
@@ -91,6 +93,7 @@ export interface StoredFacts {
 export interface DocumentObject {
   readonly role: ObjectRole;
   readonly kind: string;
+  readonly apiVersion?: string | undefined;
   /** Undefined if missing or templated. */
   readonly name: string | undefined;
   readonly namespace: string | undefined;
@@ -145,6 +148,8 @@ export interface ObjectSummary extends DocumentObject {
   readonly position: LinePosition;
   /** The labels of each stored Pod that it owns or is. Absent if none was read. */
   readonly pods?: readonly PodLabels[] | undefined;
+  /** For an object in the index of a Kustomize build, its own file. */
+  readonly writtenIn?: string;
   /** In the editor, the labels that the object had when its file was first read, if they have changed. */
   readonly formerLabels?: ReadonlyMap<string, string>;
 }

@@ -41,7 +41,11 @@ export class AnalysisCache {
     const result = await cached.result;
     // An outdated text must not get into the index.
     if (!result.answered || this.byUri.get(uri) !== cached) return result;
-    const place = (cached.place ??= this.objects.setOpen(uri, result.value.summary));
+    const place = (cached.place ??= this.objects.setOpen(
+      uri,
+      result.value.summary,
+      document.getText(),
+    ));
     const indexVersion = this.objects.versionAt(place);
     const rendered = this.charts?.templateOf(document);
     if (cached.checked?.indexVersion !== indexVersion || cached.checked.rendered !== rendered) {

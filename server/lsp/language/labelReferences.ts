@@ -3,6 +3,8 @@ import type { Location, Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { LineIndex } from '../../common/sourceText/lines';
 import { contains, type Span } from '../../common/sourceText/span';
+import type { LabelUses } from '../../language/across/buildIndex';
+import type { Builds } from '../../language/across/builds';
 import { findSelected, type IndexedPath } from '../../language/across/checkAcross';
 import { titleOf } from '../../language/across/places';
 import { isMet } from '../../language/across/search';
@@ -19,6 +21,7 @@ import { hoverAt } from './queryFeatures';
 
 export interface ReferenceParts {
   readonly analyses: AnalysisCache;
+  readonly builds: Builds;
   readonly saved: ReadonlyMap<string, AnalyzedFile>;
   readonly documents: { all(): TextDocument[] };
   readonly readWorkspace: () => Promise<void>;
@@ -38,9 +41,10 @@ export async function labelReferences(
   position: Position,
 ): Promise<Location[]> {
   const label = await labelAt(parts, document, position);
-  if (label === undefined) return [];
   await parts.readWorkspace();
-  return (await referencesTo(parts, label)).map((place) => locationOf(place, document.uri));
+  const written = writtenLabelAt(parts, document, position);
+  const places = written?.places ?? (label ? await referencesTo(parts, label) : []);
+  return places.map((place) => locationOf(place, document.uri));
 }
 
 export async function hoverLabel(
@@ -49,18 +53,36 @@ export async function hoverLabel(
   position: Position,
 ): Promise<HoverText | null> {
   const label = await labelAt(parts, document, position);
-  if (label === undefined || !(await parts.isWorkspaceRead())) return null;
+  if (!(await parts.isWorkspaceRead())) return null;
+  const written = writtenLabelAt(parts, document, position);
+  if (written !== undefined) {
+    const none = 'Found no selector in the builds that uses this label.';
+    return hoverAt(document, written.span, usersText(written.places, written.path) ?? none);
+  }
+  if (label === undefined) return null;
   const found = await referencesTo(parts, label);
-  // Templates hide their selectors, and nothing selects a patch.
+  // Templates hide their selectors, and we may not know what a patch changes.
   const isPartial = document.getText().includes('{{') || label.index.overlays.isPatch(label.path);
   if (found.length === 0 && isPartial) return null;
-  const value =
-    found.length > 0
-      ? `Selected with this label by ${placesText(found, label.path)}.`
-      : 'Found no selector that selects this object with this label.';
+  const none = 'Found no selector that selects this object with this label.';
   const { offset } = label.object;
   const span = { start: offset + label.span.start, end: offset + label.span.end };
-  return hoverAt(document, span, value);
+  return hoverAt(document, span, usersText(found, label.path) ?? none);
+}
+
+function usersText(places: readonly RelatedPlace[], from: string): string | undefined {
+  return places[0] && `Selected with this label by ${placesText(places, from)}.`;
+}
+
+/** A label that a kustomization or a patch writes to other objects. The document must be analyzed. */
+function writtenLabelAt(
+  { analyses, builds }: ReferenceParts,
+  document: TextDocument,
+  position: Position,
+): (LabelUses & { path: string }) | undefined {
+  const path = analyses.placeOf(document.uri)?.path ?? '';
+  const uses = builds.mayWriteLabels(path) && builds.usesOfLabel(path, document.offsetAt(position));
+  return uses ? { ...uses, path } : undefined;
 }
 
 async function labelAt(

@@ -82,7 +82,15 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   const checks = startChecks(port, parts, counts);
   const { analyses, diagnostics, closed, charts, objects, readWorkspace } = checks;
   const isWorkspaceRead = (): Promise<boolean> => waitForWorkspace(readWorkspace, WAIT_MS);
-  const all = { ...parts, analyses, counts, saved: closed.saved, readWorkspace, isWorkspaceRead };
+  const all = {
+    ...parts,
+    analyses,
+    counts,
+    saved: closed.saved,
+    builds: objects.builds,
+    readWorkspace,
+    isWorkspaceRead,
+  };
   const answer = answering(documents);
   port.onCompletion(
     answer((document, { position }, signal) => complete(all, document, position, signal)),

@@ -11,6 +11,7 @@ import {
   type ObjectSummary,
 } from '../../language/manifest/summary';
 import { isKustomization } from '../../language/manifest/kubeObject';
+import { Builds } from '../../language/across/builds';
 import { KustomizeContext } from '../../language/across/kustomizeContext';
 import type { SelectorInfo } from '../../language/model';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
@@ -32,6 +33,8 @@ function labelsByObject({ objects }: FileSummary): LabelsByObject {
 
 export class WorkspaceObjects {
   readonly index = new ObjectIndex();
+  private readonly openTexts = new Map<string, string>();
+  readonly builds = new Builds(this.index, this.openTexts);
   /** The URIs of the open documents, by path. */
   private readonly open = new Map<string, string>();
   /** The open files whose diagnostics depend on kustomizations, or on the labels in other files. */
@@ -61,11 +64,13 @@ export class WorkspaceObjects {
   }
 
   /** Returns where to check the document. */
-  setOpen(uri: string, summary: FileSummary | undefined): IndexedPath {
+  setOpen(uri: string, summary: FileSummary | undefined, text?: string): IndexedPath {
     const path = localPath(uri);
     if (path === undefined) return indexAlone(summary, NO_PATH);
     this.open.set(path, uri);
-    if (this.index.set(path, this.withFormerLabels(path, summary))) this.flush(uri);
+    if (text !== undefined) this.openTexts.set(path, text);
+    const isPatch = this.index.touchPatch(path);
+    if (this.index.set(path, this.withFormerLabels(path, summary)) || isPatch) this.flush(uri);
     return { index: this.index, path };
   }
 
@@ -94,6 +99,7 @@ export class WorkspaceObjects {
       workspace: this.placesFrom(place)[1],
       readSoFar: this.isComplete ? undefined : readSoFar,
       kustomize: isFile && this.isTrusted() ? this.kustomize : undefined,
+      builds: isFile ? this.builds : undefined,
       onNeedsOthers: () => this.dependent.add(place.path),
     };
   }
@@ -150,6 +156,7 @@ export class WorkspaceObjects {
     if (path === undefined || !this.open.delete(path)) return;
     this.index.set(path, undefined);
     this.dependent.delete(path);
+    this.openTexts.delete(path);
     // Forget cached kustomizations: folders outside the workspace are not watched.
     this.kustomize = new KustomizeContext();
     if (this.readAgain === undefined) this.flush();

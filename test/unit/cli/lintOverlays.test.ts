@@ -160,7 +160,7 @@ describe("a Pod label that does not match its workload's selector", () => {
     [merge(pods('null')), ERROR],
     [merge(pods('bakery'), pods('mill')), ERROR],
     [merge(`${selector('shop')}, ${pods('bakery')}`), ERROR],
-    [replace('{tier: hot}'), ['probably-invalid']],
+    [replace('{tier: hot}'), ['template-labels']],
     ['labels: [{pairs: {app: mill}, includeTemplates: true}]', ERROR],
     [merge(selector('null')), ['probably-invalid']],
     [merge(pods('bakery')), []],

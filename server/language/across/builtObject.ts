@@ -1,0 +1,217 @@
+/** Follows the labels and selectors of one object through the steps of a build. */
+import { labelValueErrors, type Span } from '../../kube/selectors';
+import { mayChangeLabels, splitApiVersion } from '../manifest/patchEdits';
+import type { FieldEdit, FieldPath, PatchTarget } from '../manifest/patchEdits';
+import type { AddedLabel } from '../manifest/kustomization';
+import { templatePath } from '../manifest/roles';
+import type { ObjectSelection } from '../manifest/summary';
+import {
+  firstId,
+  ID_FIELDS,
+  overlaps,
+  OWN_LABELS,
+  Reach,
+  renamed,
+  selects,
+  sets,
+} from './buildSteps';
+import type { ObjectId, Renaming } from './buildSteps';
+import type { IndexedObject } from './objectIndex';
+
+export interface PlacedStep<T = FieldEdit | AddedLabel> {
+  readonly step: T;
+  /** The kustomization or patch that holds it. */
+  readonly file: string;
+  /** Higher for the later steps of a build. */
+  readonly order: number;
+}
+
+export interface BuiltObject {
+  readonly source: IndexedObject;
+  readonly id: ObjectId;
+  /** Those that reach it. An edit that may or may not has an unknown text. */
+  readonly steps: readonly PlacedStep[];
+  readonly isDeleted?: boolean;
+}
+
+export function unbuilt(source: IndexedObject): BuiltObject {
+  const id = firstId({ ...source.object, ...splitApiVersion(source.object.apiVersion) }, undefined);
+  return { source, id, steps: [] };
+}
+
+export function afterSteps(
+  built: BuiltObject,
+  all: readonly PlacedStep<FieldEdit | AddedLabel | Renaming>[],
+): BuiltObject {
+  const [{ source }, steps] = [built, [...built.steps]];
+  let { id } = built;
+  let [target, reach]: [PatchTarget, number] = [{}, Reach.none];
+  for (const { step, ...place } of all) {
+    if ('affixes' in step) id = renamed(id, step);
+    else if ('key' in step) steps.push({ ...place, step });
+    else {
+      // A patch finds its objects before it changes them.
+      if (step.target !== target) {
+        target = step.target;
+        reach = selects(
+          target,
+          target.requirements?.[0] ? { ...id, labels: ownLabels({ source, id, steps }) } : id,
+        );
+      }
+      if (reach === Reach.none) continue;
+      const text = reach === Reach.certain ? step.text : null;
+      if (step.path.length === 0 && text === undefined) return { ...built, isDeleted: true };
+      if (ID_FIELDS.some((field) => overlaps(step.path, field))) id = { ...id, isUnsure: true };
+      steps.push({ ...place, step: { ...step, text } });
+    }
+  }
+  return { ...built, id, steps };
+}
+
+function ownLabels(built: BuiltObject): ObjectId['labels'] {
+  const { object } = built.source;
+  const labels = labelsAfter(built, OWN_LABELS, object.ownLabels ?? object.labels);
+  return labels && [...labels.values()].every(({ text }) => text !== null)
+    ? textsOf(labels)
+    : undefined;
+}
+
+interface BuiltLabel {
+  /** Undefined once it is removed, null if it is unknown. */
+  readonly text?: string | null | undefined;
+  readonly writtenBy?: PlacedStep;
+  readonly changedBy?: PlacedStep | undefined;
+  /** What it was before its removal. A patch that replaces a map may write that again. */
+  readonly removed?: BuiltLabel | undefined;
+}
+
+type BuiltLabels = ReadonlyMap<string, BuiltLabel>;
+
+function textsOf(labels: BuiltLabels): Map<string, string> {
+  return new Map(
+    [...labels].flatMap(([key, { text }]) => (typeof text === 'string' ? [[key, text]] : [])),
+  );
+}
+
+/** One map of labels at the end of the build. Undefined if a step may have written anything to it. */
+function labelsAfter(
+  { source, steps }: BuiltObject,
+  map: FieldPath,
+  written: ReadonlyMap<string, string>,
+): BuiltLabels | undefined {
+  const labels = new Map<string, BuiltLabel>([...written].map(([key, text]) => [key, { text }]));
+  const write = (key: string, text: BuiltLabel['text'], writtenBy: PlacedStep): void => {
+    const old = labels.get(key)?.removed ?? labels.get(key);
+    const changedBy = text === old?.text ? old?.changedBy : writtenBy;
+    labels.set(key, { text, writtenBy, changedBy, removed: text === undefined ? old : undefined });
+  };
+  const { kind } = source.object;
+  const isCreated = map.at(-1) === 'labels' || (map[1] === 'selector' && GETS_SELECTOR.test(kind));
+  for (const placed of steps) {
+    const { step } = placed;
+    if ('key' in step) {
+      const isValid = step.value !== undefined && labelValueErrors(step.value).length === 0;
+      if ((isCreated || labels.size > 0) && sets(step, kind, [...map, step.key]))
+        write(step.key, isValid ? step.value : null, placed);
+    } else if (overlaps(step.path, map)) {
+      const key = step.path[map.length];
+      if (map.includes('*') || key === '*' || (key === undefined && step.text !== undefined))
+        return undefined;
+      for (const each of key === undefined ? labels.keys() : [key]) write(each, step.text, placed);
+    } else if (map.at(-1) !== 'labels' && changesSelectorOtherwise(step)) return undefined;
+  }
+  return labels;
+}
+
+/** Kustomize gives these kinds a selector if they have none. */
+const GETS_SELECTOR = /^(?:Service|ReplicationController|Deployment|\w+Set)$/;
+
+/** Such as by its expressions, or by making its Service an alias. */
+function changesSelectorOtherwise(edit: FieldEdit): boolean {
+  const [top, field = ''] = edit.path;
+  if (top !== 'spec' || /template/i.test(field)) return false;
+  return edit.text === 'ExternalName' || field === 'policyTypes' || mayChangeLabels(edit);
+}
+
+/** Where the labels of a selector are. A `*` stands for a list, in which we do not follow edits. */
+function mapOf(kind: string, { purpose, target }: ObjectSelection): FieldPath {
+  if (purpose === 'antiAffinity')
+    return `${templatePath(kind)}spec.affinity.*.labelSelector.matchLabels`.split('.');
+  if (kind === 'Service' || kind === 'ReplicationController') return ['spec', 'selector'];
+  if (target === 'namespaces') return ['spec', '*', 'namespaceSelector', 'matchLabels'];
+  const field = kind === 'NetworkPolicy' ? 'podSelector' : 'selector';
+  return ['spec', ...(purpose === 'peer' ? ['*'] : []), field, 'matchLabels'];
+}
+
+export interface FinalObject {
+  readonly source: IndexedObject;
+  /** What may have changed is left out of its selectors, and is among its `unknownKeys`. */
+  readonly object: IndexedObject['object'];
+  readonly labels: BuiltLabels | undefined;
+  /** By the anchor of each selector. */
+  readonly selectors: ReadonlyMap<Span, BuiltLabels>;
+}
+
+export function finalObject(built: BuiltObject): FinalObject {
+  const { source, id } = built;
+  const { kind, labels: written, name, role } = source.object;
+  const namespace = id.namespace.length > 1 ? id.namespace.at(-1) : source.object.namespace;
+  const selectors = new Map<Span, BuiltLabels>();
+  const selections = withOwnSelector(source).flatMap((it): ObjectSelection[] => {
+    const [map, expressions] = [
+      mapOf(kind, it),
+      it.requirements.filter(({ operator }) => operator !== '='),
+    ];
+    const pairs = it.requirements.flatMap(({ operator, key, values }) =>
+      operator === '=' ? [[key, values.join()] as const] : [],
+    );
+    const labels = labelsAfter(built, map, new Map(pairs));
+    // A new selector would replace the expressions too.
+    const isReplaced = built.steps.some(
+      ({ step }) => 'path' in step && step.path.length < map.length && overlaps(step.path, map),
+    );
+    if (labels === undefined || (isReplaced && expressions.length > 0)) return [];
+    selectors.set(it.anchor, labels);
+    const requirements = [...textsOf(labels)].map(
+      ([key, text]) =>
+        ({ kind: 'label', key, operator: '=', values: [text], span: it.anchor }) as const,
+    );
+    const staysPut =
+      it.target === 'namespaces' ||
+      it.namesNamespace === true ||
+      it.hasNamespaceSelector === true ||
+      it.namespace !== source.object.namespace;
+    return [
+      { ...it, requirements: [...requirements, ...expressions], ...(!staysPut && { namespace }) },
+    ];
+  });
+  const labels = labelsAfter(built, `${templatePath(kind)}metadata.labels`.split('.'), written);
+  const unknown = [...(labels ?? [])].flatMap(([key, { text }]) => (text === null ? key : []));
+  const unknownKeys =
+    labels && source.object.unknownKeys?.filter((key) => !labels.has(key)).concat(unknown);
+  const renaming = role !== 'namespaces' && { name: name && id.name.at(-1), namespace };
+  const object = {
+    ...source.object,
+    ...renaming,
+    labels: labels ? textsOf(labels) : written,
+    unknownKeys,
+    selections,
+    writtenIn: source.path,
+  };
+  return { source, object, labels, selectors };
+}
+
+/** A kustomization may write the whole selector of a workload. */
+function withOwnSelector({ object }: IndexedObject): readonly ObjectSelection[] {
+  const { kind, role, selections, namespace, span: anchor } = object;
+  if (
+    role !== 'pods' ||
+    !GETS_SELECTOR.test(kind) ||
+    selections.some((it) => it.purpose === 'workload')
+  )
+    return selections;
+  return [
+    ...selections,
+    { purpose: 'workload', target: role, namespace, requirements: [], isComplete: false, anchor },
+  ];
+}

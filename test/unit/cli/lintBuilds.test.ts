@@ -1,0 +1,232 @@
+/** A label in a patch or a kustomization is compared with the selectors of its builds. */
+import { basename, dirname } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { MAX_BUILT_OBJECTS } from '../../../server/language/across/builds';
+import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
+
+const OVEN = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: oven, labels: {heat: gas}}
+spec:
+  selector: {matchLabels: {app: bakery}}
+  template: {metadata: {labels: {app: bakery, room: back}}, spec: {containers: [{name: a, image: a}]}}
+`;
+const service = (selector = 'app: bakery, room: back'): string => `apiVersion: v1
+kind: Service
+metadata: {name: oven, labels: {app: bakery}}
+spec:
+  selector: {${selector}}
+`;
+const MONITOR = `apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: {name: oven}
+spec: {selector: {matchLabels: {app: bakery}}}
+`;
+const BUDGET = MONITOR.replace(
+  /apiVersion.*\n.*/,
+  'apiVersion: policy/v1\nkind: PodDisruptionBudget',
+).replace('app: bakery', 'room: back');
+const BASE = [OVEN, service(), MONITOR].join('---\n');
+
+const podPatch = (labels: string): string => `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: oven}
+spec:
+  template:
+    metadata:
+      labels:
+        ${labels}
+`;
+const jsonPatch = (kind: string, operation: string, target = ''): string =>
+  `- target: {kind: ${kind}, ${target}}\n  patch: |\n    - {${operation}}\n`;
+const ROOM = '/spec/template/metadata/labels/room';
+const MOVE_PODS = `op: replace, path: ${ROOM}, value: front`;
+
+const withPatch = (labels: string, base = BASE, more: Files = {}): Files =>
+  withOverlay(base, 'patches: [{path: pods.yaml}]', {
+    'prod/pods.yaml': podPatch(labels),
+    ...more,
+  });
+
+/** Each finding as `folder/file:line code`. */
+async function marks(files: Files): Promise<string[]> {
+  const { findings } = await lint(files);
+  return findings.map(
+    ({ file, start, code }) => `${basename(dirname(file))}/${basename(file)}:${start.line} ${code}`,
+  );
+}
+
+describe('a label in a patch', () => {
+  it('is marked for the workload and the Service that it breaks', async () => {
+    expect(await marks(withPatch('app: bakery-prod'))).toEqual([
+      'prod/pods.yaml:8 template-labels',
+      'prod/pods.yaml:8 selects-no-pod',
+    ]);
+  });
+
+  it('gets one warning, which leads to each selector that it breaks', async () => {
+    const { findings } = await lint(withPatch('room: front', `${BASE}---\n${BUDGET}`));
+    expect(findings).toMatchObject([
+      {
+        start: { line: 8, column: 15 },
+        related: [
+          { message: 'Selector of Service oven', start: { line: 12, column: 3 } },
+          { message: 'Selector of PodDisruptionBudget oven', start: { line: 22 } },
+        ],
+      },
+    ]);
+    expect(findings[0]?.message.replaceAll('\\', '/')).toMatch(
+      /selector of Service oven \(\.\.\/base\/all.yaml:\d+\) .* Deployment oven \(\.\.\/base\/all.yaml:6\) has room=front instead of room=back/,
+    );
+  });
+
+  it.each(['room: null', '{$patch: replace, app: bakery}'])(
+    'is marked if it is removed: %s',
+    async (labels) => {
+      expect(await marks(withPatch(labels))).toEqual(['prod/pods.yaml:8 selects-no-pod']);
+    },
+  );
+
+  it.each([
+    'room: back',
+    'floor: first',
+    'room: ${ROOM}',
+    '{$patch: replace, app: bakery, room: back}',
+  ])('is not marked if it breaks nothing that we know of: %s', async (labels) => {
+    expect(await marks(withPatch(labels))).toEqual([]);
+  });
+
+  it.each([
+    ['Deployment', MOVE_PODS],
+    ['Deployment', `op: remove, path: ${ROOM}`],
+    ['Service', 'op: add, path: /spec/selector/room, value: front'],
+    ['Service', 'op: replace, path: /spec/selector, value: {app: bakery, room: front}'],
+  ])('is marked inside the kustomization: %s, %s', async (kind, operation) => {
+    const files = withOverlay(BASE, `patches:\n${jsonPatch(kind, operation)}`);
+    expect(await marks(files)).toEqual(['prod/kustomization.yaml:5 selects-no-pod']);
+  });
+
+  it.each([
+    [
+      'changes the selector too',
+      jsonPatch('Service', 'op: replace, path: /spec/selector/room, value: front'),
+    ],
+    [
+      'makes the Service an alias',
+      jsonPatch('Service', 'op: add, path: /spec/type, value: ExternalName'),
+    ],
+    ['has a transformer', 'transformers: [labels.yaml]'],
+    ['has a remote component', 'components: [https://example.com/part]'],
+    ['has a chart', 'helmCharts: [{name: oven}]'],
+    [
+      'replaces the label',
+      `replacements: [{targets: [{select: {kind: Service}, fieldPaths: [spec.selector.room]}]}]`,
+    ],
+  ])('is not marked if the build %s', async (_, more) => {
+    const overlay = `patches:\n${jsonPatch('Deployment', MOVE_PODS)}${more}`;
+    expect(await marks(withOverlay(BASE, overlay))).toEqual([]);
+  });
+
+  it.each([
+    ['labelSelector: heat=gas', 1],
+    ['labelSelector: heat=wood', 0],
+    ['annotationSelector: a=b', 0],
+    ['name: other', 0],
+  ])('follows the target %s', async (target, count) => {
+    const overlay = `patches:\n${jsonPatch('Deployment', MOVE_PODS, target)}`;
+    expect(await marks(withOverlay(BASE, overlay))).toHaveLength(count);
+  });
+
+  it('is marked only if an overlay above it leaves the selector broken', async () => {
+    const top = 'resources: [../prod]\nlabels: [{pairs: {room: side}, includeSelectors: true}]';
+    const repaired = withPatch('room: front', BASE, { 'eu/kustomization.yaml': top });
+    expect(await marks(repaired)).toEqual([]);
+    const others = {
+      'us/kustomization.yaml': 'resources: [../prod]',
+      'uk/kustomization.yaml': 'resources: [../prod]',
+    };
+    const { findings } = await lint({ ...repaired, ...others });
+    expect(findings.map(({ message }) => message)).toEqual([
+      expect.stringMatching(/the build of \.\..uk/),
+    ]);
+  });
+
+  it('is marked in a component, for the overlay that uses it', async () => {
+    const files = withOverlay(BASE, 'components: [../part]', {
+      'part/kustomization.yaml': 'kind: Component\npatches: [{path: pods.yaml}]',
+      'part/pods.yaml': podPatch('room: front'),
+    });
+    expect(await marks(files)).toEqual(['part/pods.yaml:8 selects-no-pod']);
+  });
+
+  it('is compared with the selector that a kustomization writes', async () => {
+    const files = withPatch('shop: two', OVEN.replace(/ {2}selector.*\n/, ''), {
+      'base/kustomization.yaml':
+        'resources: [all.yaml]\nlabels: [{pairs: {shop: one}, includeSelectors: true}]',
+    });
+    expect(await marks(files)).toEqual(['prod/pods.yaml:8 template-labels']);
+  });
+
+  it('can be ignored with a comment', async () => {
+    expect(
+      await marks(withPatch('# etcd-list-ignore selects-no-pod\n        room: front')),
+    ).toEqual([]);
+  });
+
+  it('is left to the advised build if that is too large', async () => {
+    const pod = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {a: b}}\n---\n';
+    const { findings, hidden } = await lint(
+      withPatch('room: front', pod.repeat(MAX_BUILT_OBJECTS) + BASE),
+    );
+    expect([findings.length, hidden.commands.length]).toEqual([0, 1]);
+  });
+});
+
+describe('a label in a kustomization', () => {
+  it.each([
+    ['{app: prod}', ['selects-no-service']],
+    ['{room: front}, includeTemplates: true', ['selects-no-pod']],
+    ['{room: front}, includeSelectors: true', []],
+    ['{app: prod}, includeSelectors: true', ['selects-no-service']],
+    ['{env: prod}, includeSelectors: true', []],
+  ])('replaces a value: %s', async (pairs, expected) => {
+    const found = await marks(withOverlay(BASE, `labels: [{pairs: ${pairs}}]`));
+    expect(found).toEqual(expected.map((code) => `prod/kustomization.yaml:2 ${code}`));
+  });
+
+  it('is marked if it reaches a Service, but not its Pods', async () => {
+    const files = {
+      'kustomization.yaml': 'resources: [oven.yaml, net]',
+      'oven.yaml': OVEN,
+      'net/kustomization.yaml':
+        'resources: [service.yaml]\nlabels: [{pairs: {env: prod}, includeSelectors: true}]',
+      'net/service.yaml': service(),
+    };
+    expect(await marks(files)).toEqual(['net/kustomization.yaml:2 selects-no-pod']);
+  });
+
+  it('ends at kustomizations that include each other', async () => {
+    const files = withOverlay(BASE, 'labels: [{pairs: {env: prod}}]', {
+      'base/kustomization.yaml': 'resources: [all.yaml, ../loop]',
+      'loop/kustomization.yaml': 'resources: [../base, ../base]',
+    });
+    expect(await marks(files)).toEqual([]);
+  });
+});
+
+describe('a Service with a typo in a base', () => {
+  const TYPO = `${OVEN}---\n${service('app: bakery, room: bcak')}`;
+  const DELETE = `patches: [{patch: '{$patch: delete, apiVersion: v1, kind: Service, metadata: {name: oven}}'}]`;
+
+  it.each([
+    ['deletes it', DELETE],
+    [
+      'corrects it',
+      `patches:\n${jsonPatch('Service', 'op: replace, path: /spec/selector/room, value: back')}`,
+    ],
+  ])('gets a warning unless every build %s', async (_, overlay) => {
+    expect(await codes(withOverlay(TYPO, overlay))).toEqual([]);
+    const other = { 'test/kustomization.yaml': 'resources: [../base]' };
+    expect(await codes(withOverlay(TYPO, overlay, other))).toEqual(['selects-no-pod']);
+  });
+});
