@@ -42,6 +42,7 @@ import { LspClient } from './lsp/lspClient';
 import { RestartPolicy } from './lsp/restartPolicy';
 import { TraceChannel } from './lsp/traceChannel';
 import { Metrics } from './metrics/metrics';
+import { ClusterProblems } from './objects/clusterProblems';
 import { ObjectDocuments } from './objects/objectDocuments';
 import { OverviewSession } from './overview/overviewSession';
 import { ListPanel } from './panel/listPanel';
@@ -119,7 +120,8 @@ export function activate(context: ExtensionContext): void {
   );
   const explorer = new Explorer({ lsp, status, connections, panel, recent });
   const audits = new AuditPages({ extension, lsp, connections, panel, access });
-  const parts = { panel, queries, metrics, audits, objects, explorer, usage, overviews, diagnoses };
+  const clusterProblems = new ClusterProblems(lsp, status);
+  const parts = { panel, queries, metrics, audits, objects, explorer, usage, overviews, diagnoses, clusterProblems };
   const services: Services = {
     context,
     log,

@@ -25,6 +25,7 @@ export function commandHandlers(services: Services): CommandHandlers {
   return {
     [commands.listResources]: () => panel.show(),
     [commands.checkWorkspace]: () => checkWorkspace(lsp),
+    [commands.checkCluster]: () => services.clusterProblems.check(),
     [commands.inspectToken]: async (argument, origin) => {
       const text = await tokenToInspect(argument);
       panel.inspectToken({ text, ...(fits(TokenOrigin, origin) && { origin }) });
@@ -47,6 +48,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.showLog]: () => log.show(),
     [commands.openDocumentation]: () => openDocumentation(context.extensionUri),
     [commands.openTerminal]: () => openTerminal(context, lsp, status.status),
+    [commands.openStoredObject]: (argument) => objects.openNamed(argument),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
     [commands.copySelector]: async (text) => {

@@ -8,6 +8,7 @@ import type { Secrets } from '../connections/secrets';
 import type { Explorer } from '../explorer/explorer';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';
+import type { ClusterProblems } from '../objects/clusterProblems';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import type { History } from '../panel/history';
 import type { ListPanel } from '../panel/listPanel';
@@ -31,7 +32,8 @@ export interface Services {
   readonly queries: Queries;
   readonly metrics: Metrics;
   readonly audits: AuditPages;
-  readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields'>;
+  readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields' | 'openNamed'>;
+  readonly clusterProblems: Pick<ClusterProblems, 'check'>;
   readonly explorer: Pick<Explorer, 'handlers' | 'list' | 'expandWhenOpen'>;
   readonly usage: UsagePanels;
   readonly overviews: ReportPages<SourceId, OverviewPageReport>;

@@ -13,14 +13,16 @@ import {
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
 import type { OpenedObject, OpenObjectParams } from '../../server/protocol/model';
 import { commands } from '../../server/protocol/names';
+import { fits } from '../../server/protocol/schema';
+import { addressIn, ObjectAddress, objectScheme, objectUri } from '../../server/protocol/storedObject';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
 import { objectName, objectPath, objectText } from './objectText';
 
-export const objectScheme = 'etcd-list';
-
 const reveal = 'Reveal values';
+
+const OPENING = 'Opening the stored object…';
 
 /** What an open document shows, and how it was asked for. */
 interface Shown {
@@ -53,7 +55,9 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     ];
   }
 
-  provideTextDocumentContent(uri: Uri): string {
+  provideTextDocumentContent(uri: Uri): string | Promise<string> {
+    const address = addressIn(uri.query);
+    if (address !== undefined) return this.namedText(address);
     const shown = this.shown.get(uri.toString());
     if (shown !== undefined) {
       const { object, params, isWhole } = shown;
@@ -61,6 +65,23 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       return objectText({ ...object, text }, params.reveal);
     }
     return '# This object was read in an earlier session. Open it again from the list.\n';
+  }
+
+  private namedText(address: ObjectAddress): Promise<string> {
+    return whileBusy(OPENING, () => this.lsp.request('etcdList/openNamedObject', address)).then(
+      (object) => objectText(object),
+      (error: unknown) =>
+        objectText({ text: '', warning: failureOfRequest(error).sentence, masked: false }),
+    );
+  }
+
+  /** The argument comes from a link in a hover. */
+  async openNamed(argument: unknown): Promise<void> {
+    if (!fits(ObjectAddress, argument)) return;
+    const uri = Uri.parse(objectUri(argument));
+    // VS Code keeps the text of a document for a while after its tab is closed.
+    this.changed.fire(uri);
+    await window.showTextDocument(uri, { viewColumn: ViewColumn.Beside, preview: true });
   }
 
   provideCodeLenses({ uri }: { readonly uri: Uri }): CodeLens[] {
@@ -157,7 +178,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   /** An etcd that does not answer is waited for as long as any other call. */
   private read(params: OpenObjectParams, token?: CancellationToken): Promise<OpenedObject> {
-    return whileBusy('Opening the stored object…', () =>
+    return whileBusy(OPENING, () =>
       this.lsp.request('etcdList/openObject', params, token),
     );
   }

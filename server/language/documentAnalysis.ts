@@ -16,6 +16,8 @@ export interface DocumentAnalysis {
   readonly buildFolders?: readonly string[];
   /** Set by `checkFile`. */
   readonly inWorkspace?: WorkspaceVerdicts;
+  /** The anchors of the selectors that will select something in the connected cluster. */
+  readonly matchedInCluster?: readonly number[] | undefined;
 }
 
 /** Whether an object of the workspace meets a requirement. A diagnostic names the label that it misspells. */

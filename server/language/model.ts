@@ -13,6 +13,10 @@ export interface SelectorTarget {
   readonly namespace: string | undefined;
   /** The manifest sets no namespace. In the editor, `namespace` is then that of the open context. */
   readonly usesContextNamespace?: true;
+  /** Where the selector of its namespaces is: the distance from this selector's anchor to that one's. */
+  readonly namespacesAt?: number;
+  /** In the editor, the only namespaces that it selects from, if they are known. */
+  readonly namespaces?: readonly string[];
   /** Absent for the cluster that is open. */
   readonly cluster?: NamedCluster;
 }

@@ -28,6 +28,7 @@ import { engineGates } from './engineGates';
 import { registerHover } from './hover';
 import { MetricsPort } from './metrics/metricsPort';
 import { registerMetrics } from './metrics/readMetrics';
+import { registerCheckCluster } from './language/checkCluster';
 import { registerCheckWorkspace } from './language/checkWorkspace';
 import { DocumentWorker, type StartThread } from './language/documentWorker';
 import { withQueryHover, registerExplain } from './language/explainQuery';
@@ -147,6 +148,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerObjectAt(router, documents);
   registerSelectorInputs(router, holder, { stored, ...language.workspace });
   registerCheckWorkspace(router, language.checks, startProgress);
+  registerCheckCluster(router, shared);
   registerExplain(router, explaining);
   registerExplainList(router, shared);
   const port = metricsPort(connection, metrics, log);
@@ -204,7 +206,7 @@ function registerLifecycle(
     registerQueryFeatures = forQueries.register;
     return {
       capabilities: {
-        textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental },
+        textDocumentSync: { openClose: true, save: true, change: TextDocumentSyncKind.Incremental },
         hoverProvider: true,
         ...languageCapabilities,
         ...forQueries.initial,

@@ -1,6 +1,6 @@
 /** What the language server finds in a query while it is typed. */
 import { queryMembers, type queryFilters } from './model';
-import { oneOf, record, text, whole, type TypeOf } from './schema';
+import { flag, oneOf, record, text, whole, type TypeOf } from './schema';
 
 export type QueryField =
   | 'resource'
@@ -79,4 +79,27 @@ export interface CheckedWorkspace {
   readonly failedCharts: readonly { readonly path: string; readonly failure: string | null }[];
   /** Files and folders that were checked in part, or not at all. */
   readonly skipped: readonly string[];
+}
+
+export const CheckClusterParams = record({
+  /** Empty for all. */
+  namespace: queryMembers.namespace,
+  /** The user has agreed to a large read. */
+  isConfirmed: flag,
+});
+
+export interface StoredProblem {
+  readonly uri: string;
+  readonly level: 'error' | 'warning' | 'information';
+  readonly code: string;
+  readonly message: string;
+  readonly related: readonly { readonly uri: string; readonly message: string }[];
+}
+
+export interface CheckedCluster {
+  /** The objects that have selectors. */
+  readonly objects: number;
+  readonly problems: readonly StoredProblem[];
+  /** What was not checked, and what the reads cost. */
+  readonly notes: readonly string[];
 }

@@ -52,13 +52,14 @@ import {
 } from './token';
 import {
   SelectorPosition,
-  type CheckedWorkspace,
+  CheckClusterParams, type CheckedCluster, type CheckedWorkspace,
   type CheckResult,
   type QueryProblem,
   type SelectorCompletions,
 } from './check';
 import { ConnectContextParams, ConnectSnapshotParams } from './sources';
 import type { ConnectionStatus } from './status';
+import { ObjectAddress } from './storedObject';
 import { MAX_PASTE_LENGTH, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import type { QueryToExplain } from './queryToExplain';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
@@ -93,6 +94,7 @@ export const requestParams = {
   'etcdList/check': ListQuery,
   'etcdList/checkMatches': ListQuery,
   'etcdList/checkWorkspace': nothing,
+  'etcdList/checkCluster': CheckClusterParams,
   'etcdList/completeSelector': SelectorPosition,
   'etcdList/measure': ListQuery,
   'etcdList/list': ListParams,
@@ -105,6 +107,7 @@ export const requestParams = {
   'etcdList/explain': QueryPlace,
   'etcdList/explainList': ExplainParams,
   'etcdList/openObject': OpenObjectParams,
+  'etcdList/openNamedObject': ObjectAddress,
   'etcdList/decodeToken': DecodeTokenParams,
   'etcdList/encodeToken': EncodeTokenParams,
   'etcdList/hoverToken': HoverTokenParams,
@@ -160,6 +163,8 @@ interface Results {
   'etcdList/checkMatches': readonly QueryProblem[];
   /** Publishes the problems of all files and charts, and shows its own progress. */
   'etcdList/checkWorkspace': CheckedWorkspace;
+  /** With `toRead`, nothing was checked: so many objects need confirmation. */
+  'etcdList/checkCluster': CheckedCluster | { readonly toRead: number };
   'etcdList/completeSelector': SelectorCompletions;
   /** Estimates what a list without a limit would read, with one small read. */
   'etcdList/measure': Measure;
@@ -180,6 +185,7 @@ interface Results {
   /** How an API server would serve a query, and its cost. Reads etcd only if `measure` is set. */
   'etcdList/explainList': ExplainedList;
   'etcdList/openObject': OpenedObject;
+  'etcdList/openNamedObject': OpenedObject;
   'etcdList/decodeToken': TokenFacts;
   'etcdList/encodeToken': TokenFacts;
   /** Null if there is no token under the pointer. */

@@ -2,6 +2,7 @@
 export const commands = {
   listResources: 'etcdList.listResources',
   checkWorkspace: 'etcdList.checkWorkspace',
+  checkCluster: 'etcdList.checkCluster',
   inspectToken: 'etcdList.inspectToken',
   explainError: 'etcdList.explainError',
   connect: 'etcdList.connect',
@@ -24,6 +25,7 @@ export const commands = {
   copyQueryAsKubectl: 'etcdList.copyQueryAsKubectl',
   copyQueryAsEtcdctl: 'etcdList.copyQueryAsEtcdctl',
   copyQueryAs: 'etcdList.copyQueryAs',
+  openStoredObject: 'etcdList.openStoredObject',
   revealValues: 'etcdList.revealValues',
   toggleManagedFields: 'etcdList.toggleManagedFields',
   copySelector: 'etcdList.copySelector',
@@ -61,8 +63,8 @@ export const commands = {
 
 export type Command = (typeof commands)[keyof typeof commands];
 
-/** The only commands that links in a token's hover may run. */
-export const hoverCommands: readonly Command[] = [commands.inspectToken];
+/** The only commands that links in a hover may run. */
+export const hoverCommands: readonly Command[] = [commands.inspectToken, commands.openStoredObject];
 
 export const settingsSection = 'etcdList';
 

@@ -457,7 +457,8 @@ export const vscodeCommands = words(`
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
   showUsage listContext analyzeContext removeContext openRun removeRun clearRecent
   analyzeAuditLog analyzeSampleLog showOverview connectTo openSnapshot
-  openDocumentation explainError newQueryFile openSampleManifest checkWorkspace`).map(
+  openDocumentation explainError newQueryFile openSampleManifest checkWorkspace
+  checkCluster openStoredObject`).map(
   (name) => `etcdList.${name}`,
 );
 

@@ -350,6 +350,8 @@ describe('an untrusted workspace', () => {
     'etcdList/contextMetrics': { context: 'no-such-context', seconds: 0 },
     'etcdList/check': query(),
     'etcdList/checkWorkspace': null,
+    'etcdList/checkCluster': { namespace: '', isConfirmed: true },
+    'etcdList/openNamedObject': { cluster: 'test', resource: 'pods', namespace: 'a', name: 'b' },
     'etcdList/checkMatches': query({ labelSelector: 'app=web' }),
     'etcdList/completeSelector': { ...query(), field: 'labelSelector', text: 'app=', offset: 4 },
     'etcdList/measure': query(),

@@ -70,10 +70,11 @@ describe('package.json', () => {
       // Rows of "Connect…" and of "Analyze API server metrics…".
       commands.listContext,
       commands.showMetrics,
-      // A click on the status bar item, a code action, a lens or a row runs these.
+      // A click on the status bar item, a code action, a lens, a link or a row runs these.
       commands.statusMenu,
       commands.copySelector,
       commands.listSelected,
+      commands.openStoredObject,
       commands.openRun,
     ]);
     const hidden = commandPalette.filter(({ when }) => when === 'false');

@@ -45,10 +45,19 @@ export function selectorTarget(
   const isMeshWide = rule.options.isMeshWide === true && ISTIO_ROOT.test(object.namespace ?? '');
   const isOwn = rule.isOwnNamespace && !isLedAway && !isMeshWide;
   const resource = rule.resource ?? (rule.form === 'labels' ? object.resource : undefined);
-  if (!isOwn) return { resource, namespace: undefined };
+  if (!isOwn) return { resource, namespace: undefined, ...namespacesAt(tree, field) };
   const { namespace, isNamespaceTemplated } = object;
   const isUnset = namespace === undefined && !isNamespaceTemplated;
   return { resource, namespace, ...(isUnset && { usesContextNamespace: true }) };
+}
+
+function namespacesAt(
+  tree: YamlTree,
+  { rule, parent, anchor }: ManifestSelectorField,
+): Pick<SelectorTarget, 'namespacesAt'> {
+  const [name, ...others] = rule.options.namespaceFields ?? [];
+  const beside = name === undefined || others.length > 0 ? undefined : tree.field(parent, name);
+  return beside ? { namespacesAt: beside.keySpan.start - anchor.start } : {};
 }
 
 /** Upstream for monitors: `getNamespacesFromNamespaceSelector` (prometheus-operator). */

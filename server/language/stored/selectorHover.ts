@@ -1,5 +1,5 @@
 /** Hover, lens, inlay hints and diagnostic of a selector, with the counts of stored objects. */
-import { basename, dirname, relative } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
 import { findResource } from '../../kube/resources/resources';
@@ -34,7 +34,10 @@ export function selectorLensTitle(
   counts: (selector: SelectorInfo, index: LabelIndex) => number | undefined = countMatches,
 ): string | undefined {
   if (index === undefined || !selector.isComplete) return undefined;
-  if (selector.requirements.length === 0) return emptyLens(selector.emptyMeaning, index);
+  // An empty selector may still select from only some of the index's namespaces.
+  const { namespace, namespaces } = selector.target;
+  const isNarrowed = namespace === undefined && namespaces !== undefined;
+  if (selector.requirements.length === 0 && !isNarrowed) return emptyLens(selector.emptyMeaning, index);
   const count = counts(selector, index);
   return count === undefined ? undefined : upperFirst(matchText(count, index));
 }
@@ -114,9 +117,9 @@ export function selectorHover(selector: SelectorInfo, index: LabelIndex | undefi
 const MAX_NAMED = 5;
 
 /** Markdown such as `Service web (../web.yaml:7)`, as seen from the file at `from`. */
-export function placesText(places: readonly RelatedPlace[], from?: string): string {
+export function placesText(places: readonly RelatedPlace[], from: string): string {
   const names = places.slice(0, MAX_NAMED).map(({ message, path, start }) => {
-    const file = from === undefined ? basename(path) : relative(dirname(from), path);
+    const file = relative(dirname(from), path);
     return escapeMarkdown(`${message} (${path === from ? 'line ' : `${file}:`}${start.line})`);
   });
   const more = places.length - names.length;
@@ -125,7 +128,7 @@ export function placesText(places: readonly RelatedPlace[], from?: string): stri
 }
 
 /** Names the selected objects of a workspace or chart. */
-export function selectsText(places: readonly RelatedPlace[], from?: string): string {
+export function selectsText(places: readonly RelatedPlace[], from: string): string {
   return `Selects ${placesText(places, from)}.`;
 }
 

@@ -1,4 +1,6 @@
 /** An open source and what we have learned about it. Each kind reports its own status. */
+import type { ClusterReader } from '../../checks/cluster/clusterReader';
+import type { StoredObjects } from '../../checks/cluster/storedObjects';
 import { equalBytes } from '../../common/bytes';
 import type { Clock } from '../../common/clock';
 import { plainMessage } from '../../notices/failureText';
@@ -35,6 +37,15 @@ export interface MeasuredList extends RangeMeasure {
   readonly requests: readonly RequestRecord[];
 }
 
+/** The objects that open manifests are compared with. */
+export interface ObjectsRead {
+  readonly stored: StoredObjects;
+  /** When the first of them was read, in monotonic milliseconds. */
+  readonly readAt: number;
+  /** Reads more of them. Absent after a read that failed or was stopped. */
+  readonly reader?: ClusterReader;
+}
+
 /** The status without the connection's number, which `ConnectionHolder` adds. */
 export type OpenStatus = Omit<
   Extract<ConnectionStatus, { state: 'connected' }>,
@@ -58,6 +69,7 @@ export abstract class OpenConnection {
   definitionNames: ReadonlySet<string> | undefined;
   /** When they were read, in monotonic milliseconds. */
   definitionNamesReadAt = -Infinity;
+  objectsRead: ObjectsRead | undefined;
   /** What the source has shown of its API server so far. */
   serverDescription: ServerDescription = {};
   /** Set if the connection was closed because another etcd answered. */

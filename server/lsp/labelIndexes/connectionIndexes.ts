@@ -1,5 +1,6 @@
 /** Label indexes of one connection, and the reads that fill them. */
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterReader } from '../../checks/cluster/clusterReader';
 import { namespaceNameErrors } from '../../kube/selectors';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
 import type { DocumentVersion } from '../../language/stored/storedLabels';
@@ -18,6 +19,7 @@ import { readDefinitionNames } from '../resources';
 import { customResourcesOf } from './customResources';
 import { IndexCache } from './indexCache';
 import type { IndexTarget } from './indexTarget';
+import { openReader } from './openReader';
 import type { Job } from './readQueue';
 import { RecentFailures } from './recentFailures';
 import { readServedIndex } from '../../sources/sample/servedIndex';
@@ -31,7 +33,10 @@ const LETTERS = ['c', 'e', 'h', 'k', 'n', 'p', 's', 'v'];
 const CACHED_FACTOR = 4;
 const NAMESPACES = 'namespaces';
 const DEFINITIONS = 'definitions';
+const OBJECTS = 'objects';
 export const SECRETS = 'secrets';
+
+export type ReadObjects = (reader: ClusterReader) => Promise<void>;
 
 /** The label indexes that each open document has asked for, in its current version. */
 class RequestedIndexes {
@@ -62,6 +67,8 @@ export class ConnectionIndexes {
   private custom: readonly KnownCustomResource[] = [];
   private names: { readonly all: readonly string[]; readonly readAt: number } | undefined;
   private keys = 0;
+  /** A reader serves several jobs, and ends if one of them is stopped. */
+  private stopReader = new AbortController();
 
   constructor(
     readonly connection: OpenConnection,
@@ -137,6 +144,40 @@ export class ConnectionIndexes {
   backgroundDefinitionsJob(document: DocumentVersion): Job | undefined {
     const job = this.definitionsJob();
     return job !== undefined && this.requested.isNew(document, DEFINITIONS) ? job : undefined;
+  }
+
+  /** Adds to the objects that were read, or reads anew if they are old. Undefined if that failed lately. */
+  objectsJob(id: string, read: ReadObjects): Job | undefined {
+    const job = this.job(OBJECTS, (signal) => this.readObjects(read, signal));
+    return job && { ...job, id };
+  }
+
+  /** Why the latest read of objects failed. */
+  get objectsFailure(): string | undefined {
+    return this.failures.sentence(OBJECTS);
+  }
+
+  private async readObjects(read: ReadObjects, signal: AbortSignal): Promise<void> {
+    const { connection } = this;
+    const before = connection.objectsRead;
+    const now = this.services.clock.monotonic();
+    const recent = before?.reader && now - before.readAt < this.maxAgeMs ? before : undefined;
+    const reader = recent?.reader ?? openReader(connection, { signal: this.stopReader.signal });
+    const { objects } = reader.cost;
+    const stop = (): void => this.stopReader.abort();
+    signal.addEventListener('abort', stop);
+    try {
+      await read(reader);
+      connection.objectsRead = recent ?? { stored: reader.stored, readAt: now, reader };
+    } catch (error) {
+      stop();
+      this.stopReader = new AbortController();
+      connection.objectsRead = before && { stored: before.stored, readAt: before.readAt };
+      throw error;
+    } finally {
+      signal.removeEventListener('abort', stop);
+      this.keys += reader.cost.objects - objects;
+    }
   }
 
   private get maxAgeMs(): number {

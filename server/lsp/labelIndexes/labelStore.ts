@@ -11,7 +11,7 @@ import type {
 import type { NamedCluster } from '../../language/model';
 import type { KnownCustomResource } from '../../language/query/options';
 import type { OpenConnection } from '../connections/openConnection';
-import { ConnectionIndexes, SECRETS } from './connectionIndexes';
+import { ConnectionIndexes, SECRETS, type ReadObjects } from './connectionIndexes';
 import { indexTargetOf, type IndexTarget } from './indexTarget';
 import { ReadQueue } from './readQueue';
 import type { Services } from '../services';
@@ -150,6 +150,25 @@ export class LabelStore implements StoredLabels {
     if (job !== undefined && isKnown) this.queue.ask(job);
     else if (job !== undefined) await this.queue.wait(job, signal, withinMs);
     return this.customResources;
+  }
+
+  /** Undefined unless it may be read from. */
+  get connection(): OpenConnection | undefined {
+    return this.allowed().connection;
+  }
+
+  /** Queues a read for the document with this URI. */
+  readObjects(uri: string, read: ReadObjects): void {
+    const job = this.live().held?.objectsJob(uri, read);
+    if (job !== undefined) this.queue.ask(job);
+  }
+
+  isReadingFor(uri: string): boolean {
+    return this.queue.has(uri);
+  }
+
+  get objectsFailure(): string | undefined {
+    return this.live().held?.objectsFailure;
   }
 
   get keysRead(): number {

@@ -1,9 +1,12 @@
 /** The analyses of open documents, one for each version. */
 import { checkFile } from '../../checks/checkFile';
+import type { ClusterView } from '../../checks/cluster/clusterView';
 import type { CheckedTemplate } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
+import { withCountedSelectors } from './countedSelector';
 import type { DocumentWorker, HeldDocument, WorkerResult } from './documentWorker';
 import type { OpenCharts } from './openCharts';
+import type { OpenCluster } from './openCluster';
 import { WorkspaceObjects } from './workspaceObjects';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 
@@ -14,10 +17,11 @@ interface CachedAnalysis {
   /** The analysis of the document alone, without the checks across files. */
   readonly result: Promise<AnalysisResult>;
   place?: IndexedPath;
-  /** The result of `checkFile`, for one version of the index and one render. */
+  /** The result of `checkFile`, for one version of the index, one render and one state of the cluster. */
   checked?: {
     readonly indexVersion: string;
     readonly rendered: CheckedTemplate | undefined;
+    readonly cluster: object | undefined;
     readonly result: Promise<DocumentAnalysis>;
   };
 }
@@ -29,6 +33,7 @@ export class AnalysisCache {
     private readonly worker: DocumentWorker,
     private readonly objects = new WorkspaceObjects(),
     readonly charts?: OpenCharts,
+    readonly cluster?: OpenCluster,
   ) {}
 
   /** Never rejects. */
@@ -48,15 +53,29 @@ export class AnalysisCache {
     ));
     const indexVersion = this.objects.versionAt(place);
     const rendered = this.charts?.templateOf(document);
-    if (cached.checked?.indexVersion !== indexVersion || cached.checked.rendered !== rendered) {
-      // A code lens shows the note of a template.
-      const known = {
-        ...this.objects.knownAt(place),
-        rendered: rendered && { ...rendered, note: undefined },
-      };
-      cached.checked = { indexVersion, rendered, result: checkFile(result.value, known) };
-    }
-    return { answered: true, value: await cached.checked.result };
+    const view = this.cluster?.viewOf(place.path);
+    const cluster = view ?? this.cluster?.store.connection;
+    let { checked } = cached;
+    if (checked?.indexVersion !== indexVersion || checked.rendered !== rendered || checked.cluster !== cluster)
+      checked = { indexVersion, rendered, cluster, result: this.check(result.value, place, rendered, view) };
+    cached.checked = checked;
+    return { answered: true, value: await checked.result };
+  }
+
+  private async check(
+    alone: DocumentAnalysis,
+    place: IndexedPath,
+    rendered: CheckedTemplate | undefined,
+    view: ClusterView | undefined,
+  ): Promise<DocumentAnalysis> {
+    const known = this.objects.knownAt(place);
+    if (view !== undefined) known.onNeedsOthers?.();
+    const cluster = view?.findingsOf(place.path);
+    // A code lens shows the note of a template.
+    const template = rendered && { ...rendered, note: undefined };
+    const checked = await checkFile(alone, { ...known, rendered: template, cluster });
+    const analysis = { ...checked, matchedInCluster: cluster?.matched };
+    return this.cluster ? withCountedSelectors(analysis, place, this.cluster) : analysis;
   }
 
   /** Where the document is in the index, once it is analyzed. */
@@ -81,6 +100,7 @@ export class AnalysisCache {
   delete(uri: string): void {
     this.byUri.delete(uri);
     this.worker.forget(uri);
+    this.cluster?.close(uri);
     this.objects.close(uri);
   }
 }

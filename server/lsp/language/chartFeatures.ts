@@ -20,17 +20,18 @@ export function renderedAt(
 export function renderedHover(
   template: CheckedTemplate | undefined,
   offset: number,
+  path: string,
 ): { readonly value: string; readonly span: Span } | undefined {
   const known = renderedAt(template, offset).filter(({ labels }) => labels);
-  const value = known.slice(0, MAX_SHOWN).map(describe).join('\n\n');
+  const value = known.slice(0, MAX_SHOWN).map((each) => describe(each, path)).join('\n\n');
   return known[0] && { value, span: known[0].span };
 }
 
-function describe({ labels = '', selected, switches }: RenderedSelector): string {
+function describe({ labels = '', selected, switches }: RenderedSelector, path: string): string {
   const title = switches === '' ? 'Helm renders' : `With ${escapeMarkdown(switches)}, Helm renders`;
   // Valid labels have no backticks.
   const head = `${title}:\n\n\`${labels.replaceAll(/,(?![^(]*\))/g, '`, `')}\``;
   if (selected === undefined) return head;
   if (selected.length === 0) return `${head}\n\nSelects nothing in this chart.`;
-  return `${head}\n\n${selectsText(selected)}`;
+  return `${head}\n\n${selectsText(selected, path)}`;
 }

@@ -195,7 +195,7 @@ function diagnosticOf(
     message: shownMessage(found, document.getText()),
     ...(found.related && {
       relatedInformation: found.related.map((place) => ({
-        location: locationOf(place, document.uri),
+        location: locationOf(place, document.uri, found.cluster),
         message: place.message,
       })),
     }),

@@ -98,10 +98,12 @@ function withoutRejudged(
 
 function noMatchDiagnostics(
   selector: SelectorInfo,
-  { diagnostics, inWorkspace }: DocumentAnalysis,
+  { diagnostics, inWorkspace, matchedInCluster }: DocumentAnalysis,
   { stored, counts, severities }: DiagnosticsSources,
 ): Diagnostic[] {
   const index = storedIndex(selector, stored);
   if (index === undefined || isMissExplained(selector, diagnostics, severities?.())) return [];
+  // A workload counts even while it has no Pods.
+  if (matchedInCluster?.includes(selector.anchor.start)) return [];
   return whyNoMatch(selector, index, inWorkspace, counts.of(selector, index));
 }

@@ -1,7 +1,7 @@
 /** "Go to definition" on a selector leads to the labels of what it selects. */
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { LocationLink, type Location, type Position } from 'vscode-languageserver/node';
+import { LocationLink, Range, type Location, type Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
 import { type Span, contains } from '../../common/sourceText/span';
@@ -9,6 +9,7 @@ import { findSelected } from '../../language/across/checkAcross';
 import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
 import type { RelatedPlace } from '../../language/diagnostics';
+import { objectUri } from '../../protocol/storedObject';
 import { renderedAt } from './chartFeatures';
 import { rangeOf } from './queryFeatures';
 import { NO_PATH } from './workspaceObjects';
@@ -53,8 +54,9 @@ function linksTo(
   });
 }
 
-/** `ownUri` is that of the document that points there. */
-export function locationOf({ path, start, end }: RelatedPlace, ownUri: string): Location {
+/** `ownUri` is that of the document that points there. A stored object needs its `cluster`. */
+export function locationOf({ path, start, end, object }: RelatedPlace, ownUri: string, cluster = ''): Location {
+  if (object) return { uri: objectUri({ cluster, ...object }), range: Range.create(0, 0, 0, 0) };
   const isOwn = path === (localPath(ownUri) ?? NO_PATH);
   return {
     uri: isOwn ? ownUri : pathToFileURL(path).href,

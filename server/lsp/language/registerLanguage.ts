@@ -14,6 +14,7 @@ import { isKubeObject } from '../../language/manifest/prefilter';
 import type { Settings } from '../../protocol/settings';
 import type { ConnectionStatus } from '../../protocol/status';
 import type { HoverOther } from '../hover';
+import type { LabelStore } from '../labelIndexes/labelStore';
 import type { StartProgress } from '../progress';
 import { AnalysisCache } from './analysisCache';
 import type { WorkspaceChecks } from './checkWorkspace';
@@ -27,6 +28,7 @@ import { documentSymbols, foldingRanges, formatting, semanticTokens } from './qu
 import { MatchCounts } from './matchCounts';
 import {
   chartLens,
+  clusterLens,
   hoverSelector,
   selectorInlayHints,
   selectorLenses,
@@ -35,6 +37,7 @@ import {
 import { goToSelected } from './goToSelected';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
+import { OpenCluster } from './openCluster';
 import { ProjectSettings, type SeveritiesOf } from './projectSettings';
 import { watchWorkspace, workspaceFolders } from './watchWorkspace';
 import type { WorkspaceFiles } from './workspaceFiles';
@@ -52,6 +55,7 @@ export const languageCapabilities = {
 
 export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
   readonly documents: TextDocuments<TextDocument>;
+  readonly stored: LabelStore;
   /** The user's own. */
   readonly severities: () => Severities;
   readonly settings: () => Settings;
@@ -103,12 +107,13 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   port.onCodeLens(
     answer(async (document, _, signal) => {
       // Counting selectors also finds the custom resources that the queries name.
-      const [ofQueries, ofSelectors, ofChart] = await Promise.all([
+      const [ofQueries, ofSelectors, ofChart, ofCluster] = await Promise.all([
         queryLenses(worker, document, signal),
         selectorLenses(all, document),
         chartLens(all, document),
+        clusterLens(all, document),
       ]);
-      return ofQueries.length > 0 ? ofQueries : [...ofChart, ...ofSelectors];
+      return ofQueries.length > 0 ? ofQueries : [...ofChart, ...ofCluster, ...ofSelectors];
     }),
   );
   const { inlayHint, semanticTokens: tokens } = port.languages;
@@ -190,7 +195,8 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     isOn,
     severities,
   });
-  const analyses = new AnalysisCache(worker, objects, charts);
+  const cluster = new OpenCluster(stored, objects);
+  const analyses = new AnalysisCache(worker, objects, charts, cluster);
   const definitionsChanged = (): void => {
     analyses.clear();
     for (const [path, { text }] of closed.saved)
@@ -256,6 +262,10 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     closed.closed(document.uri);
     diagnostics.closed(document.uri);
     stored.forget(document.uri);
+  });
+  cluster.follow(documents, async (document) => {
+    const result = await analyses.get(document);
+    if (result.answered && result.value.summary?.objects[0]) await readWorkspace();
   });
   stored.onChanged(() => {
     if (worker.setCustomResources(stored.customResources)) definitionsChanged();

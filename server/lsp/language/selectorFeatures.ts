@@ -1,6 +1,7 @@
 /** Hovers, code lenses and inlay hints of selectors. */
 import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { localPath } from '../../common/localPath';
 import type { Span } from '../../common/sourceText/span';
 import { findSelected } from '../../language/across/checkAcross';
 import { isKustomization } from '../../language/manifest/kubeObject';
@@ -18,8 +19,9 @@ import { escapeMarkdown } from '../../language/tokenMarkdown';
 import type { SelectedObjects } from '../../protocol/explorer';
 import type { HoverText } from '../../protocol/model';
 import { commands } from '../../protocol/names';
-import type { AnalysisCache } from './analysisCache';
+import type { AnalysisCache, AnalysisResult } from './analysisCache';
 import { renderedHover } from './chartFeatures';
+import { clusterNote, ownersText } from './clusterFeatures';
 import { isMissExplained } from '../../language/across/compareWithWorkspace';
 import { touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
@@ -46,11 +48,12 @@ export async function hoverSelector(
   position: Position,
   signal: AbortSignal,
 ): Promise<HoverText | null> {
-  const { worker, stored, analyses } = parts;
-  const { version } = document;
+  const { stored, analyses } = parts;
+  const { uri, version } = document;
   const offset = document.offsetAt(position);
-  const selector = await currentResult(worker, document, 'selectorAt', offset, signal);
-  const rendered = renderedHover(analyses.charts?.templateOf(document), offset);
+  const selector = await countedSelectorAt(parts, document, offset, signal);
+  const template = analyses.charts?.templateOf(document);
+  const rendered = renderedHover(template, offset, localPath(uri) ?? '');
   if (rendered && !selector?.isComplete) return hoverAt(document, rendered.span, rendered.value);
   if (selector === undefined) return null;
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
@@ -66,8 +69,57 @@ export async function hoverSelector(
   const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : undefined;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
-  const paragraphs = [rendered?.value, words, named?.text, failure].filter(Boolean);
-  return hoverAt(document, selector.span, paragraphs.join('\n\n'));
+  // The selector of a query or a command is about the cluster alone.
+  const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
+  const objects = connection?.objectsRead?.stored;
+  const owners = objects && ownersText(selector, objects);
+  if (connection === undefined || (index ?? owners) === undefined) {
+    const paragraphs = [rendered?.value, words, named?.text, failure];
+    return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
+  }
+  const result = await analyses.get(document);
+  const diagnostics = result.answered ? result.value.diagnostics : [];
+  const isMatch = owners !== undefined || (index && parts.counts.of(selector, index));
+  const mark = isMatch && isMissExplained(selector, diagnostics) ? MARK_IS_ABOUT_FILES : undefined;
+  const inFiles = [rendered?.value, named?.text, mark].filter(Boolean);
+  const paragraphs = [
+    `**In ${escapeMarkdown(connection.name)} now**`,
+    words,
+    owners,
+    isUnmonitored(selector, result) && `This has no effect: ${UNMONITORED}.`,
+    failure,
+    inFiles.length > 0 && '**In the files**',
+    ...inFiles,
+  ];
+  return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
+}
+
+const MARK_IS_ABOUT_FILES =
+  'The mark on this selector is about the objects as the files describe them, not as they are stored now.';
+
+const UNMONITORED = 'no Prometheus selects this object';
+
+/** Whether the selector belongs to a monitor that is marked as having no effect. */
+function isUnmonitored({ anchor }: SelectorInfo, result: AnalysisResult): boolean {
+  if (!result.answered) return false;
+  const { diagnostics, summary } = result.value;
+  const objectAt = (at: number): unknown => summary?.objects.findLast(({ offset }) => offset <= at);
+  return diagnostics.some(
+    ({ code, span }) => (code as string) === 'no-prometheus' && objectAt(span.start) === objectAt(anchor.start),
+  );
+}
+
+/** With the namespaces that its lens counts in. */
+async function countedSelectorAt(
+  parts: SelectorParts,
+  document: TextDocument,
+  offset: number,
+  signal: AbortSignal,
+): Promise<SelectorInfo | undefined> {
+  const found = await currentResult(parts.worker, document, 'selectorAt', offset, signal);
+  if (!found || found.form === 'text' || !parts.analyses.cluster?.store.connection) return found;
+  const all = await selectorsOf(parts, document);
+  return all.find(({ anchor }) => anchor.start === found.anchor.start) ?? found;
 }
 
 /** Undefined if the workspace cannot tell, or if a diagnostic says that the selector misses. */
@@ -100,6 +152,14 @@ export async function chartLens(parts: SelectorParts, document: TextDocument): P
   return first ? [lensAt(document, first.anchor, `Chart not checked: ${failure}`)] : [];
 }
 
+/** Says once, above the first selector of a manifest, what was not compared with the cluster. */
+export async function clusterLens(parts: SelectorParts, document: TextDocument): Promise<CodeLens[]> {
+  const { cluster } = parts.analyses;
+  const first = (await selectorsOf(parts, document)).find(({ form }) => form !== 'text');
+  const note = first && cluster && clusterNote(cluster, document.uri);
+  return first && note ? [lensAt(document, first.anchor, note)] : [];
+}
+
 /** One lens above each selector whose objects were counted. */
 export async function selectorLenses(
   parts: SelectorParts,
@@ -111,12 +171,13 @@ export async function selectorLenses(
   requestIndexes(selectors, document, stored);
   const { version } = document;
   await counts.prepare(selectors, stored, () => document.version === version);
+  const result = await parts.analyses.get(document);
   if (document.version !== version) return [];
   const lenses = selectors.flatMap((selector) => {
     const title = selectorLensTitle(selector, storedIndex(selector, stored), counts.of);
-    return title === undefined
-      ? []
-      : [lensAt(document, selector.anchor, title, listCommand(selector))];
+    if (title === undefined) return [];
+    const but = isUnmonitored(selector, result) ? `, but ${UNMONITORED}` : '';
+    return [lensAt(document, selector.anchor, title + but, listCommand(selector))];
   });
   const next = all
     .slice(MAX_WITH_LENSES)
@@ -138,7 +199,8 @@ function lensAt(document: TextDocument, span: Span, title: string, action = NO_C
 /** Lists what the selector selects. Does nothing where no single list returns it. */
 function listCommand(selector: SelectorInfo): Omit<Command, 'title'> {
   const { target, requirements, emptyMeaning, alternatives = [] } = selector;
-  const all = requirements.length === 0 && emptyMeaning === 'all';
+  const isNarrowed = target.namespace === undefined && target.namespaces !== undefined;
+  const all = requirements.length === 0 && emptyMeaning === 'all' && !isNarrowed;
   const [selected, ...others] = all ? [{ labels: '', fields: '' }] : alternatives;
   const isNothing = requirements.length === 0 && !all;
   if (selected === undefined || others.length > 0 || isNothing) return NO_COMMAND;

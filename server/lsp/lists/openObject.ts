@@ -12,6 +12,7 @@ import { keyText } from '../../kube/print/keyText';
 import { withoutManagedFields } from '../../kube/print/managedFields';
 import { isMasked, toPrintable } from '../../kube/print/printable';
 import { isSecret, mayBeSecret } from '../../kube/print/secrets';
+import { keyPrefixOf } from '../../lists/prepare';
 import type { Remedies } from '../../notices/remedies';
 import { unreadableReason } from '../../notices/storeFailures';
 import type { OpenedObject, OpenObjectParams } from '../../protocol/model';
@@ -55,6 +56,22 @@ export function registerOpenObject(
     const object = { ...renderObject(stored, params, connection), connectionNumber };
     return compacted ? { ...object, warning: latestWarning(revision, object.warning) } : object;
   });
+  router.handle('etcdList/openNamedObject', ({ cluster, resource, namespace, name }, call) =>
+    onConnection(holder.required(), call.signal, async (signal, connection) => {
+      const { source } = connection;
+      const { connectionNumber } = holder;
+      if (connection.name !== cluster)
+        throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
+      if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each)))
+        throw new InvalidParamsError('"name" and "namespace" must be those of an object.');
+      const target = await source.findTarget({ resource, namespace }, { signal, notice: () => undefined });
+      const path = namespace === '' ? name : `${namespace}/${name}`;
+      const key = Buffer.concat([keyPrefixOf(target), Buffer.from(path)]);
+      const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
+      if (stored === undefined) throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
+      return { ...renderObject(stored, { resource, reveal: false }, connection), connectionNumber };
+    }),
+  );
 }
 
 function notFoundMessage(key: Uint8Array, revision: bigint, compacted: boolean): string {
@@ -92,7 +109,7 @@ function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
 /** Renders the object in the version that `etcd-list get` prints. */
 function renderObject(
   stored: StoredEntry,
-  params: OpenObjectParams,
+  params: Pick<OpenObjectParams, 'resource' | 'reveal'>,
   connection: OpenConnection,
 ): ReadObject {
   const title = documentTitle(stored.key);
@@ -135,7 +152,7 @@ function documentTitle(key: Uint8Array): string {
 /** A damaged Secret is still a Secret, so its whole value is masked. */
 function renderBytes(
   { key, value }: StoredEntry,
-  { reveal }: OpenObjectParams,
+  { reveal }: Pick<OpenObjectParams, 'reveal'>,
   title: string,
   error: DecodeError | TransformError,
   remedies: Remedies,

@@ -1,0 +1,93 @@
+/** "Check selectors in cluster". Its problems stay until the next check, or until the connection ends. */
+import {
+  commands,
+  Diagnostic,
+  DiagnosticSeverity,
+  languages,
+  Location,
+  Range,
+  Uri,
+  window,
+} from 'vscode';
+import { groupBy } from '../../server/common/groupBy';
+import { cellText } from '../../server/common/text/escape';
+import { counted, thousands } from '../../server/common/text/numbers';
+import { asSentence } from '../../server/common/text/sentences';
+import type { CheckedCluster, StoredProblem } from '../../server/protocol/check';
+import { confirmed, showInformation } from '../common/notices';
+import type { LspCaller } from '../lsp/lspClient';
+import type { StatusStore } from '../status/statusStore';
+
+const ALL = 'All namespaces';
+
+export class ClusterProblems {
+  private readonly problems = languages.createDiagnosticCollection('etcd LIST cluster');
+  private readonly subscription;
+  private checkedConnection: number | undefined;
+
+  constructor(
+    private readonly lsp: LspCaller,
+    private readonly store: Pick<StatusStore, 'status' | 'changed'>,
+  ) {
+    this.subscription = store.changed.on(() => {
+      if (this.connectionNumber !== this.checkedConnection) this.problems.clear();
+    });
+  }
+
+  async check(): Promise<void> {
+    const namespace = await this.chooseNamespace();
+    if (namespace === undefined) return;
+    const { connectionNumber } = this;
+    const ask = (isConfirmed: boolean) =>
+      this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed });
+    let result = await ask(false);
+    if ('toRead' in result) {
+      const question = `Read all namespaces? They have ${thousands(result.toRead)} objects.`;
+      if ((await confirmed(question, 'Read')) && this.connectionNumber === connectionNumber)
+        result = await ask(true);
+    }
+    if ('toRead' in result || this.connectionNumber !== connectionNumber) return;
+    this.checkedConnection = connectionNumber;
+    this.problems.clear();
+    for (const [uri, all] of groupBy(result.problems, (each) => each.uri))
+      this.problems.set(Uri.parse(uri), all.map(diagnosticOf));
+    if (result.problems.length > 0)
+      await commands.executeCommand('workbench.panel.markers.view.focus');
+    void showInformation(cellText([foundText(result), ...result.notes].map(asSentence).join(' ')));
+  }
+
+  dispose(): void {
+    this.subscription.dispose();
+    this.problems.dispose();
+  }
+
+  private get connectionNumber(): number | undefined {
+    const { status } = this.store;
+    return status.state === 'connected' ? status.connectionNumber : undefined;
+  }
+
+  /** Empty for all. The user of a context may have rights only in its namespace. */
+  private async chooseNamespace(): Promise<string | undefined> {
+    const { status } = this.store;
+    if (status.state !== 'connected' || status.contextNamespace === undefined) return '';
+    const title = 'Check selectors in cluster';
+    const choice = await window.showQuickPick([status.contextNamespace, ALL], { title });
+    return choice === ALL ? '' : choice;
+  }
+}
+
+function foundText({ objects, problems }: CheckedCluster): string {
+  const where = `${counted(objects, 'stored object')} with selectors`;
+  return `found ${counted(problems.length, 'problem')} in ${where}`;
+}
+
+function diagnosticOf({ level, code, message, related }: StoredProblem): Diagnostic {
+  const { Error: error, Warning: warning, Information: information } = DiagnosticSeverity;
+  const top = new Range(0, 0, 1, 0);
+  const found = new Diagnostic(top, message, { error, warning, information }[level]);
+  const relatedInformation = related.map((each) => ({
+    location: new Location(Uri.parse(each.uri), top),
+    message: each.message,
+  }));
+  return Object.assign(found, { code, source: 'etcd LIST', relatedInformation });
+}

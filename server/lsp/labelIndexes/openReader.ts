@@ -1,0 +1,16 @@
+/** The editor's reader of the objects that selectors are checked against. */
+import { ClusterReader, type ReaderOptions } from '../../checks/cluster/clusterReader';
+import type { OpenConnection } from '../connections/openConnection';
+
+/** Its lists wait for the user's own, and count as our samples do. */
+export function openReader(
+  { source, name, turns }: OpenConnection,
+  options: Pick<ReaderOptions, 'signal' | 'onProgress'>,
+): ClusterReader {
+  const send: ReaderOptions['send'] = async (resource, read) => {
+    const page = await (turns?.sample(read, options.signal) ?? read());
+    turns?.countSample(resource, page.items.length);
+    return page;
+  };
+  return new ClusterReader(source, { ...options, cluster: name, isTarget: false, send });
+}

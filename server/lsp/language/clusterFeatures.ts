@@ -1,0 +1,88 @@
+/** What a hover and a lens say about the connected cluster. */
+import type { Uncertainty } from '../../checks/cluster/appliedFiles';
+import { namespacesOf } from '../../checks/cluster/appliedIndex';
+import { unreadLines } from '../../checks/cluster/clusterText';
+import { ALL, type StoredObjects } from '../../checks/cluster/storedObjects';
+import { localPath } from '../../common/localPath';
+import { cellText } from '../../common/text/escape';
+import { thousands } from '../../common/text/numbers';
+import { storedName } from '../../language/across/places';
+import { isMet } from '../../language/across/search';
+import { foldOwned } from '../../language/manifest/foldOwned';
+import type { ObjectSummary } from '../../language/manifest/summary';
+import type { SelectorInfo } from '../../language/model';
+import { escapeMarkdown } from '../../language/tokenMarkdown';
+import { commands } from '../../protocol/names';
+import type { OpenCluster } from './openCluster';
+
+const MAX_OWNERS = 5;
+
+/** Markdown such as `3 of Deployment orders, 2 of Job orders-migrate`. Undefined if nothing that was read matches. */
+export function ownersText(
+  { target, requirements, isComplete, emptyMeaning }: SelectorInfo,
+  stored: StoredObjects,
+): string | undefined {
+  const names = target.namespaces ?? [target.namespace ?? ALL];
+  const isRead = target.resource === 'namespaces' || names.every((each) => stored.has(each));
+  const isEmpty = requirements.length === 0 && emptyMeaning !== 'all';
+  if (!isComplete || !isRead || isEmpty) return undefined;
+  const matches = (labels: ObjectSummary['labels']): boolean =>
+    requirements.every((each) => isMet(each, { labels }));
+  const candidates = stored.objects.filter(
+    ({ role, namespace = ALL }) => role === target.resource && names.includes(namespace),
+  );
+  const owners = foldOwned(candidates).flatMap((object) => {
+    const count = object.pods?.filter(matches).length ?? 0;
+    return count > 0 || matches(object.labels) ? { object, count } : [];
+  });
+  const texts = owners
+    .sort((a, b) => b.count - a.count)
+    .slice(0, MAX_OWNERS)
+    .map(({ object, count }) => {
+      const link = linkTo(object, stored.cluster);
+      if (object.role !== 'pods' || object.kind === 'Pod') return link;
+      const isCounted = stored.isComplete('pods', object.namespace ?? ALL);
+      return `${isCounted ? thousands(count) : 'the Pods'} of ${link}`;
+    });
+  const more = owners.length - texts.length;
+  return texts[0] && `Matches: ${texts.join(', ')}${more > 0 ? ` and ${more} more` : ''}.`;
+}
+
+function linkTo(object: ObjectSummary, cluster: string): string {
+  const title = escapeMarkdown(`${object.kind} ${object.name ?? ''}`);
+  const argument = encodeURIComponent(JSON.stringify([{ cluster, ...storedName(object) }]));
+  // A parenthesis would end the link.
+  const query = argument.replaceAll('(', '%28').replaceAll(')', '%29');
+  return `[${title}](command:${commands.openStoredObject}?${query})`;
+}
+
+const WHY_NOT_COMPARED: Readonly<Record<Uncertainty, string>> = {
+  overlay: 'a build changes this file',
+  duplicate: 'another file has the same object',
+  template: 'a template decides what is applied',
+  namespace: 'an object names no namespace',
+};
+
+/** What keeps a file without marks from being an all-clear. Plain text. */
+export function clusterNote(cluster: OpenCluster, uri: string): string | undefined {
+  const path = localPath(uri) ?? '';
+  const { connection, objectsFailure } = cluster.store;
+  const notCompared = `Not compared with ${cellText(connection?.name ?? '')}`;
+  const view = cluster.viewOf(path);
+  const why = view?.files.notCompared.get(path);
+  if (why !== undefined) return `${notCompared}: ${WHY_NOT_COMPARED[why]}`;
+  if (objectsFailure !== undefined) return `${notCompared}: ${objectsFailure}`;
+  if (view === undefined) return undefined;
+  const objects = view.files.objects.get(path) ?? [];
+  const own = objects.flatMap(({ namespace }) => namespace ?? []);
+  const selected = objects.flatMap(({ selections }) => selections.flatMap(namespacesOf));
+  const names = new Set([ALL, ...own, ...selected]);
+  const [unread] = unreadLines(view.stored.unread.filter(({ namespace }) => names.has(namespace)));
+  if (unread !== undefined) return unread;
+  if (cluster.store.isReadingFor(uri)) return undefined;
+  const unknown = [...own, ...selected].some((each) => each !== ALL && !view.stored.has(each));
+  const waiting = [...view.suspectNamespaces({ paths: [path] })].filter(
+    (each) => !view.stored.podNamespaces.has(each),
+  );
+  return unknown || waiting.length > 0 ? `${notCompared}: save the file to read more` : undefined;
+}

@@ -1,0 +1,110 @@
+/** Compares the open manifests with the connected cluster. An edit causes no request. */
+import type { TextDocuments } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { appliedFiles, type AppliedFiles } from '../../checks/cluster/appliedFiles';
+import { namespacesOf } from '../../checks/cluster/appliedIndex';
+import { ClusterView, readCluster } from '../../checks/cluster/clusterView';
+import type { StoredObjects } from '../../checks/cluster/storedObjects';
+import { localPath } from '../../common/localPath';
+import { nameStem, type ObjectIndex } from '../../language/across/objectIndex';
+import type { Overlays } from '../../language/across/overlays';
+import type { LabelStore } from '../labelIndexes/labelStore';
+import type { WorkspaceObjects } from './workspaceObjects';
+
+export class OpenCluster {
+  /** The open files. */
+  private readonly paths = new Set<string>();
+  /** Set if kustomizations outside the workspace may build an open file. */
+  private overlays: Overlays | undefined;
+  private latest: { readonly version: string; readonly view: ClusterView } | undefined;
+
+  constructor(
+    readonly store: LabelStore,
+    private readonly objects: WorkspaceObjects,
+  ) {}
+
+  /** For objects that name none. Without a context, nobody has said where they go. */
+  get namespace(): string | undefined {
+    const { connection } = this.store;
+    if (connection?.id.kind !== 'context') return undefined;
+    return connection.source.contextNamespace ?? 'default';
+  }
+
+  /** Reads after a connection, and when a file is opened or saved. `index` puts a document into the workspace. */
+  follow(
+    documents: TextDocuments<TextDocument>,
+    index: (document: TextDocument) => Promise<void>,
+  ): void {
+    const read = async (document: TextDocument): Promise<void> => {
+      if (this.store.connection === undefined) return;
+      await index(document);
+      if (documents.get(document.uri) === document) await this.read(document.uri);
+    };
+    documents.onDidOpen(({ document }) => void read(document));
+    documents.onDidSave(({ document }) => void read(document));
+    let followed = this.store.connection;
+    this.store.onChanged(() => {
+      if (followed === this.store.connection) return;
+      followed = this.store.connection;
+      for (const document of documents.all()) void read(document);
+    });
+  }
+
+  /** Reads what the open files need, if it is missing or old. */
+  private async read(uri: string): Promise<void> {
+    const path = localPath(uri);
+    const { index } = this.objects;
+    if (path === undefined) return;
+    this.paths.add(path);
+    if (!index.summaryOf(path)?.objects.length) return;
+    const { kustomize } = this.objects.knownAt({ index, path });
+    const near = await kustomize?.overlaysNear([...this.paths], index);
+    this.overlays = near === index.overlays ? undefined : near;
+    this.store.readObjects(uri, async (reader) => {
+      if (!this.paths.has(path)) return;
+      const subject = { paths: [...this.paths] };
+      await readCluster(reader, this.filesFor(reader.stored), subject);
+      // Only now do we know which other files replace stored objects.
+      const view = await readCluster(reader, this.filesFor(reader.stored), subject);
+      // Any edit may make a selector miss, and an edit must not cause a read.
+      const selections = view.entriesOf(subject).flatMap(({ object }) => object.selections);
+      const ofPods = selections.filter(({ target }) => target === 'pods');
+      await reader.readFewPods(ofPods.flatMap(namespacesOf));
+    });
+  }
+
+  close(uri: string): void {
+    this.paths.delete(localPath(uri) ?? '');
+  }
+
+  /** The same view until a file or what was read changes. Undefined if there is nothing to compare. */
+  viewOf(path: string): ClusterView | undefined {
+    const stored = this.store.connection?.objectsRead?.stored;
+    if (stored === undefined) this.latest = undefined;
+    if (stored === undefined || !this.paths.has(path) || !this.objects.isComplete) return undefined;
+    const version = [this.objects.index.version, stored.version, ...this.paths].join();
+    if (this.latest?.version !== version || this.latest.view.stored !== stored)
+      this.latest = { version, view: new ClusterView(stored, this.filesFor(stored)) };
+    return this.latest.view;
+  }
+
+  private filesFor(stored: StoredObjects): AppliedFiles {
+    const { index } = this.objects;
+    const { namespace, overlays = index.overlays } = this;
+    return appliedFiles(index, { namespace, overlays, only: this.relatedFiles(index, stored) });
+  }
+
+  /**
+   * A view is made after each edit, so it leaves out most files of a large workspace. It needs those
+   * that may replace a stored object or repeat an open one, and those whose objects act on others.
+   */
+  private relatedFiles(index: ObjectIndex, stored: StoredObjects): Set<string> {
+    const open = [...this.paths].flatMap((path) => index.summaryOf(path)?.objects ?? []);
+    const groups = new Set([index.get('operator', 'all'), index.get('namespaces', 'all')]);
+    for (const { role, name = '' } of [...open, ...stored.objects])
+      groups.add(index.get(role, 'named', nameStem(name)));
+    const paths = new Set(this.paths);
+    for (const group of groups) for (const { path } of group) paths.add(path);
+    return paths;
+  }
+}

@@ -1,0 +1,30 @@
+/** Points to an object of a cluster by its name, from a link, a related place or a problem. */
+import { MAX_NAME_LENGTH, record, text, valueIfValid, type TypeOf } from './schema';
+
+export const objectScheme = 'etcd-list';
+
+export const ObjectAddress = record({
+  /** The name of the connection. Any other refuses to read the object. */
+  cluster: text(),
+  resource: text(MAX_NAME_LENGTH),
+  /** Empty if it has none. */
+  namespace: text(MAX_NAME_LENGTH),
+  name: text(MAX_NAME_LENGTH),
+});
+export type ObjectAddress = TypeOf<typeof ObjectAddress>;
+
+/** The editor shows the path, and the query says what to read. */
+export function objectUri({ cluster, resource, namespace, name }: ObjectAddress): string {
+  const path = [resource, namespace, `${name}.yaml`].filter(Boolean).map(encodeURIComponent);
+  const query = encodeURIComponent(JSON.stringify({ cluster, resource, namespace, name }));
+  return `${objectScheme}:/${path.join('/')}?${query}`;
+}
+
+/** `query` is the decoded query of a URI. */
+export function addressIn(query: string): ObjectAddress | undefined {
+  try {
+    return valueIfValid(ObjectAddress, JSON.parse(query));
+  } catch {
+    return undefined;
+  }
+}
