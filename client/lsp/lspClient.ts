@@ -46,6 +46,7 @@ const givenUp: Failure = {
 const LONG_READS: readonly LspRequest[] = [
   'etcdList/list',
   'etcdList/usage',
+  'etcdList/checkCluster',
   'etcdList/overview',
   'etcdList/compareWays',
 ];

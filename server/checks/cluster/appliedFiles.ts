@@ -17,6 +17,7 @@ export interface AppliedFiles {
   readonly notCompared: ReadonlyMap<string, Uncertainty>;
   /** The other objects, as `KIND/NAME`: each may replace a stored one of any namespace. */
   readonly uncertain: ReadonlySet<string>;
+  readonly only?: ApplyOptions['only'];
 }
 
 export interface ApplyOptions {
@@ -24,6 +25,8 @@ export interface ApplyOptions {
   readonly namespace: string | undefined;
   /** Includes kustomizations that are not in the index. */
   readonly overlays?: Overlays;
+  /** The files to look at, if not all. The others count as not compared. */
+  readonly only?: ReadonlySet<string> | undefined;
   /** By path, what Helm renders for a named release with the user's values. */
   readonly rendered?: ReadonlyMap<string, readonly ObjectSummary[]>;
 }
@@ -39,7 +42,7 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
     uncertain.add(kindAndName(object));
     return [];
   };
-  const paths = new Set([...workspace.overlays.files.keys(), ...rendered.keys()]);
+  const paths = new Set([...(options.only ?? workspace.overlays.files.keys()), ...rendered.keys()]);
   const placed = [...paths].flatMap((path) => {
     const written = rendered.get(path) ?? workspace.summaryOf(path)?.objects ?? [];
     const objects = overlays.at(path) ? [] : written.filter(({ role }) => role !== 'unread');
@@ -62,7 +65,7 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
   });
   const byPath = [...groupBy(single, ({ path }) => path)];
   const objects = new Map(byPath.map(([path, all]) => [path, all.map(({ object }) => object)]));
-  return { workspace, objects, notCompared, uncertain };
+  return { workspace, objects, notCompared, uncertain, only: options.only };
 }
 
 const CLUSTER_SCOPED = /^(?:Namespace|Node|ClusterPodMonitoring|\w+Clusterwide\w+)$/;

@@ -31,9 +31,13 @@ export interface ReadCost {
   bytes: number;
 }
 
+type Page = ListPage<StoredValue>;
+
 export interface ReaderOptions extends Pick<StoredObjects, 'cluster' | 'isTarget'> {
   readonly signal: AbortSignal;
   readonly onProgress?: (resource: string, cost: ReadCost) => void;
+  /** Wraps the read of each page, to delay or count it. */
+  readonly send?: (resource: string, read: () => Promise<Page>) => Promise<Page>;
 }
 
 /** Its methods reject if the source cannot be reached. A kind that fails alone becomes `unread`. */
@@ -91,6 +95,22 @@ export class ClusterReader {
     for (const namespace of namespaces) {
       await this.read(PODS, namespace, CLUSTER_LIMITS.pods - this.cost.pods);
       this.stored.podNamespaces.add(namespace);
+    }
+  }
+
+  /** Reads the Pods of those namespaces where one page holds them all. */
+  async readFewPods(namespaces: Iterable<string>): Promise<void> {
+    const { started, stored, cost } = this;
+    for (const namespace of namespaces) {
+      const [whole, few] = [`${namespace}/${PODS.resource}`, `${namespace}/few`];
+      if (namespace === ALL || started.has(whole) || started.has(few)) continue;
+      started.add(few);
+      const most = Math.min(CLUSTER_LIMITS.pageSize, CLUSTER_LIMITS.pods - cost.pods);
+      const found = await this.readAll(PODS, namespace, most).catch(whyUnread);
+      if (typeof found === 'string') continue;
+      started.add(whole);
+      stored.objects.push(...found);
+      stored.podNamespaces.add(namespace);
     }
   }
 
@@ -153,12 +173,17 @@ export class ClusterReader {
     return 'tooMany';
   }
 
-  private async list(
+  private list(kind: StoredKind, namespace: string, limit: number, token = ''): Promise<Page> {
+    const read = (): Promise<Page> => this.readPage(kind, namespace, limit, token);
+    return this.options.send?.(kind.resource, read) ?? read();
+  }
+
+  private async readPage(
     { resource, onlyMetadata }: StoredKind,
     namespace: string,
     limit: number,
-    continueToken = '',
-  ): Promise<ListPage<StoredValue>> {
+    continueToken: string,
+  ): Promise<Page> {
     const { source, cost } = this;
     const { signal, onProgress } = this.options;
     onProgress?.(resource, cost);

@@ -125,13 +125,13 @@ export class ClusterView {
 
   /** Whether a file that is not compared with the cluster may have what the selector asks for. */
   private isMetByOtherFile(path: string, selection: ObjectSelection): boolean {
-    const { workspace, notCompared } = this.files;
+    const { workspace, notCompared, only } = this.files;
     const search = new Search(workspace, path);
-    const isOther = (entry: IndexedObject): boolean => notCompared.has(entry.path);
+    const isOther = (entry: IndexedObject): boolean => notCompared.has(entry.path) || only?.has(entry.path) === false;
     const isMet = (): boolean =>
       some(search.matches(selection, Distance.far), isOther) ||
       some(search.uncertainMatches(selection), isOther);
-    return notCompared.size > 0 && unlessTooMany(isMet) !== false;
+    return (notCompared.size > 0 || only !== undefined) && unlessTooMany(isMet) !== false;
   }
 
   /** The entries are of one file. The rules look at one folder at a time, which is a namespace here. */

@@ -27,6 +27,12 @@ export class StoredObjects {
     readonly isTarget: boolean,
   ) {}
 
+  /** Grows with each list that is read. */
+  get version(): number {
+    const { objects, unread, namespaces, podNamespaces } = this;
+    return objects.length + unread.length + namespaces.size + podNamespaces.size;
+  }
+
   has(namespace: string): boolean {
     return this.namespaces.has(ALL) || this.namespaces.has(namespace);
   }
