@@ -1,0 +1,362 @@
+/** Open manifests are compared with the connected cluster. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it, vi } from 'vitest';
+import type { CodeLens, Diagnostic, PublishDiagnosticsParams } from 'vscode-languageserver/node';
+import { stringify } from 'yaml';
+import { systemClock } from '../../server/common/clock';
+import type { HoverText } from '../../server/protocol/model';
+import { addressIn, type ObjectAddress } from '../../server/protocol/storedObject';
+import { eventually } from '../support/eventually';
+import {
+  applied,
+  deployment,
+  namespace,
+  object,
+  pod,
+  service,
+  startFakeCluster,
+  type KubeJson,
+} from '../support/fakeCluster';
+import { refusalOf, useServer } from './client';
+
+const server = useServer();
+
+const orders = (labels = {}) => deployment('orders', { app: 'orders' }, labels);
+
+const SHOP = [
+  namespace('shop'),
+  applied(orders({ tier: 'api' })),
+  service('api', { tier: 'api' }),
+  ...['a', 'b', 'c'].map((id) =>
+    pod(`orders-${id}`, { app: 'orders', tier: 'api' }, 'Deployment/orders'),
+  ),
+  ...['a', 'b'].map((id) => pod(`migrate-${id}`, { app: 'orders' }, 'Job/orders-migrate')),
+];
+
+interface Setup {
+  readonly files?: Record<string, object>;
+  readonly failures?: Record<string, number>;
+  readonly settings?: object;
+}
+
+const yaml = (value: object) => stringify(value, { aliasDuplicateObjects: false });
+
+const addressOf = (uri = '') => addressIn(decodeURIComponent(new URL(uri).search.slice(1)));
+
+async function editor(stored: KubeJson[], { files = {}, failures, settings }: Setup = {}) {
+  const cluster = await startFakeCluster(stored, failures);
+  vi.stubEnv('KUBECONFIG', cluster.kubeconfig);
+  const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
+  server.after(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  for (const [name, value] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), yaml(value));
+  }
+  const client = await server.start({ initialize: false });
+  const uriOf = (name: string) => pathToFileURL(join(folder, name)).href;
+  const published = new Map<string, PublishDiagnosticsParams>();
+  client.rpc.onRequest('client/registerCapability', () => null);
+  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: uriOf('') }]);
+  client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
+    published.set(p.uri, p);
+  });
+  await client.rpc.sendRequest('initialize', {
+    processId: null,
+    rootUri: null,
+    capabilities: { workspace: { workspaceFolders: true }, window: { workDoneProgress: true } },
+    initializationOptions: { trusted: true, ...settings },
+  });
+  const texts = new Map<string, string>();
+  let version = 0;
+  const send = (method: string, name: string, document = {}, rest = {}) =>
+    client.notify(`textDocument/${method}`, {
+      textDocument: { uri: uriOf(name), ...document },
+      ...rest,
+    });
+  const ask = <T>(method: string, name: string, params = {}) =>
+    client.rpc.sendRequest<T>(`textDocument/${method}`, {
+      textDocument: { uri: uriOf(name) },
+      ...params,
+    });
+  const connect = () => client.request('etcdList/connectContext', { context: 'prod' });
+  await connect();
+  return {
+    ...cluster,
+    client,
+    connect,
+    open: (name: string, value: object) => {
+      texts.set(name, yaml(value));
+      return send('didOpen', name, { languageId: 'yaml', version: ++version, text: yaml(value) });
+    },
+    type: (name: string, value: object) => {
+      texts.set(name, yaml(value));
+      const contentChanges = [{ text: yaml(value) }];
+      return send('didChange', name, { version: ++version }, { contentChanges });
+    },
+    save: (name: string) => send('didSave', name),
+    shows: async (name: string, ...codes: string[]): Promise<Diagnostic[]> => {
+      const shown = () => published.get(uriOf(name))?.diagnostics;
+      await eventually(() => expect(shown()?.map(({ code }) => code)).toEqual(codes));
+      return shown() ?? [];
+    },
+    lenses: async (name: string) =>
+      (await ask<CodeLens[]>('codeLens', name)).map(({ command }) => command?.title),
+    /** The hover at the last occurrence of a word, as it reads. */
+    hover: async (name: string, word: string) => {
+      const text = texts.get(name) ?? '';
+      const lines = text.slice(0, text.lastIndexOf(word)).split('\n');
+      const position = { line: lines.length - 1, character: lines.at(-1)?.length };
+      const { contents } = await ask<HoverText>('hover', name, { position });
+      return contents.value.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(+code));
+    },
+  };
+}
+
+const withoutLinks = (markdown: string) => markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
+
+const RESELECTED = deployment('orders', { app: 'orders', tier: 'api' });
+
+describe('marks', () => {
+  it('warns of a selector that the server will refuse, until the connection ends', async () => {
+    const { open, shows, client, connect } = await editor(SHOP);
+    await open('orders.yaml', RESELECTED);
+    const [found] = await shows('orders.yaml', 'immutable-selector');
+    expect(found).toMatchObject({ severity: 2, });
+    expect(found?.message).toMatch(/Cluster: prod\.$/);
+    expect(addressOf(found?.relatedInformation?.[0]?.location.uri)).toEqual({
+      cluster: 'prod',
+      resource: 'deployments.apps',
+      namespace: 'shop',
+      name: 'orders',
+    });
+    await client.request('etcdList/disconnect', null);
+    await shows('orders.yaml');
+    await connect();
+    await shows('orders.yaml', 'immutable-selector');
+    const other = await startFakeCluster([namespace('shop')]);
+    vi.stubEnv('KUBECONFIG', other.kubeconfig);
+    await connect();
+    await eventually(() => expect(other.lists).toContain('shop/pods'));
+    await shows('orders.yaml');
+  });
+
+  it('follows unsaved edits without a request, and reads again at a save after a minute', async () => {
+    const { open, type, save, shows, lists } = await editor(SHOP);
+    await open('orders.yaml', RESELECTED);
+    await shows('orders.yaml', 'immutable-selector');
+    const first = [...lists];
+    expect(first.filter((each) => /secrets|^\/pods/.test(each))).toEqual([]);
+    await save('orders.yaml');
+    await type('orders.yaml', orders({ tier: 'api' }));
+    await shows('orders.yaml');
+    const monotonic = systemClock.monotonic.bind(systemClock);
+    const clock = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => monotonic() + 61_000);
+    server.after(() => clock.mockRestore());
+    await type('orders.yaml', orders({ tier: 'backend' }));
+    const [found] = await shows('orders.yaml', 'breaks-selector');
+    expect(found?.message).toContain('the stored Service shop/api selects no Pod');
+    expect(lists).toEqual(first);
+    await save('orders.yaml');
+    await eventually(() => expect(lists.toSorted()).toEqual([...first, ...first].sort()));
+  });
+
+  it('reads nothing for closed files, or while completion is off', async () => {
+    const elsewhere = deployment('mail', { app: 'mail' }, {}, { namespace: 'mail' });
+    const { open, shows, lists, client, lenses } = await editor([...SHOP, namespace('mail')], {
+      files: { 'mail.yaml': elsewhere },
+      settings: { 'completion.enabled': false },
+    });
+    await open('orders.yaml', RESELECTED);
+    await shows('orders.yaml');
+    expect([await lenses('orders.yaml'), lists]).toEqual([[], []]);
+    await client.notify('etcdList/settings', {});
+    await shows('orders.yaml', 'immutable-selector');
+    expect(lists.filter((each) => each.startsWith('mail/'))).toEqual([]);
+  });
+
+  it('counts a closed file that replaces the stored Service, or adds the Pods', async () => {
+    const { open, type, shows } = await editor(SHOP, {
+      files: {
+        'a/api.yaml': service('api', { app: 'orders' }),
+        'b/new.yaml': deployment('second', { app: 'order' }),
+      },
+    });
+    await open('orders.yaml', deployment('orders', { app: 'orders', tier: 'backend' }));
+    await shows('orders.yaml', 'immutable-selector');
+    await open('service.yaml', service('orders', { app: 'ordres' }));
+    await shows('service.yaml', 'selects-no-pod');
+    await type('service.yaml', service('orders', { app: 'order' }));
+    await shows('service.yaml');
+  });
+
+  it('marks a typo once, and not the label of a workload without Pods', async () => {
+    const idle = deployment('idle', { app: 'order' });
+    const { open, type, shows, lenses } = await editor([...SHOP, idle]);
+    await open('service.yaml', service('orders', { app: 'ordres' }));
+    await eventually(async () => expect(await lenses('service.yaml')).toEqual(['None of 5 Pods in shop']));
+    await shows('service.yaml', 'selects-no-pod');
+    await type('service.yaml', service('idle', { app: 'order' }));
+    await shows('service.yaml');
+  });
+
+  it('reads the Pods of a large namespace only when a saved selector misses', async () => {
+    const many = Array.from({ length: 600 }, (_, i) => pod(`db-${i}`, { app: 'db' }, 'Cluster/db'));
+    const { open, type, save, shows, lists, lenses } = await editor([...SHOP, ...many]);
+    await open('orders.yaml', RESELECTED);
+    await shows('orders.yaml', 'immutable-selector');
+    expect(lists.filter((each) => each.endsWith('/pods'))).toEqual(['shop/pods']);
+    await type('orders.yaml', orders({ tier: 'backend' }));
+    await shows('orders.yaml');
+    expect(await lenses('orders.yaml')).toContain('Not compared with prod: save the file to read more');
+    await save('orders.yaml');
+    await shows('orders.yaml', 'breaks-selector');
+  });
+});
+
+describe('what was not compared', () => {
+  const build = { resources: ['orders.yaml'], namePrefix: 'eu-' };
+
+  it.each([
+    ['Not compared with prod: another file has the same object', { files: { 'b.yaml': orders() } }],
+    ['Not compared with prod: a build changes this file', { files: { 'kustomization.yaml': build } }],
+    [
+      'Not checked, since you may not list them: deployments.apps (in shop)',
+      { failures: { deployments: 403 } },
+    ],
+  ])('says once: %s', async (note, setup) => {
+    const { open, shows, lenses } = await editor(SHOP, setup);
+    await open('orders.yaml', RESELECTED);
+    await eventually(async () =>
+      expect(await lenses('orders.yaml')).toEqual([note, '3 of 5 Pods in shop']),
+    );
+    await shows('orders.yaml');
+  });
+
+  it('says that the read failed', async () => {
+    const { open, lenses } = await editor(SHOP, { failures: { services: 401 } });
+    await open('orders.yaml', RESELECTED);
+    await eventually(async () =>
+      expect((await lenses('orders.yaml'))[0]).toMatch(/^Not compared with prod: /),
+    );
+  });
+});
+
+describe('hovers and counts', () => {
+  it('names the matches by owner, with links, and apart from the files', async () => {
+    const { open, hover } = await editor(SHOP, { files: { 'orders.yaml': orders({ tier: 'api' }) } });
+    await open('service.yaml', service('orders', { app: 'orders' }));
+    await eventually(async () =>
+      expect(withoutLinks(await hover('service.yaml', 'app:')).split('\n\n')).toEqual([
+        '**In prod now**',
+        'Selects all 5 Pods in shop by:',
+        '- label **app** is **orders**',
+        'Matches: 3 of Deployment orders, 2 of Job orders-migrate.',
+        '**In the files**',
+        expect.stringMatching(/^Selects Deployment orders \(orders\.yaml:\d+\)\.$/),
+      ]),
+    );
+    const [, link = ''] = /openStoredObject\?([^)]*)/.exec(await hover('service.yaml', 'app:')) ?? [];
+    expect(JSON.parse(decodeURIComponent(link))).toMatchObject([
+      { cluster: 'prod', resource: 'deployments.apps', namespace: 'shop', name: 'orders' },
+    ]);
+  });
+
+  it('explains a count above a mark that says that nothing is selected', async () => {
+    const files = { 'orders.yaml': orders({ tier: 'apis' }) };
+    const { open, shows, hover } = await editor(SHOP, { files });
+    await open('api.yaml', service('api', { tier: 'api' }));
+    await shows('api.yaml', 'selects-no-pod');
+    await eventually(async () =>
+      expect(await hover('api.yaml', 'tier:')).toMatch(
+        /In prod now[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
+      ),
+    );
+  });
+
+  const scrapers = ['default', 'red', 'blue', 'blue', 'green'].map((name, i) =>
+    object('v1 Pod', `scraper-${i}`, undefined, { namespace: name, labels: { app: 'scraper' } }),
+  );
+  const teams = [namespace('red', { team: 'ops' }), namespace('blue', { team: 'ops' })];
+  const SPREAD = [...SHOP, ...teams, namespace('default'), namespace('green'), ...scrapers];
+
+  it('counts in the namespace "default" if neither file nor context names one', async () => {
+    const { open, lenses } = await editor(SPREAD);
+    await open('a.yaml', service('scraper', { app: 'scraper' }, { namespace: undefined }));
+    await eventually(async () => expect(await lenses('a.yaml')).toEqual(['1 of 1 Pod in default']));
+  });
+
+  it.each([
+    [{ 'kubernetes.io/metadata.name': 'blue' }, { app: 'scraper' }, 'All 2 Pods in blue'],
+    [{ team: 'ops' }, { app: 'scraper' }, '3 of 10 Pods in all namespaces'],
+    [{ team: 'ops' }, {}, '3 of 10 Pods in all namespaces'],
+    [{ team: 'none' }, { app: 'scraper' }, 'None of 10 Pods in all namespaces'],
+    [{}, { app: 'scraper' }, '5 of 10 Pods in all namespaces'],
+  ])("counts a peer's Pods in the namespaces with %j, by %j", async (namespaces, pods, count) => {
+    const { open, lenses } = await editor(SPREAD);
+    const peer = { namespaceSelector: { matchLabels: namespaces }, podSelector: { matchLabels: pods } };
+    const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
+    await open('a.yaml', object('networking.k8s.io/v1 NetworkPolicy', 'allow', spec));
+    await eventually(async () => expect((await lenses('a.yaml')).at(-1)).toBe(count));
+  });
+});
+
+describe('"Check selectors in cluster"', () => {
+  const all = { namespace: '', isConfirmed: false };
+
+  it('names each stored object with a problem, what was not checked, and the cost', async () => {
+    const { client, lists } = await editor([...SHOP, service('orders', { app: 'ordres' })], {
+      failures: { networkpolicies: 403 },
+    });
+    const result = await client.request('etcdList/checkCluster', all);
+    if ('toRead' in result) throw new Error('asked for confirmation');
+    expect(result).toMatchObject({
+      objects: 3,
+      problems: [{ level: 'warning', code: 'selects-no-pod' }],
+      notes: [
+        'Not checked, since you may not list them: networkpolicies.networking.k8s.io',
+        expect.stringContaining(`from prod in ${lists.length} lists`),
+      ],
+    });
+    const [problem] = result.problems;
+    expect(addressOf(problem?.uri)).toMatchObject({ resource: 'services', name: 'orders' });
+    expect(addressOf(problem?.related[0]?.uri)).toMatchObject({ resource: 'deployments.apps' });
+  });
+
+  it('only counts a large cluster until the user confirms', async () => {
+    const many = Array.from({ length: 10_001 }, (_, i) => service(`s-${i}`, { app: 'orders' }));
+    const { client, requests } = await editor([namespace('shop'), ...many]);
+    expect(await client.request('etcdList/checkCluster', all)).toEqual({ toRead: 10_001 });
+    expect(requests.filter(({ url }) => /limit=\d\d/.test(url ?? ''))).toEqual([]);
+  });
+
+  it('fails if it may read nothing', async () => {
+    const { client } = await editor(SHOP, { failures: { services: 403, deployments: 403 } });
+    const { failure } = await refusalOf(client.request('etcdList/checkCluster', all));
+    expect(failure.sentence).toContain('you may not list them: deployments.apps, services');
+  });
+});
+
+describe('a link to a stored object', () => {
+  const address: ObjectAddress = { cluster: 'prod', resource: 'services', namespace: 'shop', name: 'api' };
+
+  it('opens the object', async () => {
+    const { client } = await editor(SHOP);
+    const { text } = await client.request('etcdList/openNamedObject', address);
+    expect(text).toContain('tier: api');
+  });
+
+  it.each([
+    [{ cluster: 'staging' }, 'This object is stored in staging: connect to it first.'],
+    [{ name: '../secrets' }, 'must be those of an object'],
+  ])('refuses %j', async (change, sentence) => {
+    const { client, lists } = await editor(SHOP);
+    const refused = await refusalOf(client.request('etcdList/openNamedObject', { ...address, ...change }));
+    expect([refused.failure.sentence, lists]).toEqual([expect.stringContaining(sentence), []]);
+  });
+});
