@@ -2,13 +2,14 @@
  * The screenshots in docs/images, under their names there. They show the demo cluster. The overview
  * shows the context "staging" of the kubeconfig in PICTURES_KUBECONFIG, if that is set.
  */
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { it, onTestFinished } from 'vitest';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { seedCluster } from '../../server/sources/demo/seed';
 import { below, OVEN } from '../helm/charts';
+import * as fake from '../support/fakeCluster';
 import { startFaultProxy } from '../support/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pressInStep } from './support/explorer';
@@ -337,5 +338,72 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     }
     await show('Results', size.width - border);
     code.server.changeSettings({ 'workbench.colorTheme': undefined });
+  });
+});
+
+const reselected = `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: orders, namespace: shop }
+spec:
+  selector:
+    matchLabels:
+      app: orders
+      tier: api
+  template:
+    metadata:
+      labels: { app: orders, tier: api }
+    spec:
+      containers:
+        - { name: orders, image: orders }
+`;
+
+const withCluster = { name: 'cluster', files: { 'orders.yaml': reselected }, settings };
+
+describeVSCode([newestVSCode], withCluster, (workbench) => {
+  it('shows a selector that the server will refuse, and opens stored objects', async () => {
+    const code = workbench();
+    const { page } = code;
+    const labels = { app: 'orders', tier: 'api' };
+    const cluster = await fake.startFakeCluster([
+      fake.namespace('shop'),
+      fake.applied(fake.deployment('orders', { app: 'orders' }, labels)),
+      fake.service('orders', { app: 'ordres' }),
+      ...['a', 'b', 'c'].map((id) => fake.pod(`orders-${id}`, labels, 'Deployment/orders')),
+      ...['a', 'b'].map((id) => fake.pod(`migrate-${id}`, labels, 'Job/orders-migrate')),
+    ]);
+    const kubeconfig = join(code.server.address.home, '.kube', 'config');
+    mkdirSync(dirname(kubeconfig), { recursive: true });
+    cpSync(cluster.kubeconfig, kubeconfig);
+    onTestFinished(() => {
+      rmSync(kubeconfig);
+      code.server.changeSettings({ 'workbench.colorTheme': undefined });
+    });
+    await openAlone(code, 'orders.yaml');
+    await connectByPalette(code, /^prod/);
+    await page.locator('.squiggly-warning').first().waitFor();
+    if (await page.locator('.part.sidebar').isVisible())
+      await code.palette('View: Toggle Primary Side Bar Visibility');
+    await resize(code, 820, 1000);
+    const refused = /server will refuse[^]*3 of Deployment orders, 2 of Job orders-migrate/;
+    await crop(code, 'cluster', [tabs(code), await code.hoverOver('tier', refused)], 10);
+    for (const theme of ['dark', 'high contrast', 'light'] as const) {
+      await code.theme(theme);
+      await crop(code, `cluster ${theme}`, [tabs(code), await code.hoverOver('tier', refused)], 10);
+    }
+    await resize(code, 1280);
+    const hover = await code.hoverOver('tier', refused);
+    await hover.getByRole('link', { name: 'Deployment orders', exact: true }).click();
+    await page.locator('.view-line', { hasText: 'last-applied-configuration' }).waitFor();
+
+    await code.palette('etcd LIST: Check selectors in cluster');
+    await code.notification(/Found 1 problem in 2 stored objects/).waitFor();
+    const problem = page.locator('.markers-panel .monaco-list-row', { hasText: /selects no Pod/ });
+    await code.screenshot('cluster problems');
+    await problem.dblclick();
+    await page.locator('.view-line', { hasText: 'ordres' }).waitFor();
+    await code.screenshot('stored object');
+    await code.palette('etcd LIST: Disconnect');
+    await problem.waitFor({ state: 'hidden' });
+    await page.locator('.squiggly-warning').first().waitFor({ state: 'hidden' });
   });
 });

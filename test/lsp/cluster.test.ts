@@ -279,6 +279,23 @@ describe('hovers and counts', () => {
     );
   });
 
+  it('says beside the count of a monitor that no Prometheus selects it', async () => {
+    const type = 'monitoring.coreos.com/v1';
+    const prometheus = object(`${type} Prometheus`, 'main', {
+      serviceMonitorSelector: { matchLabels: { release: 'main' } },
+    });
+    const web = service('web', { app: 'orders' }, { labels: { app: 'web' } });
+    const { open, lenses, hover } = await editor([...SHOP, web], { files: { 'p.yaml': prometheus } });
+    const spec = { selector: { matchLabels: { app: 'web' } } };
+    await open('monitor.yaml', object(`${type} ServiceMonitor`, 'web', spec));
+    await eventually(async () =>
+      expect(await lenses('monitor.yaml')).toEqual([
+        '1 of 2 Services in shop, but no Prometheus selects this object',
+      ]),
+    );
+    expect(await hover('monitor.yaml', 'app:')).toContain('This has no effect: no Prometheus');
+  });
+
   const scrapers = ['default', 'red', 'blue', 'blue', 'green'].map((name, i) =>
     object('v1 Pod', `scraper-${i}`, undefined, { namespace: name, labels: { app: 'scraper' } }),
   );

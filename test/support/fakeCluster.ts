@@ -40,8 +40,8 @@ export async function startFakeCluster(objects: KubeJson[], failures: Record<str
     if (pathname === '/apis') return [200, { groups }];
     const group = groups.find(({ name }) => pathname === `/apis/${name}`);
     if (group) return [200, group];
-    const [, apiVersion, namespace = '', plural] =
-      /^\/apis?\/((?:[^/]+\/)?v\d\w*)(?:\/namespaces\/([^/]+)(?=\/))?(?:\/(\w+))?$/.exec(
+    const [, apiVersion, namespace = '', plural, objectName] =
+      /^\/apis?\/((?:[^/]+\/)?v\d\w*)(?:\/namespaces\/([^/]+)(?=\/))?(?:\/(\w+)(?:\/([^/]+))?)?$/.exec(
         pathname,
       ) ?? [];
     const served = resources.filter((each) => each.apiVersion === apiVersion);
@@ -53,6 +53,10 @@ export async function startFakeCluster(objects: KubeJson[], failures: Record<str
     const all = objects.filter(
       (each) => each.kind === kind && ['', each.metadata.namespace].includes(namespace),
     );
+    if (objectName !== undefined) {
+      const found = all.find(({ metadata }) => metadata.name === objectName);
+      return found ? [200, found] : [404, { kind: 'Status', code: 404, reason: 'NotFound' }];
+    }
     const token = Buffer.from(searchParams.get('continue') ?? '', 'base64url').toString();
     const start = Number(/"start":"(\d+)"/.exec(token)?.[1] ?? 0);
     const end = start + Number(searchParams.get('limit') ?? all.length);

@@ -8,6 +8,7 @@ import type { StoredObjects } from '../../checks/cluster/storedObjects';
 import { localPath } from '../../common/localPath';
 import { nameStem, type ObjectIndex } from '../../language/across/objectIndex';
 import type { Overlays } from '../../language/across/overlays';
+import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { WorkspaceObjects } from './workspaceObjects';
 
@@ -101,6 +102,7 @@ export class OpenCluster {
   private relatedFiles(index: ObjectIndex, stored: StoredObjects): Set<string> {
     const open = [...this.paths].flatMap((path) => index.summaryOf(path)?.objects ?? []);
     const groups = new Set([index.get('operator', 'all'), index.get('namespaces', 'all')]);
+    for (const kind of SERVER_KINDS.keys()) groups.add(index.get('kind', kind));
     for (const { role, name = '' } of [...open, ...stored.objects])
       groups.add(index.get(role, 'named', nameStem(name)));
     const paths = new Set(this.paths);

@@ -105,7 +105,7 @@ function isUnmonitored({ anchor }: SelectorInfo, result: AnalysisResult): boolea
   const { diagnostics, summary } = result.value;
   const objectAt = (at: number): unknown => summary?.objects.findLast(({ offset }) => offset <= at);
   return diagnostics.some(
-    ({ code, span }) => (code as string) === 'no-prometheus' && objectAt(span.start) === objectAt(anchor.start),
+    ({ code, span }) => code === 'no-prometheus' && objectAt(span.start) === objectAt(anchor.start),
   );
 }
 
