@@ -121,7 +121,18 @@ export function activate(context: ExtensionContext): void {
   const explorer = new Explorer({ lsp, status, connections, panel, recent });
   const audits = new AuditPages({ extension, lsp, connections, panel, access });
   const clusterProblems = new ClusterProblems(lsp, status);
-  const parts = { panel, queries, metrics, audits, objects, explorer, usage, overviews, diagnoses, clusterProblems };
+  const parts = {
+    panel,
+    queries,
+    metrics,
+    audits,
+    objects,
+    explorer,
+    usage,
+    overviews,
+    diagnoses,
+    clusterProblems,
+  };
   const services: Services = {
     context,
     log,

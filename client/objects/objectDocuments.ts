@@ -14,7 +14,12 @@ import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider }
 import type { OpenedObject, OpenObjectParams } from '../../server/protocol/model';
 import { commands } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
-import { addressIn, ObjectAddress, objectScheme, objectUri } from '../../server/protocol/storedObject';
+import {
+  addressIn,
+  ObjectAddress,
+  objectScheme,
+  objectUri,
+} from '../../server/protocol/storedObject';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
@@ -178,9 +183,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   /** An etcd that does not answer is waited for as long as any other call. */
   private read(params: OpenObjectParams, token?: CancellationToken): Promise<OpenedObject> {
-    return whileBusy(OPENING, () =>
-      this.lsp.request('etcdList/openObject', params, token),
-    );
+    return whileBusy(OPENING, () => this.lsp.request('etcdList/openObject', params, token));
   }
 
   dispose(): void {

@@ -52,7 +52,9 @@ import {
 } from './token';
 import {
   SelectorPosition,
-  CheckClusterParams, type CheckedCluster, type CheckedWorkspace,
+  CheckClusterParams,
+  type CheckedCluster,
+  type CheckedWorkspace,
   type CheckResult,
   type QueryProblem,
   type SelectorCompletions,

@@ -127,7 +127,7 @@ describe('marks', () => {
     const { open, shows, client, connect } = await editor(SHOP);
     await open('orders.yaml', RESELECTED);
     const [found] = await shows('orders.yaml', 'immutable-selector');
-    expect(found).toMatchObject({ severity: 2, });
+    expect(found).toMatchObject({ severity: 2 });
     expect(found?.message).toMatch(/Cluster: prod\.$/);
     expect(addressOf(found?.relatedInformation?.[0]?.location.uri)).toEqual({
       cluster: 'prod',
@@ -199,7 +199,9 @@ describe('marks', () => {
     const idle = deployment('idle', { app: 'order' });
     const { open, type, shows, lenses } = await editor([...SHOP, idle]);
     await open('service.yaml', service('orders', { app: 'ordres' }));
-    await eventually(async () => expect(await lenses('service.yaml')).toEqual(['None of 5 Pods in shop']));
+    await eventually(async () =>
+      expect(await lenses('service.yaml')).toEqual(['None of 5 Pods in shop']),
+    );
     await shows('service.yaml', 'selects-no-pod');
     await type('service.yaml', service('idle', { app: 'order' }));
     await shows('service.yaml');
@@ -213,7 +215,9 @@ describe('marks', () => {
     expect(lists.filter((each) => each.endsWith('/pods'))).toEqual(['shop/pods']);
     await type('orders.yaml', orders({ tier: 'backend' }));
     await shows('orders.yaml');
-    expect(await lenses('orders.yaml')).toContain('Not compared with prod: save the file to read more');
+    expect(await lenses('orders.yaml')).toContain(
+      'Not compared with prod: save the file to read more',
+    );
     await save('orders.yaml');
     await shows('orders.yaml', 'breaks-selector');
   });
@@ -224,7 +228,10 @@ describe('what was not compared', () => {
 
   it.each([
     ['Not compared with prod: another file has the same object', { files: { 'b.yaml': orders() } }],
-    ['Not compared with prod: a build changes this file', { files: { 'kustomization.yaml': build } }],
+    [
+      'Not compared with prod: a build changes this file',
+      { files: { 'kustomization.yaml': build } },
+    ],
     [
       'Not checked, since you may not list them: deployments.apps (in shop)',
       { failures: { deployments: 403 } },
@@ -249,7 +256,9 @@ describe('what was not compared', () => {
 
 describe('hovers and counts', () => {
   it('names the matches by owner, with links, and apart from the files', async () => {
-    const { open, hover } = await editor(SHOP, { files: { 'orders.yaml': orders({ tier: 'api' }) } });
+    const { open, hover } = await editor(SHOP, {
+      files: { 'orders.yaml': orders({ tier: 'api' }) },
+    });
     await open('service.yaml', service('orders', { app: 'orders' }));
     await eventually(async () =>
       expect(withoutLinks(await hover('service.yaml', 'app:')).split('\n\n')).toEqual([
@@ -261,7 +270,8 @@ describe('hovers and counts', () => {
         expect.stringMatching(/^Selects Deployment orders \(orders\.yaml:\d+\)\.$/),
       ]),
     );
-    const [, link = ''] = /openStoredObject\?([^)]*)/.exec(await hover('service.yaml', 'app:')) ?? [];
+    const [, link = ''] =
+      /openStoredObject\?([^)]*)/.exec(await hover('service.yaml', 'app:')) ?? [];
     expect(JSON.parse(decodeURIComponent(link))).toMatchObject([
       { cluster: 'prod', resource: 'deployments.apps', namespace: 'shop', name: 'orders' },
     ]);
@@ -285,7 +295,9 @@ describe('hovers and counts', () => {
       serviceMonitorSelector: { matchLabels: { release: 'main' } },
     });
     const web = service('web', { app: 'orders' }, { labels: { app: 'web' } });
-    const { open, lenses, hover } = await editor([...SHOP, web], { files: { 'p.yaml': prometheus } });
+    const { open, lenses, hover } = await editor([...SHOP, web], {
+      files: { 'p.yaml': prometheus },
+    });
     const spec = { selector: { matchLabels: { app: 'web' } } };
     await open('monitor.yaml', object(`${type} ServiceMonitor`, 'web', spec));
     await eventually(async () =>
@@ -316,7 +328,10 @@ describe('hovers and counts', () => {
     [{}, { app: 'scraper' }, '5 of 10 Pods in all namespaces'],
   ])("counts a peer's Pods in the namespaces with %j, by %j", async (namespaces, pods, count) => {
     const { open, lenses } = await editor(SPREAD);
-    const peer = { namespaceSelector: { matchLabels: namespaces }, podSelector: { matchLabels: pods } };
+    const peer = {
+      namespaceSelector: { matchLabels: namespaces },
+      podSelector: { matchLabels: pods },
+    };
     const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
     await open('a.yaml', object('networking.k8s.io/v1 NetworkPolicy', 'allow', spec));
     await eventually(async () => expect((await lenses('a.yaml')).at(-1)).toBe(count));
@@ -360,7 +375,12 @@ describe('"Check selectors in cluster"', () => {
 });
 
 describe('a link to a stored object', () => {
-  const address: ObjectAddress = { cluster: 'prod', resource: 'services', namespace: 'shop', name: 'api' };
+  const address: ObjectAddress = {
+    cluster: 'prod',
+    resource: 'services',
+    namespace: 'shop',
+    name: 'api',
+  };
 
   it('opens the object', async () => {
     const { client } = await editor(SHOP);
@@ -373,7 +393,9 @@ describe('a link to a stored object', () => {
     [{ name: '../secrets' }, 'must be those of an object'],
   ])('refuses %j', async (change, sentence) => {
     const { client, lists } = await editor(SHOP);
-    const refused = await refusalOf(client.request('etcdList/openNamedObject', { ...address, ...change }));
+    const refused = await refusalOf(
+      client.request('etcdList/openNamedObject', { ...address, ...change }),
+    );
     expect([refused.failure.sentence, lists]).toEqual([expect.stringContaining(sentence), []]);
   });
 });

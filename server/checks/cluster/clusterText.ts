@@ -31,7 +31,9 @@ export function unreadLines(unread: readonly Omit<Unread, 'target'>[]): string[]
 
 export function undecidedLines(count: number): string[] {
   if (count === 0) return [];
-  return [`Not checked: ${counted(count, 'selector')} with no match among the objects that were read`];
+  return [
+    `Not checked: ${counted(count, 'selector')} with no match among the objects that were read`,
+  ];
 }
 
 export function costText({ name, read }: { name: string; read: ReadCost }): string {

@@ -127,7 +127,8 @@ export class ClusterView {
   private isMetByOtherFile(path: string, selection: ObjectSelection): boolean {
     const { workspace, notCompared, only } = this.files;
     const search = new Search(workspace, path);
-    const isOther = (entry: IndexedObject): boolean => notCompared.has(entry.path) || only?.has(entry.path) === false;
+    const isOther = (entry: IndexedObject): boolean =>
+      notCompared.has(entry.path) || only?.has(entry.path) === false;
     const isMet = (): boolean =>
       some(search.matches(selection, Distance.far), isOther) ||
       some(search.uncertainMatches(selection), isOther);

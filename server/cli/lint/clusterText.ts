@@ -15,7 +15,12 @@ const WHY_NOT_COMPARED = {
 } as const;
 
 /** What keeps a run without findings from being an all-clear. */
-export function uncheckedLines({ name, notChecked, undecided, notCompared }: Omit<ClusterReport, 'read'>): string[] {
+export function uncheckedLines({
+  name,
+  notChecked,
+  undecided,
+  notCompared,
+}: Omit<ClusterReport, 'read'>): string[] {
   const lines = [...unreadLines(notChecked), ...undecidedLines(undecided)];
   for (const [reason, all] of groupBy(notCompared, (each) => each.reason))
     lines.push(
@@ -23,4 +28,3 @@ export function uncheckedLines({ name, notChecked, undecided, notCompared }: Omi
     );
   return lines.map(cellText);
 }
-

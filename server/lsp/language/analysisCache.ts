@@ -56,8 +56,17 @@ export class AnalysisCache {
     const view = this.cluster?.viewOf(place.path);
     const cluster = view ?? this.cluster?.store.connection;
     let { checked } = cached;
-    if (checked?.indexVersion !== indexVersion || checked.rendered !== rendered || checked.cluster !== cluster)
-      checked = { indexVersion, rendered, cluster, result: this.check(result.value, place, rendered, view) };
+    if (
+      checked?.indexVersion !== indexVersion ||
+      checked.rendered !== rendered ||
+      checked.cluster !== cluster
+    )
+      checked = {
+        indexVersion,
+        rendered,
+        cluster,
+        result: this.check(result.value, place, rendered, view),
+      };
     cached.checked = checked;
     return { answered: true, value: await checked.result };
   }

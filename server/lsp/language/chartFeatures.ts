@@ -23,7 +23,10 @@ export function renderedHover(
   path: string,
 ): { readonly value: string; readonly span: Span } | undefined {
   const known = renderedAt(template, offset).filter(({ labels }) => labels);
-  const value = known.slice(0, MAX_SHOWN).map((each) => describe(each, path)).join('\n\n');
+  const value = known
+    .slice(0, MAX_SHOWN)
+    .map((each) => describe(each, path))
+    .join('\n\n');
   return known[0] && { value, span: known[0].span };
 }
 

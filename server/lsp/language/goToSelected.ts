@@ -55,7 +55,11 @@ function linksTo(
 }
 
 /** `ownUri` is that of the document that points there. A stored object needs its `cluster`. */
-export function locationOf({ path, start, end, object }: RelatedPlace, ownUri: string, cluster = ''): Location {
+export function locationOf(
+  { path, start, end, object }: RelatedPlace,
+  ownUri: string,
+  cluster = '',
+): Location {
   if (object) return { uri: objectUri({ cluster, ...object }), range: Range.create(0, 0, 0, 0) };
   const isOwn = path === (localPath(ownUri) ?? NO_PATH);
   return {

@@ -153,7 +153,10 @@ export async function chartLens(parts: SelectorParts, document: TextDocument): P
 }
 
 /** Says once, above the first selector of a manifest, what was not compared with the cluster. */
-export async function clusterLens(parts: SelectorParts, document: TextDocument): Promise<CodeLens[]> {
+export async function clusterLens(
+  parts: SelectorParts,
+  document: TextDocument,
+): Promise<CodeLens[]> {
   const { cluster } = parts.analyses;
   const first = (await selectorsOf(parts, document)).find(({ form }) => form !== 'text');
   const note = first && cluster && clusterNote(cluster, document.uri);

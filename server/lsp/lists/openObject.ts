@@ -64,11 +64,15 @@ export function registerOpenObject(
         throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
       if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each)))
         throw new InvalidParamsError('"name" and "namespace" must be those of an object.');
-      const target = await source.findTarget({ resource, namespace }, { signal, notice: () => undefined });
+      const target = await source.findTarget(
+        { resource, namespace },
+        { signal, notice: () => undefined },
+      );
       const path = namespace === '' ? name : `${namespace}/${name}`;
       const key = Buffer.concat([keyPrefixOf(target), Buffer.from(path)]);
       const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
-      if (stored === undefined) throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
+      if (stored === undefined)
+        throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
       return { ...renderObject(stored, { resource, reveal: false }, connection), connectionNumber };
     }),
   );
