@@ -15,7 +15,7 @@ import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { openWalkthrough, pressInStep } from './support/explorer';
 import { installHelm } from './support/helm';
 import { ListPanel } from './support/panel';
-import { clearNotifications, connectByPalette, statusTooltip } from './support/parts';
+import { clearNotifications, connectByPalette, saidOnce, statusTooltip } from './support/parts';
 import { token } from './support/tokens';
 import type { Workbench } from './support/workbench';
 import { fill, retry } from './support/waiting';
@@ -396,7 +396,7 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await page.locator('.view-line', { hasText: 'last-applied-configuration' }).waitFor();
 
     await code.palette('etcd LIST: Check selectors in cluster');
-    await code.notification(/Found 1 problem in 2 stored objects/).waitFor();
+    await saidOnce(code, /Found 1 problem in 2 stored objects/);
     const problem = page.locator('.markers-panel .monaco-list-row', { hasText: /selects no Pod/ });
     await code.screenshot('cluster problems');
     await problem.dblclick();
