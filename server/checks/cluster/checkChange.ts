@@ -17,6 +17,12 @@ const textOf = (requirements: readonly SelectorRequirement[]): string =>
 
 const isLabel = ({ operator }: SelectorRequirement): boolean => operator === '=';
 
+/** The order of expressions and of their values counts, but not that of labels. */
+function fieldsOf(all: readonly SelectorRequirement[]): string {
+  const ordered = [...sortRequirements(all.filter(isLabel)), ...all.filter((it) => !isLabel(it))];
+  return JSON.stringify(ordered.map(({ key, operator, values }) => [key, operator, values]));
+}
+
 /**
  * The server compares the selectors field by field, so one that means the same may still be refused.
  * Spans start at the object's document.
@@ -36,13 +42,10 @@ export function checkImmutable(entry: IndexedObject, twin: ObjectSummary): Diagn
         !written.requirements.some((own) => isLabel(own) && own.key === each.key)
       : kept?.matchExpressions === true && written.requirements.every(isLabel);
   const applied = [...written.requirements, ...stored.requirements.filter(isKept)];
-  const [before = '', after] = [stored.requirements, applied].map((all) =>
-    textOf([...sortRequirements(all.filter(isLabel)), ...all.filter((each) => !isLabel(each))]),
-  );
-  if (before === after) return [];
+  if (fieldsOf(stored.requirements) === fieldsOf(applied)) return [];
   const storedTexts = stored.requirements.map((each) => textOf([each]));
   const changed = written.requirements.find((each) => !storedTexts.includes(textOf([each])));
-  const message = `The server will refuse this selector: it cannot change, and the stored ${titleOf(twin)} has ${before}. Keep that selector, and add new labels only to the Pod template. ${CHANGE_SELECTOR}`;
+  const message = `The server will refuse this selector: it cannot change, and the stored ${titleOf(twin)} has ${textOf(stored.requirements)}. Keep that selector, and add new labels only to the Pod template. ${CHANGE_SELECTOR}`;
   const { anchor } = written;
   const related = [relatedTo({ ...entry, object: twin }, 'Selector')];
   return [

@@ -1,0 +1,191 @@
+/** A real API server and its controllers judge what `lint` says about a cluster. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import type { ClusterReport, PlacedDiagnostic } from '../../server/cli/lint/report';
+import { runCommand } from '../cli/inProcess';
+import { etcdList } from '../cluster/etcdList';
+import { compactAndSave } from '../cluster/snapshot';
+import { budget, deployment, namespace, object, service, type KubeJson } from '../support/fakeCluster';
+import { soon } from './installedApp';
+import { listItems, liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
+
+interface Report {
+  readonly findings: PlacedDiagnostic[];
+  readonly cluster: ClusterReport;
+}
+
+const yaml = (objects: KubeJson[]) =>
+  objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join('---\n');
+
+const among = (key: string, ...values: string[]) => ({ key, operator: 'In', values });
+
+const STORED = {
+  matchLabels: { app: 'a', tier: 'web' },
+  matchExpressions: [among('zone', 'x', 'z'), among('track', 'stable')],
+};
+
+const SELECTORS = {
+  same: STORED,
+  'labels-reordered': { ...STORED, matchLabels: { tier: 'web', app: 'a' } },
+  'label-added': { ...STORED, matchLabels: { ...STORED.matchLabels, zone: 'x' } },
+  'label-removed': { ...STORED, matchLabels: { app: 'a' } },
+  'labels-removed': { matchExpressions: STORED.matchExpressions },
+  'label-as-expression': {
+    matchLabels: { app: 'a' },
+    matchExpressions: [...STORED.matchExpressions, among('tier', 'web')],
+  },
+  'expressions-removed': { matchLabels: STORED.matchLabels },
+  'expressions-reordered': { ...STORED, matchExpressions: STORED.matchExpressions.toReversed() },
+  'values-reordered': {
+    ...STORED,
+    matchExpressions: [among('zone', 'z', 'x'), among('track', 'stable')],
+  },
+};
+
+/** It runs no Pod. */
+function idleWorkload(kind: string, name: string, selector: object): KubeJson {
+  const template = {
+    metadata: { labels: { app: 'a', tier: 'web', zone: 'x', track: 'stable' } },
+    spec: { nodeSelector: { pool: 'none' }, containers: [{ name: 'main', image: 'none' }] },
+  };
+  const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas: 0 }) };
+  return object(`apps/v1 ${kind}`, name, spec, { namespace: undefined });
+}
+
+const barePod = (name: string, labels: object) =>
+  object('v1 Pod', name, { containers: [{ name: 'main', image: 'none' }] }, { labels });
+
+const asleep = deployment('asleep', { app: 'asleep' });
+const SHOP = [
+  deployment('cart', { app: 'cart' }, { tier: 'web' }),
+  deployment('till', { app: 'till' }),
+  { ...asleep, spec: { ...(asleep['spec'] as object), replicas: 0 } },
+  barePod('db-1', { cluster: 'db', role: 'primary' }),
+  service('asleep', { app: 'asleep' }),
+  service('front', { tier: 'web' }),
+  service('db-rw', { cluster: 'db', role: 'primary' }),
+  service('db-ro', { cluster: 'db', role: 'replica' }),
+  service('cart', { app: 'catr' }),
+  service('till', { app: 'till', active: 'true' }),
+  service('till-pinned', { app: 'till', 'pod-template-hash': 'gone' }),
+  service('db', { cluster: 'bd' }),
+  budget('cart', { app: 'cart' }),
+  budget('till', { app: 'till', part: 'api' }),
+];
+
+describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
+  let cluster: LiveCluster;
+
+  const fileOf = (name: string, objects: KubeJson[]): string => {
+    writeFileSync(join(cluster.dir, name), yaml(objects));
+    return join(cluster.dir, name);
+  };
+
+  /** Reads with the role of SECURITY.md, which may only list. */
+  async function lint(...args: string[]): Promise<Report> {
+    const connection = ['--kubeconfig', cluster.env.KUBECONFIG, '--context=reader'];
+    return JSON.parse((await runCommand(['lint', '-ojson', ...connection, ...args])).stdout) as Report;
+  }
+
+  async function servicesWithPods(): Promise<string[]> {
+    const slices = await listItems<{ metadata: { labels: Record<string, string> }; endpoints?: unknown[] }>(
+      cluster.api,
+      '/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices',
+    );
+    return slices
+      .filter(({ endpoints }) => endpoints?.length)
+      .map(({ metadata }) => metadata.labels['kubernetes.io/service-name']!)
+      .sort();
+  }
+
+  beforeAll(async () => {
+    cluster = await startLiveCluster();
+    const security = readFileSync(join(import.meta.dirname, '../../SECURITY.md'), 'utf8');
+    const [, role] = /```yaml\n([^`]*ClusterRole[^`]*)```/.exec(security)!;
+    await cluster.kubectl(['create', '-f', '-'], role);
+    const binding = ['lint', '--clusterrole=etcd-list-lint', '--user=reader'];
+    await cluster.kubectl(['create', 'clusterrolebinding', ...binding]);
+    await cluster.kubectl(['apply', '-f', '-'], yaml([namespace('shop'), ...SHOP]));
+    await soon(async () => expect(await servicesWithPods()).toEqual(['db-rw', 'front']));
+    const ready = ['--for=condition=Available', 'deployment/till', '--timeout=300s'];
+    await cluster.kubectl(['wait', '-n', 'shop', ...ready]);
+    return () => cluster.stop();
+  });
+
+  it('warns only of Services and budgets for which the controllers find no Pod', async () => {
+    const { findings, cluster: report } = await lint('-n', 'shop');
+    expect(report).toMatchObject({ notChecked: [], undecided: 0 });
+    expect(findings.map(({ file, code }) => `${file} ${code}`)).toEqual([
+      'PodDisruptionBudget shop/till selects-no-pod',
+      'Service shop/cart selects-no-pod',
+      'Service shop/db selects-no-pod',
+      'Service shop/till selects-no-pod',
+      'Service shop/till-pinned selects-no-pod',
+    ]);
+    expect(await servicesWithPods()).toEqual(['db-rw', 'front']);
+    const columns = '-ojsonpath={range .items[*]}{.metadata.name}={.status.expectedPods} {end}';
+    await soon(async () =>
+      expect(await cluster.kubectl(['get', 'pdb', '-n', 'shop', columns])).toBe('cart=1 till=0 '),
+    );
+  });
+
+  it.each([
+    ['create', ['create'], ['apply']],
+    ['apply', ['apply'], ['apply']],
+    ['server-side', ['apply', '--server-side'], ['apply', '--server-side']],
+  ])('agrees with a dry run on which selectors are refused after %s', async (name, first, next) => {
+    const workloads = (selectorOf: (selector: object) => object) =>
+      ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet'].flatMap((kind) =>
+        Object.entries(SELECTORS).map(([change, selector]) =>
+          idleWorkload(kind, `${kind.toLowerCase()}-${change}`, selectorOf(selector)),
+        ),
+      );
+    await cluster.kubectl(['create', 'namespace', name]);
+    await cluster.kubectl([...first, '-n', name, '-f', '-'], yaml(workloads(() => STORED)));
+    const changed = workloads((selector) => selector);
+    const file = fileOf(`${name}.yaml`, changed);
+    const accepted = await cluster
+      .kubectl([...next, '-n', name, '-f', file, '--dry-run=server', '-oname'])
+      .catch((error: unknown) => (error as { stdout: string }).stdout);
+    const refused = changed
+      .map(({ metadata }) => metadata.name)
+      .filter((each) => !accepted.includes(`/${each}\n`));
+    expect(refused).toContain('deployment-label-added');
+    expect(refused).not.toContain('deployment-same');
+    const { findings } = await lint('-n', name, file);
+    const errors = findings.filter(({ severity }) => severity === 'error');
+    expect(errors.map(({ related }) => related?.[0]?.object?.name)).toEqual(refused);
+    await cluster.kubectl(['delete', '-n', name, '-f', file, '--wait=false']);
+  });
+
+  it('finds the same in a context, its etcd and its snapshot', async () => {
+    const snapshot = join(cluster.dir, 'lint.db');
+    await compactAndSave(cluster, '1', snapshot);
+    const next = deployment('cart', { app: 'cart', tier: 'edge' });
+    const said = ({ findings }: Report) =>
+      findings.map(({ file, code, start, message, cluster: name = '' }) =>
+        [file, start.line, code, message.replace(name, '')].join(' '),
+      );
+    for (const args of [['-n', 'shop'], [fileOf('next.yaml', [next])]]) {
+      const live = await etcdList(cluster, ['lint', '-ojson', '--live', ...args]);
+      const saved = await runCommand(['lint', '-ojson', '--snapshot', snapshot, ...args]);
+      const expected = said(await lint(...args));
+      expect(expected.length).toBeGreaterThan(1);
+      for (const { stdout } of [live, saved]) expect(said(JSON.parse(stdout) as Report)).toEqual(expected);
+      // A snapshot may be of another cluster or time.
+      expect([live.code, saved.code]).toEqual([args.length === 1 ? 1 : 0, 0]);
+    }
+  });
+
+  it('names the Service that loses its Pods once the file is applied', async () => {
+    const file = fileOf('cart.yaml', [deployment('cart', { app: 'cart' }, { tier: 'edge' })]);
+    const { findings } = await lint(file);
+    expect(findings).toMatchObject([
+      { code: 'breaks-selector', related: [{ object: { kind: 'Service', name: 'front' } }] },
+    ]);
+    await cluster.kubectl(['apply', '-f', file]);
+    await soon(async () => expect(await servicesWithPods()).toEqual(['db-rw']));
+  });
+});
