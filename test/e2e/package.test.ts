@@ -77,6 +77,7 @@ const shipped = [
   'extension/docs/query-files.md',
   'extension/docs/receipt.md',
   'extension/docs/rules.md',
+  'extension/docs/selectors.md',
   'extension/docs/settings.md',
   'extension/docs/troubleshooting.md',
   'extension/docs/vscode.md',

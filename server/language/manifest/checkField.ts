@@ -21,6 +21,7 @@ import {
   type LabelRules,
   type LabelEntry,
 } from './checkLabels';
+import { CHANGE_SELECTOR } from './changeSelector';
 import { checkEmptyValues } from './checkEmptyValues';
 import { ciliumSelector } from './ciliumSelector';
 import { checkIndentation } from './checkIndentation';
@@ -382,7 +383,7 @@ export class FieldChecker {
       for (const { span } of findDuplicates(requirements)) {
         const edit = removeListItem(this.tree.text, span);
         const fixes = optionalFix('Remove', edit && [edit]);
-        const message = isImmutable ? `${DUPLICATE} ${NEEDS_RECREATING}` : DUPLICATE;
+        const message = isImmutable ? `${DUPLICATE} ${CHANGE_SELECTOR}` : DUPLICATE;
         collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
       }
     }
@@ -449,7 +450,6 @@ export class FieldChecker {
 const COMMON_LABELS =
   "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically. Set includeSelectors: true there, or running workloads must be recreated.";
 
-const NEEDS_RECREATING = 'To change the selector of a running workload, you must recreate it.';
 
 /** The Go type of labels. */
 const LABELS_TYPE = 'map[string]string';
