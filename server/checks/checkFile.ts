@@ -25,7 +25,7 @@ import {
   type LimitedDiagnostics,
 } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { withCluster, type ClusterFindings } from './cluster/withCluster';
+import { inTemplate, withCluster, type ClusterFindings } from './cluster/withCluster';
 import { withoutIgnored } from '../language/ignoreComments';
 
 export interface Known {
@@ -52,7 +52,7 @@ export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<
   const { rendered, cluster } = known;
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
-  if (cluster) diagnostics = withCluster(diagnostics, cluster);
+  if (cluster) diagnostics = withCluster(diagnostics, rendered?.applied ? inTemplate(cluster, rendered.applied) : cluster);
   return { ...built, diagnostics };
 }
 

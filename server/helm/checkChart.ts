@@ -12,6 +12,7 @@ import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
   ChartError,
+  type AppliedTemplate,
   type ChartRequest,
   type CheckedChart,
   type CheckedTemplate,
@@ -55,6 +56,8 @@ const INVENTED = 'we made this value up';
 const REFUSED =
   'Not checked: the chart calls fail with the values that were tried. Set values that it accepts.';
 const WITH_SECRET = 'Not checked: a List that holds a Secret is not read.';
+
+const NOWHERE = { start: 0, end: 0 };
 
 const placeOf = ({ code, span }: Diagnostic): string => `${code} ${span.start}`;
 
@@ -344,7 +347,16 @@ class ChartCheck {
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
       note,
       summary: first && { objects, editedKeys: [] },
+      applied: stopped.has(template.name) || this.renderer.leftOut.has(template.name) ? undefined : this.appliedOf(all),
     };
+  }
+
+  private appliedOf(results: readonly Result[]): AppliedTemplate | undefined {
+    const { name, namespace } = this.request.release ?? {};
+    if (name === undefined || namespace === undefined) return undefined;
+    const plain = results.find(({ guards }) => guards.length === 0);
+    // A template that is off applies nothing.
+    return plain?.applied ?? { objects: [], place: (found) => found, keyAt: () => NOWHERE };
   }
 
   /** Gives the first reason why a template was not checked, or only in part. */

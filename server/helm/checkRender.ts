@@ -15,7 +15,7 @@ import {
   type Target,
 } from '../language/manifest/summary';
 import { checkChartRules } from './chartRules';
-import { RELEASE, type CheckedTemplate, type Finding } from './model';
+import { RELEASE, type AppliedTemplate, type CheckedTemplate, type Finding } from './model';
 import { blockOf, type Output } from './output';
 import { placeOfEntry } from '../language/across/places';
 
@@ -38,7 +38,7 @@ export interface Render {
 
 export interface RenderedTemplate extends Pick<
   CheckedTemplate,
-  'diagnostics' | 'selectors' | 'summary'
+  'diagnostics' | 'selectors' | 'summary' | 'applied'
 > {
   readonly output: Output;
   readonly analysis: DocumentAnalysis;
@@ -93,7 +93,12 @@ export class RenderChecker {
         const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
         return key === undefined ? placed : (this.render.asUnset(placed, key, output) ?? placed);
       });
-    return { diagnostics, selectors, summary, output, analysis: alone };
+    const applied: AppliedTemplate = {
+      objects: summary?.objects ?? [],
+      place: (each) => this.placed(each, output, alone),
+      keyAt: (offset) => output.nearestKey(offset),
+    };
+    return { diagnostics, selectors, summary, applied, output, analysis: alone };
   }
 
   private pathOf({ template }: Output): string {

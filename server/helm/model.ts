@@ -71,6 +71,18 @@ export interface CheckedTemplate {
   readonly note: Diagnostic | undefined;
   /** The rendered objects with their labels, placed in the template. */
   readonly summary: FileSummary | undefined;
+  /** Only if the release's name and namespace are known. */
+  readonly applied?: AppliedTemplate | undefined;
+}
+
+/** What `helm upgrade` would apply: the render with the user's values, and none of our switches. */
+export interface AppliedTemplate {
+  /** Their spans are in the rendered text. */
+  readonly objects: FileSummary['objects'];
+  /** Moves a diagnostic about them to the template. */
+  readonly place: (found: Diagnostic) => Diagnostic;
+  /** The key in the template for an offset of the rendered text. */
+  readonly keyAt: (offset: number) => Span;
 }
 
 export interface CheckedChart {

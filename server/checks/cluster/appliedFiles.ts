@@ -1,5 +1,6 @@
 /** Decides which objects of the files are applied as they are written, and to which namespace. */
 import { isTemplate } from '../../helm/find';
+import type { CheckedTemplate } from '../../helm/model';
 import type { ObjectIndex } from '../../language/across/objectIndex';
 import type { Overlays } from '../../language/across/overlays';
 import { movesFile } from '../../language/across/repository';
@@ -27,14 +28,14 @@ export interface ApplyOptions {
   readonly overlays?: Overlays;
   /** The files to look at, if not all. The others count as not compared. */
   readonly only?: ReadonlySet<string> | undefined;
-  /** By path, what Helm renders for a named release with the user's values. */
-  readonly rendered?: ReadonlyMap<string, readonly ObjectSummary[]>;
+  /** By path, the templates that Helm has rendered. */
+  readonly rendered?: ReadonlyMap<string, CheckedTemplate>;
 }
 
 export const kindAndName = ({ kind, name }: ObjectSummary): string => `${kind}/${name ?? ''}`;
 
 export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): AppliedFiles {
-  const { overlays = workspace.overlays, rendered = new Map<string, never>() } = options;
+  const { overlays = workspace.overlays, rendered = new Map<string, CheckedTemplate>() } = options;
   const notCompared = new Map<string, Uncertainty>();
   const uncertain = new Set<string>();
   const skip = (path: string, object: ObjectSummary, why: Uncertainty): [] => {
@@ -44,9 +45,10 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
   };
   const paths = new Set([...(options.only ?? workspace.overlays.files.keys()), ...rendered.keys()]);
   const placed = [...paths].flatMap((path) => {
-    const written = rendered.get(path) ?? workspace.summaryOf(path)?.objects ?? [];
+    const applied = rendered.get(path)?.applied;
+    const written = applied?.objects ?? workspace.summaryOf(path)?.objects ?? [];
     const objects = overlays.at(path) ? [] : written.filter(({ role }) => role !== 'unread');
-    const isUnrendered = !rendered.has(path) && objects.length > 0 && isTemplate(path);
+    const isUnrendered = !applied && objects.length > 0 && isTemplate(path);
     const ofFile = isUnrendered ? 'template' : whyChanged(path, overlays, workspace);
     return objects.flatMap((object) => {
       const why = ofFile ?? whyUnknown(object);

@@ -1,3 +1,5 @@
+/** Joins what a cluster shows with what the files show. */
+import type { AppliedTemplate } from '../../helm/model';
 import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
 import { ruleOf } from '../../language/rules';
 
@@ -10,6 +12,12 @@ export interface ClusterFindings {
   readonly diagnostics: readonly Diagnostic[];
   /** The anchors of the selectors that select something in the cluster. */
   readonly matched: readonly number[];
+}
+
+/** From the rendered text to the template. */
+export function inTemplate(found: ClusterFindings, { place, keyAt }: AppliedTemplate): ClusterFindings {
+  const matched = found.matched.map((offset) => keyAt(offset).start);
+  return { diagnostics: found.diagnostics.map(place), matched };
 }
 
 /** What the cluster shows overrules a guess from the files, and adds what they did not show. */

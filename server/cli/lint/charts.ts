@@ -52,6 +52,7 @@ export async function lintCharts(
   const charts = await findCharts(plan.paths, folders, setups);
   const waiting = [...charts];
   const templates = new Map<string, CheckedTemplate>();
+  const ofContext = await contextNamespace(plan, context);
   const request = { helm, env, set: plan.set, analyze, signal };
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
@@ -66,7 +67,7 @@ export async function lintCharts(
         root: rootOf(chart, folders),
         // The last values win.
         values: [...shared, ...values],
-        release: { ...setup?.release, name: plan.release ?? setup?.release.name },
+        release: { name: plan.release ?? setup?.release.name, namespace: plan.namespace ?? setup?.release.namespace ?? ofContext },
       });
       if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
       charts.set(chart, { ...linted, failure: checked.failure ?? null });
@@ -80,6 +81,13 @@ export async function lintCharts(
   const isRendered = (path: string): boolean =>
     isTemplate(path) && charts.get(chartToRender(path, folders) ?? '')?.failure === null;
   return { charts: [...charts.values()], templates, isRendered };
+}
+
+/** Reads the kubeconfig, and contacts no server. */
+async function contextNamespace({ cluster }: LintPlan, context: Context): Promise<string | undefined> {
+  if (cluster?.connection.context === undefined) return undefined;
+  const [{ withSource }, { defaultNamespace }] = [await import('../session'), await import('./cluster')];
+  return withSource(cluster.connection, context, (source) => defaultNamespace(source));
 }
 
 function helmOf(env: Context['env'], folders: readonly string[]): string {

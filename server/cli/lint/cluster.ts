@@ -33,8 +33,7 @@ export function lintCluster(
   context: Context,
 ): Promise<LintedCluster> {
   return withSession(plan, context, async ({ source }) => {
-    await source.readContext?.();
-    const ofContext = plan.connection.context && (source.contextNamespace ?? 'default');
+    const ofContext = await defaultNamespace(source);
     const namespace = plan.namespace ?? ofContext;
     const files = appliedFiles(index, { ...options, namespace });
     const reader = openReader(source, plan, context);
@@ -66,6 +65,12 @@ export function lintCluster(
       context.notes.clearStatus();
     }
   });
+}
+
+/** Where kubectl puts an object that names no namespace. Undefined for etcd and snapshots. */
+export async function defaultNamespace(source: Source): Promise<string | undefined> {
+  await source.readContext?.();
+  return source.contextName === undefined ? undefined : (source.contextNamespace ?? 'default');
 }
 
 function openReader(source: Source, { connection }: ClusterPlan, context: Context): ClusterReader {

@@ -10,7 +10,7 @@ const BUILD = 'kustomize build | etcd-list lint --context . -';
 const WHY_NOT_COMPARED = {
   overlay: `a build changes them. Check it with: ${BUILD}`,
   duplicate: `another file has the same object. Name one folder, or check its build with: ${BUILD}`,
-  template: 'they are templates. For a chart, add --helm --release NAME',
+  template: 'they are templates. For a chart, add --helm --release NAME -n NAMESPACE',
   namespace: 'they name no namespace. Add -n',
 } as const;
 

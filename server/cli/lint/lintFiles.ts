@@ -104,7 +104,7 @@ async function readCluster(
   { paths }: LintPlan,
   plan: ClusterPlan,
   context: Context,
-  { project, setups, kustomize, texts }: Omit<LintState, 'cluster' | 'matched'>,
+  { project, setups, kustomize, templates, texts }: Omit<LintState, 'cluster' | 'matched'>,
 ): Promise<LintedCluster> {
   const { index } = project;
   for await (const found of findFiles(paths)) {
@@ -121,7 +121,7 @@ async function readCluster(
   const isReported =
     paths.length > 0 ? (path: string) => setups.of(path) !== 'excluded' : undefined;
   const { lintCluster } = await import('./cluster');
-  return lintCluster(plan, { index, overlays, isReported }, context);
+  return lintCluster(plan, { index, overlays, rendered: templates, isReported }, context);
 }
 
 async function lintStored(
