@@ -29,7 +29,7 @@ const MAX_CONDITION_LENGTH = 1_000;
 const MAX_LOOKUPS = 50;
 
 /** In these kinds, ports and peers decide what a selector does, so every switch counts. */
-const SELECTING_KINDS = /^(?:Service|\w+Monitor|NetworkPolicy)$/;
+const SELECTING_KINDS = /^(?:Service|\w+Monitor|\w*NetworkPolicy)$/;
 
 /** Functions whose result is set if one of their arguments is. */
 const PASSES_ON =
@@ -94,11 +94,10 @@ export class GuardReader {
       .slice(0, MAX_GUARDS)
       .map((key) => blockOf(template.text, key));
     const isLabel = ({ start }: Key): boolean => selectors.some((each) => contains(each, start));
+    const matters = (key: Key): boolean =>
+      isSelecting || isLabel(key) || key.name === 'volumeClaimTemplates';
     return keys
-      .filter(
-        (key, i) =>
-          isMain(key) || (key.block !== keys[i - 1]?.block && (isSelecting || isLabel(key))),
-      )
+      .filter((key, i) => isMain(key) || (key.block !== keys[i - 1]?.block && matters(key)))
       .slice(0, MAX_GUARDS)
       .map((key) => ({ template, key, switches: [...on, ...this.around(key.block)] }))
       .filter(

@@ -50,7 +50,9 @@ interface LintJson {
 
 /** `found` has a line such as `service.yaml:6 selects-no-pod` for each finding, except the `notes` on Chart.yaml. */
 export async function lintHelm(helm: string, args: readonly string[], env: object = {}) {
-  const result = await runCommand(['lint', '--helm', '-ojson', ...args], {
+  // The sample workloads of one chart share their selector.
+  const ignored = '--ignore=overlapping-workloads';
+  const result = await runCommand(['lint', '--helm', '-ojson', ignored, ...args], {
     env: { PATH: dirname(helm), ...env },
   });
   const json = JSON.parse(result.stdout) as LintJson;

@@ -85,9 +85,10 @@ function candidates(
     search.scan([target === 'namespaces' ? search.within(target, Distance.far) : near]),
   ];
   const found = sources.flatMap((source) => take(source, MAX_CANDIDATES));
-  if (!goesByLabels(selection) || !selection.namespace) return new Set(found);
-  // Policies often have a folder of their own, so any misspelled workload of the namespace counts.
-  const inNamespace = search.scan([[index.get(target, 'in', selection.namespace)]]);
+  // Policies and monitors often have a folder of their own, so any typo in their namespaces counts.
+  const own = goesByLabels(selection) && selection.namespace ? [selection.namespace] : [];
+  const namespaces = selection.matchNames?.names ?? own;
+  const inNamespace = search.scan([namespaces.map((name) => index.get(target, 'in', name))]);
   const isMisspelled = ({ object }: IndexedObject): boolean =>
     requirements.some((each) => !mayBeMet(each, object) && misspelledLabel(each, object));
   return new Set([...found, ...take(inNamespace, MAX_CANDIDATES, isMisspelled)]);
@@ -192,6 +193,8 @@ function isConvincing(
     distance <= Distance.folder || (selection.purpose === 'monitor' && !!entry.object.stored);
   if (!isInNamespace) return likeness === Likeness.name && isNear;
   if (distance === Distance.far) {
+    const isWatched = selection.matchNames?.names.includes(entry.object.namespace ?? '');
+    if (isWatched && failing.every((each) => isTypo(each, entry.object))) return true;
     return likeness === Likeness.name && isOnlyChoice(search, selection, entry);
   }
   if (likeness <= Likeness.spelling) return true;

@@ -117,3 +117,13 @@ it("says that a VMServiceScrape reads a Service's own labels", () => {
     messages({ 'a.yaml': scrape + object('v1', 'Service', 'oven', 'selector: {app: oven}') }),
   ).toEqual([expect.stringContaining("A VMServiceScrape reads the Service's metadata.labels")]);
 });
+
+it.each([
+  ['bakery', 'ovne', ['selects-no-pod']],
+  ['bakery', 'mixer', []],
+  ['mill', 'ovne', []],
+])('compares a monitor of %s for %s with far workloads: %j', (namespace, app, expected) => {
+  const spec = `namespaceSelector: {matchNames: [${namespace}]}, selector: {matchLabels: {app: ${app}}}`;
+  const scrape = object('operator.victoriametrics.com/v1beta1', 'VMPodScrape', 'heat', spec);
+  expect(codes({ 'monitoring/a.yaml': scrape, 'apps/oven/b.yaml': OVEN })).toEqual(expected);
+});
