@@ -551,7 +551,7 @@ describe('the check of the workspace', () => {
     const code = await editor({
       'empty.yaml': '',
       'huge.yaml': SERVICE.padEnd(17 * 1024 ** 2),
-      'templated.yaml': SERVICE.replace('{app: cart}', '{{ labels }}'),
+      'templated.yaml': SERVICE.replace('app: cart', 'app: "{{ name }}"'),
     });
     const skipped = async () => (await check(code)).skipped.map((path) => basename(path));
     expect(await skipped()).toEqual(['huge.yaml', 'templated.yaml']);

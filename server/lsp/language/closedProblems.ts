@@ -154,8 +154,6 @@ export class ClosedProblems {
 
 function needsCheck({ text, analysis }: AnalyzedFile): boolean {
   if (analysis.selectors.length > 0 || hasSelections(analysis.summary)) return true;
-  // The check of the workspace names such a file.
-  if (analysis.summary?.templatedSelectors) return true;
   // A kustomization or a patch may write a label.
   if (analysis.summary !== undefined && /labels|selector/i.test(text)) return true;
   return withoutIgnored(text, analysis.diagnostics).length > 0;
