@@ -12,7 +12,7 @@ import type { AppliedFiles } from './appliedFiles';
 import { AppliedIndex, namespacesOf } from './appliedIndex';
 import { checkImmutable, findBroken, reportBroken } from './checkChange';
 import type { ClusterReader } from './clusterReader';
-import { RARE_WORKLOADS } from './storedKinds';
+import { MONITOR_READERS, RARE_WORKLOADS } from './storedKinds';
 import { isMiss, startOf, type ClusterFindings } from './withCluster';
 import { ALL, type StoredObjects } from './storedObjects';
 
@@ -33,9 +33,9 @@ export async function readCluster(
   const rare = new Set(written.flatMap(({ kind }) => RARE_WORKLOADS.get(kind) ?? []));
   await reader.namespaceNames();
   await reader.readNamespaces(own, [...rare]);
-  const selections = view()
-    .entriesOf(subject)
-    .flatMap(({ object }) => object.selections);
+  const entries = view().entriesOf(subject);
+  if (entries.some(({ object }) => object.requiredNodes)) await reader.readNodes();
+  const selections = entries.flatMap(({ object }) => object.selections);
   await reader.readNamespaces(selections.flatMap(namespacesOf).filter((each) => each !== ALL));
   await reader.readPods(view().suspectNamespaces(subject));
   return view();
@@ -70,10 +70,11 @@ export class ClusterView {
         this.isKnown(selection) && !this.isMetByOtherFile(path, selection) ? [] : start,
       ),
     );
+    const lacksReader = this.stored.unread.some((it) => MONITOR_READERS.includes(it.resource));
     const found = [
-      ...this.checkAcross(entries).filter(
-        (each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)),
-      ),
+      ...this.checkAcross(entries)
+        .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
+        .filter(({ code }) => code !== 'no-prometheus' || !lacksReader),
       ...entries.flatMap((entry) => this.checkChange(entry)),
       ...entries.flatMap(({ object }) => object.stored?.findings ?? []),
     ];

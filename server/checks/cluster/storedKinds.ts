@@ -43,7 +43,19 @@ const BUILT_IN: readonly StoredKind[] = [
   { resource: 'horizontalpodautoscalers.autoscaling' },
 ];
 
+const ofMonitoring = (plural: string): string => `${plural}.monitoring.coreos.com`;
+
+/** The kinds whose objects may pick up a monitor or a rule. */
+export const MONITOR_READERS: readonly string[] = [
+  ...['prometheuses', 'prometheusagents', 'thanosrulers'].map(ofMonitoring),
+  'vmagents.operator.victoriametrics.com',
+  'vmalerts.operator.victoriametrics.com',
+  'opentelemetrycollectors.opentelemetry.io',
+];
+
 const CUSTOM: readonly StoredKind[] = [
+  ...MONITOR_READERS.map((resource) => ({ resource, isEverywhere: true })),
+  ...['probes', 'scrapeconfigs', 'prometheusrules'].map((it) => ({ resource: ofMonitoring(it) })),
   ...['rollouts.argoproj.io', 'deploymentconfigs.apps.openshift.io'].map(workload),
 ];
 

@@ -32,9 +32,10 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
     .filter((server) => server.object.monitoring?.selects?.has(object.kind))
     .map((server) => findMiss(search, owner, server));
   if (!misses.every((miss) => miss !== undefined)) return [];
-  // A server in files that are not applied with this one may be an example.
+  // A server without a name, or in files that are not applied with this one, may be an example.
   const counts = ({ server }: Miss): boolean =>
-    [object, server.object].some(storedName) || search.distance(server) < Distance.far;
+    server.object.name !== undefined &&
+    ([object, server.object].some(storedName) || search.distance(server) < Distance.far);
   const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
   if (nearest === undefined || mayHaveOtherReader(search, object)) return [];
   const { server, isOutside } = nearest;

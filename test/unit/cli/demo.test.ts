@@ -28,3 +28,11 @@ it('demo answers a list that arrives during seeding from the seeded cluster', as
     await serving;
   }
 });
+
+it('demo has two Services that select no Pod, and no other warning', async () => {
+  const { context, rows } = keptContext();
+  const argv = ['demo', '--pods=600', '--', 'lint', '--live', '-A', '-ojson'];
+  expect(await runApp(argv, context, '0')).toBe(0);
+  const { findings } = JSON.parse(rows.join('')) as { findings: { code: string }[] };
+  expect(findings.map(({ code }) => code)).toEqual(['selects-no-pod', 'selects-no-pod']);
+});

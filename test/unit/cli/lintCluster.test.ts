@@ -139,6 +139,33 @@ describe('the stored objects', () => {
     },
   );
 
+  it('are compared with the Prometheus of any namespace, if all that may read a rule are known', async () => {
+    const ruleSelector = { matchLabels: { release: 'tower' } };
+    const stored = [
+      object(
+        'monitoring.coreos.com/v1 Prometheus',
+        'main',
+        { ruleSelector, ruleNamespaceSelector: {} },
+        { namespace: 'default' },
+      ),
+      object('monitoring.coreos.com/v1 ThanosRuler', 'idle', { replicas: 1 }),
+      object('monitoring.coreos.com/v1 PrometheusRule', 'alerts', { groups: [] }),
+    ];
+    expect((await lint(stored)).findings.map(({ message }) => message)).toEqual([
+      expect.stringContaining('Prometheus default/main asks for release=tower'),
+    ]);
+    expect((await lint(stored, { failures: { thanosrulers: 403 } })).codes).toEqual([]);
+  });
+
+  it('cause a list of Nodes only if one of them asks for a Node', async () => {
+    const node = { ...namespace('hand', { pool: 'worker' }), kind: 'Node' };
+    const spec = { template: { spec: { nodeSelector: { pool: 'wroker' }, containers: [] } } };
+    expect((await lint([node, object('batch/v1 Job', 'once', spec)])).codes).toEqual([
+      'selects-no-node',
+    ]);
+    expect((await lint([node, cart])).lists).not.toContain('/nodes');
+  });
+
   it('get no warning about a miss in a namespace with too many Pods', async () => {
     const pods = Array.from({ length: CLUSTER_LIMITS.pods + 1 }, (_, i) => pod(`p${i}`, {}));
     const { codes, report } = await lint([cart, ...pods, service('cart', { app: 'catr' })]);

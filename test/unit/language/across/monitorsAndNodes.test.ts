@@ -87,6 +87,7 @@ describe('a monitor that no Prometheus selects', () => {
 
   it.each<[string, Files | string]>([
     ['there is no Prometheus', monitor()],
+    ['the Prometheus is a snippet', monitoring('Prometheus', '', 'replicas: 1') + monitor()],
     ['a ThanosRuler reads no monitors', prometheus('', 'main', 'ThanosRuler') + monitor()],
     ['another Prometheus selects it', MAIN + prometheus(wants(''), 'all') + monitor()],
     [

@@ -101,9 +101,7 @@ it('offers other ways to write a selector of a dump', () => {
     spec: { selector: { matchExpressions: [{ key: 'app', operator: 'In', values: ['kiln'] }] } },
   };
   const titles = (text: string): string[] =>
-    new ManifestFile(text)
-      .codeActionsAt(text.indexOf('matchExpressions'))
-      .map(({ title }) => title);
+    new ManifestFile(text).codeActionsAt(text.indexOf('key: app')).map(({ title }) => title);
   expect(titles(asYaml(budget))).not.toEqual([]);
   expect(titles(asYaml(list([pod('a'), budget])))).toEqual(titles(asYaml(budget)));
 });
