@@ -4,7 +4,7 @@ import { Etcd3 } from 'etcd3';
 import type { Cluster } from './setup';
 
 export async function compactAndSave(
-  { etcdUrl, certificates }: Cluster,
+  { etcdUrl, certificates }: Pick<Cluster, 'etcdUrl' | 'certificates'>,
   revision: number,
   file: string,
 ): Promise<void> {

@@ -7,7 +7,14 @@ import type { ClusterReport, PlacedDiagnostic } from '../../server/cli/lint/repo
 import { runCommand } from '../cli/inProcess';
 import { etcdList } from '../cluster/etcdList';
 import { compactAndSave } from '../cluster/snapshot';
-import { budget, deployment, namespace, object, service, type KubeJson } from '../support/fakeCluster';
+import {
+  budget,
+  deployment,
+  namespace,
+  object,
+  service,
+  type KubeJson,
+} from '../support/fakeCluster';
 import { soon } from './installedApp';
 import { listItems, liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
 
@@ -62,15 +69,15 @@ const SHOP = [
   deployment('cart', { app: 'cart' }, { tier: 'web' }),
   deployment('till', { app: 'till' }),
   { ...asleep, spec: { ...(asleep['spec'] as object), replicas: 0 } },
-  barePod('db-1', { cluster: 'db', role: 'primary' }),
+  barePod('db-1', { cluster: 'ledger', role: 'primary' }),
   service('asleep', { app: 'asleep' }),
   service('front', { tier: 'web' }),
-  service('db-rw', { cluster: 'db', role: 'primary' }),
-  service('db-ro', { cluster: 'db', role: 'replica' }),
+  service('db-rw', { cluster: 'ledger', role: 'primary' }),
+  service('db-ro', { cluster: 'ledger', role: 'replica' }),
   service('cart', { app: 'catr' }),
   service('till', { app: 'till', active: 'true' }),
   service('till-pinned', { app: 'till', 'pod-template-hash': 'gone' }),
-  service('db', { cluster: 'bd' }),
+  service('db', { cluster: 'ledgre' }),
   budget('cart', { app: 'cart' }),
   budget('till', { app: 'till', part: 'api' }),
 ];
@@ -86,14 +93,16 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
   /** Reads with the role of SECURITY.md, which may only list. */
   async function lint(...args: string[]): Promise<Report> {
     const connection = ['--kubeconfig', cluster.env.KUBECONFIG, '--context=reader'];
-    return JSON.parse((await runCommand(['lint', '-ojson', ...connection, ...args])).stdout) as Report;
+    return JSON.parse(
+      (await runCommand(['lint', '-ojson', ...connection, ...args])).stdout,
+    ) as Report;
   }
 
   async function servicesWithPods(): Promise<string[]> {
-    const slices = await listItems<{ metadata: { labels: Record<string, string> }; endpoints?: unknown[] }>(
-      cluster.api,
-      '/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices',
-    );
+    const slices = await listItems<{
+      metadata: { labels: Record<string, string> };
+      endpoints?: unknown[];
+    }>(cluster.api, '/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices');
     return slices
       .filter(({ endpoints }) => endpoints?.length)
       .map(({ metadata }) => metadata.labels['kubernetes.io/service-name']!)
@@ -173,7 +182,8 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
       const saved = await runCommand(['lint', '-ojson', '--snapshot', snapshot, ...args]);
       const expected = said(await lint(...args));
       expect(expected.length).toBeGreaterThan(1);
-      for (const { stdout } of [live, saved]) expect(said(JSON.parse(stdout) as Report)).toEqual(expected);
+      for (const { stdout } of [live, saved])
+        expect(said(JSON.parse(stdout) as Report)).toEqual(expected);
       // A snapshot may be of another cluster or time.
       expect([live.code, saved.code]).toEqual([args.length === 1 ? 1 : 0, 0]);
     }

@@ -1,8 +1,14 @@
-/** `lint --helm` compares a release with the cluster. */
-import { expect, it } from 'vitest';
+/** `lint --helm` and the editor compare a release with the cluster. */
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
+import { useServer } from '../lsp/client';
 import { deployment, namespace, service, startFakeCluster } from '../support/fakeCluster';
-import { METADATA } from './charts';
+import { below, METADATA } from './charts';
 import { describeHelm, folderWith, lintHelm } from './support';
+
+const server = useServer();
 
 const CHART = {
   'Chart.yaml': METADATA,
@@ -59,5 +65,34 @@ describeHelm('a chart and a cluster', (helm) => {
     const { found, stderr } = await lint('--set=selectTier=true');
     expect(found).toEqual([]);
     expect(stderr).toContain('add --helm --release NAME');
+  });
+
+  it('are compared in the editor if the project file names the release', async () => {
+    const { kubeconfig } = await startFakeCluster(STORED);
+    vi.stubEnv('KUBECONFIG', kubeconfig).stubEnv('PATH', dirname(helm));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const root = folderWith({
+      ...below('cart', { ...CHART, 'values.yaml': 'tier: web\nselectTier: true\n' }),
+      '.etcd-list.yaml': 'charts:\n  cart: { release: blue, namespace: default }\n',
+    });
+    const client = await server.start({ initialize: false });
+    const uri = pathToFileURL(join(root, 'cart/templates/deployment.yaml')).href;
+    let shown: unknown[] = [];
+    client.rpc.onRequest('client/registerCapability', () => null);
+    client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: pathToFileURL(root).href }]);
+    client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
+      if (p.uri === uri) shown = p.diagnostics.map(({ code }) => code);
+    });
+    await client.rpc.sendRequest('initialize', {
+      processId: null,
+      rootUri: null,
+      capabilities: { workspace: { workspaceFolders: true } },
+      initializationOptions: { trusted: true },
+    });
+    await client.request('etcdList/connectContext', { context: 'prod' });
+    const text = CHART['templates/deployment.yaml'];
+    const textDocument = { uri, languageId: 'helm', version: 1, text };
+    await client.notify('textDocument/didOpen', { textDocument });
+    await expect.poll(() => shown, { timeout: 120_000 }).toEqual(['immutable-selector']);
   });
 });

@@ -79,7 +79,9 @@ export class AnalysisCache {
   ): Promise<DocumentAnalysis> {
     const known = this.objects.knownAt(place);
     if (view !== undefined) known.onNeedsOthers?.();
-    const cluster = view?.findingsOf(place.path);
+    // The findings of a render have no place in a text that has changed since.
+    const isOutdated = rendered === undefined && this.charts?.applied.has(place.path) === true;
+    const cluster = isOutdated ? undefined : view?.findingsOf(place.path);
     // A code lens shows the note of a template.
     const template = rendered && { ...rendered, note: undefined };
     const checked = await checkFile(alone, { ...known, rendered: template, cluster });

@@ -46,6 +46,8 @@ export class OpenCharts {
   private readonly charts = new Map<string, OpenChart>();
   /** One chart at a time. */
   private queue = Promise.resolve();
+  /** By path, the templates of the charts whose release is known. Replaced after each render. */
+  applied: ReadonlyMap<string, CheckedTemplate> = new Map();
 
   constructor(private readonly parts: ChartParts) {}
 
@@ -163,6 +165,8 @@ export class OpenCharts {
     );
     open.result = result;
     if (result?.failure === undefined) open.labels = result && indexOfLabels(chart, result);
+    const all = [...this.charts.values()].flatMap((each) => [...(each.result?.templates ?? [])]);
+    this.applied = new Map(all.filter(([, { applied }]) => applied));
     this.parts.checked(this.urisOf(chart, paths), paths);
   }
 

@@ -6,10 +6,12 @@ import { namespacesOf } from '../../checks/cluster/appliedIndex';
 import { ClusterView, readCluster } from '../../checks/cluster/clusterView';
 import type { StoredObjects } from '../../checks/cluster/storedObjects';
 import { localPath } from '../../common/localPath';
+import { isTemplate } from '../../helm/find';
 import { nameStem, type ObjectIndex } from '../../language/across/objectIndex';
 import type { Overlays } from '../../language/across/overlays';
 import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
 import type { LabelStore } from '../labelIndexes/labelStore';
+import type { OpenCharts } from './openCharts';
 import type { WorkspaceObjects } from './workspaceObjects';
 
 export class OpenCluster {
@@ -17,11 +19,15 @@ export class OpenCluster {
   private readonly paths = new Set<string>();
   /** Set if kustomizations outside the workspace may build an open file. */
   private overlays: Overlays | undefined;
-  private latest: { readonly version: string; readonly view: ClusterView } | undefined;
+  private latest:
+    { readonly version: string; readonly rendered: object; readonly view: ClusterView } | undefined;
+  /** The open templates whose read waits for Helm. */
+  private readonly unrendered = new Set<string>();
 
   constructor(
     readonly store: LabelStore,
     private readonly objects: WorkspaceObjects,
+    private readonly charts: Pick<OpenCharts, 'applied'>,
   ) {}
 
   /** For objects that name none. Without a context, nobody has said where they go. */
@@ -57,7 +63,9 @@ export class OpenCluster {
     const { index } = this.objects;
     if (path === undefined) return;
     this.paths.add(path);
-    if (!index.summaryOf(path)?.objects.length) return;
+    const isRendered = this.charts.applied.has(path);
+    if (!isRendered && isTemplate(path)) this.unrendered.add(uri);
+    if (!isRendered && !index.summaryOf(path)?.objects.length) return;
     const { kustomize } = this.objects.knownAt({ index, path });
     const near = await kustomize?.overlaysNear([...this.paths], index);
     this.overlays = near === index.overlays ? undefined : near;
@@ -74,7 +82,15 @@ export class OpenCluster {
     });
   }
 
+  /** Call it after a render. Only a template's first causes a read: later ones follow edits. */
+  rendered(): void {
+    for (const uri of this.unrendered)
+      if (this.charts.applied.has(localPath(uri) ?? '') && this.unrendered.delete(uri))
+        void this.read(uri);
+  }
+
   close(uri: string): void {
+    this.unrendered.delete(uri);
     this.paths.delete(localPath(uri) ?? '');
   }
 
@@ -84,15 +100,25 @@ export class OpenCluster {
     if (stored === undefined) this.latest = undefined;
     if (stored === undefined || !this.paths.has(path) || !this.objects.isComplete) return undefined;
     const version = [this.objects.index.version, stored.version, ...this.paths].join();
-    if (this.latest?.version !== version || this.latest.view.stored !== stored)
-      this.latest = { version, view: new ClusterView(stored, this.filesFor(stored)) };
+    const rendered = this.charts.applied;
+    if (
+      this.latest?.version !== version ||
+      this.latest.view.stored !== stored ||
+      this.latest.rendered !== rendered
+    )
+      this.latest = { version, rendered, view: new ClusterView(stored, this.filesFor(stored)) };
     return this.latest.view;
   }
 
   private filesFor(stored: StoredObjects): AppliedFiles {
     const { index } = this.objects;
     const { namespace, overlays = index.overlays } = this;
-    return appliedFiles(index, { namespace, overlays, only: this.relatedFiles(index, stored) });
+    return appliedFiles(index, {
+      namespace,
+      overlays,
+      rendered: this.charts.applied,
+      only: this.relatedFiles(index, stored),
+    });
   }
 
   /**

@@ -182,6 +182,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       return workspaceFolders(port);
     },
     checked: (uris, paths) => {
+      cluster.rendered();
       diagnostics.refresh(uris);
       closed.refresh(paths);
       parts.refresh();
@@ -195,7 +196,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     isOn,
     severities,
   });
-  const cluster = new OpenCluster(stored, objects);
+  const cluster: OpenCluster = new OpenCluster(stored, objects, charts);
   const analyses = new AnalysisCache(worker, objects, charts, cluster);
   const definitionsChanged = (): void => {
     analyses.clear();
