@@ -38,11 +38,15 @@ async function editor(folder: string, trusted = false) {
   const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
   const events: string[] = [];
   const messages = new Map<string, string>();
-  client.rpc.onRequest('client/registerCapability', () => null);
-  client.rpc.onRequest('workspace/workspaceFolders', () => {
-    events.push('search');
-    return [{ uri: 'vscode-vfs://github/a' }, { uri: uriOf('') }];
+  // A search starts with its watchers.
+  client.rpc.onRequest('client/registerCapability', (params: unknown) => {
+    if (JSON.stringify(params).includes('didChangeWatchedFiles')) events.push('search');
+    return null;
   });
+  client.rpc.onRequest('workspace/workspaceFolders', () => [
+    { uri: 'vscode-vfs://github/a' },
+    { uri: uriOf('') },
+  ]);
   client.rpc.onNotification(
     'textDocument/publishDiagnostics',
     (params: PublishDiagnosticsParams) => {
@@ -105,8 +109,8 @@ it('follows the kustomization that names an open file as a patch', async () => {
 it('searches after the first field selector is checked, and follows changes', async () => {
   const folder = workspace({ 'crds/widget.yaml': 'color' });
   const { events, open, changed, shows } = await editor(folder);
-  await open('pod.yaml', 'apiVersion: v1\nkind: Pod\n');
-  await shows('pod.yaml', NONE);
+  await open('notes.yaml', 'title: Notes\n');
+  await shows('notes.yaml', NONE);
   await open('ci.yaml', `script: ${COMMAND}`);
   await shows('ci.yaml', /selectableFields.*spec\.color/);
   expect(events.slice(0, 3)).toEqual(['diagnostics', 'diagnostics', 'search']);
