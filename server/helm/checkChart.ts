@@ -44,6 +44,7 @@ import {
   type Key,
   type Template,
 } from './template';
+import { digestInLabel, missesOnceRenamed, RENAME, valueProbes } from './valueProbes';
 
 /** Renders with a label in `podLabels`: for the defaults, and for the first switches. */
 const MAX_PROBES = 2;
@@ -99,6 +100,8 @@ class ChartCheck {
   private readonly results = new Map<Template, Result[]>();
   /** The warning for each template that fails with a switch. */
   private readonly broken = new Map<Template, Finding>();
+  /** What only another name or a digest breaks. */
+  private readonly fragile = new Map<Template, Finding[]>();
   private readonly analyses = new Map<string, DocumentAnalysis>();
   /** The values that the chart's calls of `fail` ask for. */
   private demands: readonly Guard[] = [];
@@ -128,18 +131,20 @@ class ChartCheck {
     this.demands = templates.flatMap((each) =>
       partsOf(chart, each).flatMap((part) => reader.demandsOf(each, part.values)),
     );
-    const sets: Guard[][] = [[]];
+    const defaults: Guard[] = [];
+    const sets = [defaults];
     const probed: Result[] = [];
-    await this.add([]);
+    await this.add(defaults);
     // Our own switches may stop Helm too, which is no fault of the chart.
     const stopped = new Map(renderer.stopped);
-    while (sets.length < CHART_LIMITS.renders - MAX_PROBES) {
+    while (sets.length < CHART_LIMITS.renders - MAX_PROBES - 1) {
       const waiting = all.filter((guard) => !this.isRendered(guard));
       const guards = nextGuards(waiting, sets.flat());
       if (guards.length === 0) break;
       sets.push(guards);
       if (!(await this.add(guards).then(() => true, ignoreChartError))) break;
     }
+    await this.tryValues(sets.slice(0, 2));
     const probes = podLabelProbes(chart, templates);
     for (const guards of probes.length > 0 ? sets.slice(0, MAX_PROBES) : [])
       probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
@@ -213,6 +218,27 @@ class ChartCheck {
     );
   }
 
+  /** One more render, with the last of these sets of switches that Helm has rendered as it is. */
+  private async tryValues(sets: readonly (readonly Guard[])[]): Promise<void> {
+    const all = [...this.results.values()].flat();
+    const isSound = (set: readonly Guard[]): boolean =>
+      !set.some(hasMadeUpFields) && all.some((each) => each.guards === set);
+    const guards = sets.findLast(isSound);
+    const probes = valueProbes(this.chart, this.templates, all);
+    if (guards === undefined || probes.length === 0) return;
+    let digest: Finding | undefined;
+    for (const after of (await this.check(guards, probes, true).catch(ignoreChartError)) ?? []) {
+      const { template } = after.output;
+      const earlier = this.results.get(template) ?? [];
+      const before = earlier.find((each) => each.guards === guards);
+      if (before === undefined || !this.chart.own.has(template.name)) continue;
+      const found = probes.includes(RENAME) ? missesOnceRenamed(before, after, earlier) : [];
+      // One helper usually writes the label for all templates.
+      if (digest === undefined && (digest = digestInLabel(after, probes))) found.push(digest);
+      this.fragile.set(template, found);
+    }
+  }
+
   /** A warning for each template that has just failed, although only switches of values.yaml were set. */
   private failures(all: readonly Result[], guards: readonly Guard[]): Map<Template, Finding> {
     const { chart, renderer } = this;
@@ -241,10 +267,15 @@ class ChartCheck {
     return found;
   }
 
-  private async check(guards: readonly Guard[], probes: readonly Switch[] = []): Promise<Result[]> {
+  private async check(
+    guards: readonly Guard[],
+    probes: readonly Switch[] = [],
+    isOnce = false,
+  ): Promise<Result[]> {
     const switches = guards.flatMap((guard) => guard.switches);
     const analyses = new Map<Output, DocumentAnalysis>();
-    const rendered = await this.renderer.render(valuesFile([...switches, ...probes]));
+    const file = valuesFile([...switches, ...probes]);
+    const rendered = await (isOnce ? this.renderer.renderOnce(file) : this.renderer.render(file));
     for (const [name, printed] of rendered) {
       const id = this.templates.findIndex((each) => each.name === name);
       const output = new Output(this.templates[id] ?? parseTemplate(name, ''), id, printed);
@@ -327,7 +358,10 @@ class ChartCheck {
       .filter(({ code }) => code === 'pod-labels-in-selector');
     const broken = this.broken.get(template);
     const diagnostics = firstOfEach(
-      [...all.flatMap((each) => each.diagnostics), ...ofProbes].concat(broken ?? []),
+      [...all.flatMap((each) => each.diagnostics), ...ofProbes].concat(
+        broken ?? [],
+        this.fragile.get(template) ?? [],
+      ),
       placeOf,
     );
     const refused = all.flatMap(({ doubtful = [], isRefused }) => (isRefused ? doubtful : []));
@@ -347,7 +381,10 @@ class ChartCheck {
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
       note,
       summary: first && { objects, editedKeys: [] },
-      applied: stopped.has(template.name) || this.renderer.leftOut.has(template.name) ? undefined : this.appliedOf(all),
+      applied:
+        stopped.has(template.name) || this.renderer.leftOut.has(template.name)
+          ? undefined
+          : this.appliedOf(all),
     };
   }
 

@@ -10,7 +10,7 @@ export const CHART_LIMITS = {
   bytes: 64 * 1024 ** 2,
   ms: 20_000,
   outputBytes: 16 * 1024 ** 2,
-  renders: 7,
+  renders: 8,
   retries: 20,
 };
 

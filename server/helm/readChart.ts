@@ -70,6 +70,10 @@ export class ChartFiles {
     return LIBRARY.test(this.text('Chart.yaml'));
   }
 
+  get name(): string {
+    return this.nameIn('Chart.yaml');
+  }
+
   text(name: string): string {
     return sourceText(this.files.get(name) ?? Buffer.alloc(0));
   }
@@ -124,9 +128,11 @@ export class ChartFiles {
     const found = [...this.files.keys()]
       .filter((file) => file.startsWith(folder))
       .filter((file) => /^charts\/[^/_.][^/]*\/Chart\.yaml$/.test(file.slice(folder.length)));
-    const nameOf = (file: string): string =>
-      /^name:\s*["']?([\w.-]+)/m.exec(this.text(file))?.[1] ?? '';
-    return new Map(found.map((file) => [nameOf(file), `${posix.dirname(file)}/`]));
+    return new Map(found.map((file) => [this.nameIn(file), `${posix.dirname(file)}/`]));
+  }
+
+  private nameIn(file: string): string {
+    return /^name:\s*["']?([\w.-]+)/m.exec(this.text(file))?.[1] ?? '';
   }
 
   /** Only this .helmignore counts, not those of the unpacked subcharts. */

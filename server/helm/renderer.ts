@@ -24,6 +24,11 @@ const UNUSUAL_API = /openshift|^[a-z]+\/v\d+(?:alpha|beta)/;
 /** Secrets are never read, and definitions of resources are large and have no selectors. */
 const NOT_NEEDED = /^(?:Secret|CustomResourceDefinition)$/;
 
+/** What a pipeline replaces in values: `%TAG%`, `@TAG@`, `${TAG}`, `#{TAG}#`, or a value in `{{ }}`. */
+const PLACEHOLDER =
+  /(%%?|@@?)[A-Za-z_][\w.-]+\1|[$#]\{\{?[^{}\n]+\}\}?#?|(?<=[:,-] +|\[ *)\{\{(?!-| *(?:if|else|end|range|with)\b)[^{}\n]+\}\}/g;
+const UNREADABLE_VALUES = /cannot load values\.yaml|^failed to parse values-/;
+
 /** Each `required` that fails costs a run. After these, all of them get a default. */
 const MAX_REQUIRED = 6;
 /** Actions that are replaced before their whole template is left out. */
@@ -43,6 +48,7 @@ export class Renderer {
   /** Number of `required` values that we made up. */
   requiredCount = 0;
   private allowsMissing = false;
+  private hasFilledPlaceholders = false;
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcd-list-helm-'));
   private readonly texts = new Map<string, string>();
   private readonly failures: string[] = [];
@@ -104,6 +110,7 @@ export class Renderer {
       this.hasInvalidYaml = result.hasInvalidYaml === true;
       if (error === undefined) return this.split(output);
       if (required !== undefined && this.fillRequired(required)) continue;
+      if (UNREADABLE_VALUES.test(error) && this.fillPlaceholders()) continue;
       this.checkValues(error);
       const isRepaired = this.failures.length < CHART_LIMITS.retries && this.repair(error);
       if (!isRepaired) throw new ChartError(this.shown(error));
@@ -113,9 +120,31 @@ export class Renderer {
   /** Whether the last render has reached a `fail`, so that Helm would refuse its values. */
   async isRefused(): Promise<boolean> {
     if (![...this.texts.values()].some((text) => text.includes(FAIL))) return false;
+    return (await this.runWithFail()).error !== undefined;
+  }
+
+  /** Like `render`, but in one run that repairs nothing. Empty if Helm would refuse the values. */
+  async renderOnce(switches: string): Promise<Map<string, string>> {
+    this.write('switches.json', switches);
+    const { output, error, hasInvalidYaml } = await this.runWithFail();
+    return this.split(error === undefined && !hasInvalidYaml ? output : '');
+  }
+
+  private runWithFail(): ReturnType<typeof runHelm> {
     this.defineFail('{{ fail "" }}');
-    const run = runHelm(this.request, this.args, this.folder);
-    return (await run.finally(() => this.defineFail(''))).error !== undefined;
+    return runHelm(this.request, this.args, this.folder).finally(() => this.defineFail(''));
+  }
+
+  private fillPlaceholders(): boolean {
+    if (this.hasFilledPlaceholders) return false;
+    this.hasFilledPlaceholders = true;
+    const word = this.unknowns.word('the values have a placeholder');
+    const fill = (name: string, text: string): void =>
+      this.write(name, text.replace(PLACEHOLDER, word));
+    for (const name of this.chart.own)
+      if (basename(name) === 'values.yaml') fill(`chart/${name}`, this.chart.text(name));
+    this.request.values?.forEach(({ text }, i) => fill(`values-${i}.yaml`, text));
+    return true;
   }
 
   private checkValues(error: string): void {

@@ -37,7 +37,12 @@ const PASSES_ON =
 
 export function parseValues(text: string): unknown {
   try {
-    const documents = parseAllDocuments(text, { version: '1.1', uniqueKeys: false });
+    // A placeholder in braces would print a warning.
+    const documents = parseAllDocuments(text, {
+      version: '1.1',
+      uniqueKeys: false,
+      logLevel: 'error',
+    });
     return Object.assign({}, ...documents.map((each) => each.toJS() as unknown));
   } catch {
     // Helm says what is wrong with the file.

@@ -205,6 +205,14 @@ export const DIAGNOSTICS = {
     severity: 'information',
     about: 'in a chart, a selector that also matches the Pods of another release',
   },
+  'name-override-miss': {
+    severity: 'warning',
+    about: 'in a chart, a selector that matches nothing once nameOverride is set',
+  },
+  'digest-in-label': {
+    severity: 'information',
+    about: 'in a chart, a label that is invalid once the image tag holds a digest',
+  },
   'template-fails': {
     severity: 'warning',
     about: "in a chart, a template on which Helm fails with one of the chart's own switches",

@@ -304,6 +304,8 @@ export const findings = {
   'scaffold-selector': 'information',
   'pod-labels-in-selector': 'warning',
   'selector-lacks-release': 'information',
+  'name-override-miss': 'warning',
+  'digest-in-label': 'information',
   'template-fails': 'warning',
   'unset-value': 'information',
   'namespace-name-label': 'information',
