@@ -3,7 +3,7 @@
  * the analysis of the file alone, and adds and removes diagnostics by what else is known.
  */
 import { dirname } from 'node:path';
-import { isTemplate } from '../helm/find';
+import { isRenderedFrom } from '../helm/find';
 import type { CheckedTemplate } from '../helm/model';
 import { withRendered } from '../helm/withRendered';
 import type { Builds } from '../language/across/builds';
@@ -52,7 +52,11 @@ export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<
   const { rendered, cluster } = known;
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
-  if (cluster) diagnostics = withCluster(diagnostics, rendered?.applied ? inTemplate(cluster, rendered.applied) : cluster);
+  if (cluster)
+    diagnostics = withCluster(
+      diagnostics,
+      rendered?.applied ? inTemplate(cluster, rendered.applied) : cluster,
+    );
   return { ...built, diagnostics };
 }
 
@@ -62,8 +66,8 @@ export function withComments(
   path: string,
   { diagnostics, omitted }: LimitedDiagnostics,
 ): readonly Diagnostic[] {
-  // A comment in a template may be meant for what only its rendered form shows.
-  return withoutIgnored(text, diagnostics, totalCount(omitted) === 0 && !isTemplate(path));
+  // A comment in a chart may be meant for what only its rendered form shows.
+  return withoutIgnored(text, diagnostics, totalCount(omitted) === 0 && !isRenderedFrom(path));
 }
 
 function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis {

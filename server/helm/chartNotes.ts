@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { nextLineStart } from '../common/sourceText/lines';
 import { diagnostic } from '../language/diagnostics';
-import type { CheckedTemplate, Finding } from './model';
+import { UNRENDERED, type CheckedTemplate, type Finding } from './model';
 import { UNPACKED, type ChartFiles } from './readChart';
 import { isPartial, type Template } from './template';
 
@@ -23,8 +23,7 @@ export function otherFiles(
   const result = (path: string, diagnostics: readonly Finding[]): [string, CheckedTemplate] => {
     const text = chart.textAt(path);
     const judged = [{ start: 0, end: text.length }];
-    const empty = { selectors: [], hiddenSelectors: 0, note: undefined, summary: undefined };
-    return [path, { ...empty, text, diagnostics, judged }];
+    return [path, { ...UNRENDERED, text, diagnostics, judged }];
   };
   const notes: string[] = [];
   if (chart.missing.length > 0)

@@ -19,6 +19,7 @@ import {
   failedChart,
   type Finding,
 } from './model';
+import { Origins } from './origins';
 import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
 import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
@@ -318,6 +319,7 @@ class ChartCheck {
         (guards.length > 0 && unprinted.some(({ kind }) => mayBe(kind, target))),
       asUnset: (found, key, { template }) =>
         unsetValue(found, key, [template, ...this.templates], this.chart),
+      origins: new Origins(this.chart, this.request),
       missing: this.chart.missing,
       switchesFor: (paths, namesAll) => this.describe(guards, paths, namesAll),
     });

@@ -1,6 +1,7 @@
 /** Runs the checks of plain manifests on one render of a chart, and places the results in its templates. */
 import { join } from 'node:path';
-import { LineIndex } from '../common/sourceText/lines';
+import { lineStart, LineIndex } from '../common/sourceText/lines';
+import { contains } from '../common/sourceText/span';
 import { findSelected, withChecksAcross } from '../language/across/checkAcross';
 import { nameStem, ObjectIndex } from '../language/across/objectIndex';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
@@ -14,8 +15,16 @@ import {
   type ObjectSummary,
   type Target,
 } from '../language/manifest/summary';
+import { isSlip, misspelledLabel } from '../language/selectors/typos';
 import { checkChartRules } from './chartRules';
-import { RELEASE, type AppliedTemplate, type CheckedTemplate, type Finding } from './model';
+import {
+  RELEASE,
+  type AppliedTemplate,
+  type CheckedTemplate,
+  type Finding,
+  type Origin,
+} from './model';
+import type { Origins } from './origins';
 import { blockOf, type Output } from './output';
 import { placeOfEntry } from '../language/across/places';
 
@@ -30,6 +39,7 @@ export interface Render {
   readonly mayBeAbsent: (target: Target) => boolean;
   /** Turns the warning about a label without a value into a remark, if the user is meant to set it. */
   readonly asUnset: (found: Finding, key: string, output: Output) => Finding | undefined;
+  readonly origins: Origins;
   /** The names of the dependencies that are missing. */
   readonly missing: readonly string[];
   /** The switches of this render, first those of the templates at these paths. */
@@ -49,6 +59,9 @@ const RELEASE_NAME = new RegExp(
   String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d| (?:not)?in \())`,
   'g',
 );
+
+/** Errors that do not depend on the place where their word is printed. */
+const ABOUT_ONE_WORD = /^(?:label-key|label-value|not-a-string|operator)$/;
 
 /** Such output gets a note in place of an error: our own changes may be the cause. */
 export const isUnread = ({ code }: Diagnostic): boolean => ruleOf(code).isUnread === true;
@@ -89,7 +102,8 @@ export class RenderChecker {
       .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
       .filter((each) => !this.isForDependency(each, output, alone))
       .map((each) => {
-        const placed = this.placed(each, output, alone);
+        const origin = this.originOf(each, output, alone);
+        const placed = { ...this.placed(each, output, alone), origin };
         const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
         return key === undefined ? placed : (this.render.asUnset(placed, key, output) ?? placed);
       });
@@ -128,6 +142,39 @@ export class RenderChecker {
         ? labels.includes(name)
         : text.slice(start, end).includes(`.Values.${name}.`),
     );
+  }
+
+  private originOf(found: Diagnostic, output: Output, alone: DocumentAnalysis): Origin | undefined {
+    const { code, span } = found;
+    const { origins } = this.render;
+    if (ruleOf(code).misses || code === 'template-labels') {
+      const [wanted, present] = this.spellings(found, output, alone) ?? ['', ''];
+      return isSlip(wanted, present) ? origins.ofTypo(wanted, present) : undefined;
+    }
+    if (!ABOUT_ONE_WORD.test(code) || output.literal(span)) return undefined;
+    const word = output.text.slice(span.start, span.end).replace(/^["']|["']$/g, '');
+    // A number needs its quotes where it is printed, and not where it is set.
+    const ofWord = code === 'not-a-string' ? undefined : origins.ofWord(word);
+    if (ofWord || output.hasOwnKey(span.start)) return ofWord;
+    return origins.ofLine(
+      output.text.slice(lineStart(output.text, span.start), span.end + 2),
+      word,
+    );
+  }
+
+  /** The key or value that a selector asks for, and the similar one of the object that it misses. */
+  private spellings(
+    { span, related }: Diagnostic,
+    output: Output,
+    { selectors }: DocumentAnalysis,
+  ): readonly [string, string] | undefined {
+    const own = this.index.summaryOf(this.pathOf(output));
+    const missed = related?.[0] ? this.objectAt(related[0]) : ownerAt(own, output, span.start);
+    const requirements = narrowestAt(selectors, span.start)?.requirements;
+    const asked = requirements?.find((each) => contains(each.span, span.start));
+    const label = asked && missed && misspelledLabel(asked, missed);
+    if (!label) return undefined;
+    return label[0] === asked.key ? [asked.values.join(), label[1]] : [asked.key, label[0]];
   }
 
   private objectAt({ path, start }: RelatedPlace): ObjectSummary | undefined {

@@ -40,6 +40,10 @@ export function isTemplate(path: string): boolean {
   return chart !== undefined && isBelow(join(chart, 'templates'), path);
 }
 
+/** Whether an absolute path is a template or the values.yaml of a chart. */
+export const isRenderedFrom = (path: string): boolean =>
+  isTemplate(path) || (basename(path) === 'values.yaml' && isChart(dirname(path)));
+
 /** A subchart is rendered with its parent's values, unless the checked `folders` leave out the parent. */
 export function chartToRender(path: string, folders: readonly string[] = []): string | undefined {
   const chart = findChart(path);

@@ -56,12 +56,27 @@ export interface RenderedSelector {
   readonly switches: string;
 }
 
-/** `switches` is such as `metrics.enabled=true`, if the defaults do not show it. */
-export type Finding = Diagnostic & { readonly switches?: string };
+/** The word in a helpers' file or a values.yaml that causes a finding. */
+export interface Origin {
+  readonly path: string;
+  /** That of the whole file. */
+  readonly text: string;
+  readonly span: Span;
+}
+
+export interface Finding extends Diagnostic {
+  /** Such as `metrics.enabled=true`, if the defaults do not show it. */
+  readonly switches?: string;
+  readonly origin?: Origin | undefined;
+}
 
 export interface CheckedTemplate {
   readonly text: string;
   readonly diagnostics: readonly Finding[];
+  /** The findings that are shown at their origins instead. */
+  readonly moved?: readonly Finding[];
+  /** It is no template, but the origin of its `diagnostics`. */
+  readonly isOrigin?: true;
   readonly selectors: readonly RenderedSelector[];
   /** The parts of the text for which Helm's output overrules the check of the text itself. */
   readonly judged: readonly Span[];
@@ -74,6 +89,15 @@ export interface CheckedTemplate {
   /** Only if the release's name and namespace are known. */
   readonly applied?: AppliedTemplate | undefined;
 }
+
+/** For a file of a chart that prints nothing itself. */
+export const UNRENDERED = {
+  selectors: [],
+  judged: [],
+  hiddenSelectors: 0,
+  note: undefined,
+  summary: undefined,
+} as const;
 
 /** What `helm upgrade` would apply: the render with the user's values, and none of our switches. */
 export interface AppliedTemplate {

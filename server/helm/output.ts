@@ -91,6 +91,11 @@ export class Output {
     return isSame ? { start: start + shift, end: end + shift } : undefined;
   }
 
+  /** Whether the template itself has written the key of this line. */
+  hasOwnKey(offset: number): boolean {
+    return (this.markBefore(offset)?.at ?? -1) >= lineStart(this.text, offset);
+  }
+
   /** The key of this line in the template, or else the nearest one that it is nested in. */
   nearestKey(offset: number): Span {
     for (const line of this.parents(offset)) {

@@ -8,8 +8,9 @@ const UNPROVEN = 'Invalid as written, but Helm did not render this part.';
 /** The diagnostics of a template's output, and those of its own text that the output does not refute. */
 export function withRendered(
   own: readonly Diagnostic[],
-  { diagnostics, selectors, judged, text }: CheckedTemplate,
+  { diagnostics, selectors, judged, text, isOrigin }: CheckedTemplate,
 ): Diagnostic[] {
+  if (isOrigin) return withMovedHere(own, diagnostics);
   const isSame = (written: Diagnostic, { code, span, anchor = span }: Finding): boolean => {
     const around = selectors.find((each) => each.anchor.start === anchor.start)?.span ?? span;
     return (
@@ -32,6 +33,19 @@ export function withRendered(
   const added = diagnostics
     .filter((found) => !own.some((each) => isSame(each, found)))
     .map(({ switches, ...found }) => worded(found, switches));
+  return sortByPosition([...kept, ...added]);
+}
+
+/** The text of a helper or a value may show the same fault. Then it gives the fixes. */
+function withMovedHere(own: readonly Diagnostic[], moved: readonly Finding[]): Diagnostic[] {
+  const replaces = (found: Finding, written: Diagnostic): boolean =>
+    contains(written.span, found.span.start) &&
+    (written.code === found.code || written.code === 'probably-invalid');
+  const added = moved.map((found) => {
+    const fixes = own.find((each) => replaces(found, each))?.fixes ?? [];
+    return worded({ ...found, fixes }, found.switches);
+  });
+  const kept = own.filter((each) => !moved.some((found) => replaces(found, each)));
   return sortByPosition([...kept, ...added]);
 }
 

@@ -161,6 +161,27 @@ describeHelm('the language server', (helm) => {
     await code.marks().toEqual([]);
   });
 
+  it('marks an invalid key in a helper while it is typed, and nothing else', async () => {
+    const code = await start(ovenWith({}));
+    const helpers = 'templates/_helpers.tpl';
+    await code.open(helpers);
+    await code.type(helpers, HELPERS.replace('app:', 'my app:'));
+    await code.marks(helpers).toEqual(['3 label-key']);
+    expect(code.problems()).toEqual(['oven/templates/_helpers.tpl label-key']);
+    await code.type(helpers, HELPERS);
+    await code.marks(helpers).toEqual([]);
+  });
+
+  it('marks a closed value, or else the template if closed files show no marks', async () => {
+    const code = await start(ovenWith({ ...BY_VALUE, 'values.yaml': 'app: ovne' }));
+    await code.open(SERVICE);
+    await code.marks('values.yaml').toEqual(['1 selects-no-pod']);
+    await code.marks().toEqual([]);
+    await code.client.notify('etcdList/settings', { 'diagnostics.closedFiles': false });
+    await code.marks().toEqual(MARKED);
+    await code.marks('values.yaml').toEqual([]);
+  });
+
   it('reads a values file in UTF-16', async () => {
     const root = ovenWith({ ...BY_VALUE, 'prod.yaml': Buffer.from('\ufeffapp: stove', 'utf16le') });
     const code = await start(root, { 'helm.valuesFiles': ['prod.yaml'] });
@@ -206,7 +227,7 @@ describeHelm('the language server', (helm) => {
   it("marks a subchart that its parent's values break", async () => {
     const parent = {
       'Chart.yaml': METADATA.replace('oven', 'kitchen'),
-      'values.yaml': 'oven: { app: ovne }',
+      'values.yaml': 'oven: { app: stove }',
     };
     const root = folderWith({ ...parent, ...below('charts/oven', { ...OVEN, ...BY_VALUE }) });
     vi.stubEnv('PATH', dirname(helm));

@@ -370,10 +370,10 @@ describeHelm('lint --helm', (helm) => {
   });
 
   it.each([
-    ['oven: { app: ovne }', '', [], MISSED],
+    ['oven: { app: stove }', '', [], MISSED],
     ['', '', ['--set=oven.app=ovne'], MISSED],
     ['', '', ['--set=app=ovne'], []],
-    ['hot: { app: ovne, enabled: false }', 'alias: hot, condition: hot.enabled', [], MISSED],
+    ['hot: { app: stove, enabled: false }', 'alias: hot, condition: hot.enabled', [], MISSED],
   ])(
     'renders a subchart with the values %j of its parent, %j and %j',
     async (values, use, args, found) => {

@@ -1,7 +1,9 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
-import { basename, isAbsolute, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
+import { isBelow } from '../../common/localPath';
+import { atOrigins } from '../../helm/atOrigins';
 import { checkRelease } from '../../helm/checkRelease';
 import { chartToRender, findHelm, isTemplate, rootOf } from '../../helm/find';
 import { ChartError, type CheckedTemplate } from '../../helm/model';
@@ -54,6 +56,10 @@ export async function lintCharts(
   const templates = new Map<string, CheckedTemplate>();
   const ofContext = await contextNamespace(plan, context);
   const request = { helm, env, set: plan.set, analyze, signal };
+  const reported = folders.map((each) => (basename(each) === 'Chart.yaml' ? dirname(each) : each));
+  const mayMove = (from: string, to: string): boolean =>
+    reported.some((each) => isBelow(each, to)) &&
+    [from, to].every((path) => setups.of(path) !== 'excluded');
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [chart, linted] = next;
@@ -67,11 +73,14 @@ export async function lintCharts(
         root: rootOf(chart, folders),
         // The last values win.
         values: [...shared, ...values],
-        release: { name: plan.release ?? setup?.release.name, namespace: plan.namespace ?? setup?.release.namespace ?? ofContext },
+        release: {
+          name: plan.release ?? setup?.release.name,
+          namespace: plan.namespace ?? setup?.release.namespace ?? ofContext,
+        },
       });
       if (checked.hasWrongValues) throw usageError(checked.failure ?? '');
       charts.set(chart, { ...linted, failure: checked.failure ?? null });
-      for (const [path, each] of checked.templates) templates.set(path, each);
+      for (const [path, each] of atOrigins(checked.templates, mayMove)) templates.set(path, each);
     }
   };
   const length = Math.min(availableParallelism() + 1, MAX_PARALLEL);
@@ -84,9 +93,15 @@ export async function lintCharts(
 }
 
 /** Reads the kubeconfig, and contacts no server. */
-async function contextNamespace({ cluster }: LintPlan, context: Context): Promise<string | undefined> {
+async function contextNamespace(
+  { cluster }: LintPlan,
+  context: Context,
+): Promise<string | undefined> {
   if (cluster?.connection.context === undefined) return undefined;
-  const [{ withSource }, { defaultNamespace }] = [await import('../session'), await import('./cluster')];
+  const [{ withSource }, { defaultNamespace }] = [
+    await import('../session'),
+    await import('./cluster'),
+  ];
   return withSource(cluster.connection, context, (source) => defaultNamespace(source));
 }
 

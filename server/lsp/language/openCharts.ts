@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isBelow, localPath } from '../../common/localPath';
+import { atOrigins } from '../../helm/atOrigins';
 import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../helm/find';
 import { RELEASE, type CheckedChart, type CheckedTemplate, failedChart } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
@@ -19,7 +20,10 @@ const CHART_DELAY_MS = 500;
 
 export interface ChartParts {
   readonly worker: DocumentWorker;
-  readonly settings: () => Pick<Settings, 'helm.enabled' | 'helm.valuesFiles'>;
+  readonly settings: () => Pick<
+    Settings,
+    'helm.enabled' | 'helm.valuesFiles' | 'diagnostics.closedFiles'
+  >;
   readonly projects: ProjectSettings;
   readonly isTrusted: () => boolean;
   readonly after: After;
@@ -192,7 +196,12 @@ export class OpenCharts {
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     const { env } = process;
     const release = setup?.release;
-    return checkRelease({ helm, env, chart, root, unsaved, values, release, analyze, signal });
+    const request = { helm, env, chart, root, unsaved, values, release, analyze, signal };
+    const checked = await checkRelease(request);
+    const mayMove = (from: string, to: string): boolean =>
+      (this.files.has(to) || this.parts.settings()['diagnostics.closedFiles']) &&
+      [from, to].every((path) => setups.of(path) !== 'excluded');
+    return { ...checked, templates: atOrigins(checked.templates, mayMove) };
   }
 
   /** The worker limits the time and memory that a chart's output may take. */
