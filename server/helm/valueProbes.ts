@@ -10,7 +10,7 @@ import type { Template } from './template';
 export const RENAME: Switch = { path: 'nameOverride', value: 'other', isChange: true };
 const DIGEST = `sha256:${'0'.repeat(64)}`;
 const IMAGE_TAG = /\.Values\.((?:\w+\.){0,9}\w{0,20}[iI]mage\.?[tT]ag)\b/;
-const RENAMED = `This selector matches nothing once ${RENAME.path} is set, since only one side follows that value. Write the name in the same way here and in the labels that it selects.`;
+const RENAMED = `This selector matches nothing once ${RENAME.path} is set, since only one side follows that value. Write the name here exactly as the selected labels do, and leave those as they are.`;
 
 /** Only the values that may break this chart: a render takes time. */
 export function valueProbes(
