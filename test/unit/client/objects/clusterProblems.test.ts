@@ -1,0 +1,82 @@
+import { beforeEach, expect, it, vi } from 'vitest';
+import { Emitter } from '../../../../client/common/emitter';
+import type { LspCaller } from '../../../../client/lsp/lspClient';
+import { ClusterProblems } from '../../../../client/objects/clusterProblems';
+import type { StatusStore } from '../../../../client/status/statusStore';
+
+const vscode = vi.hoisted(() => ({
+  shown: new Map<string, unknown[]>(),
+  showInformationMessage: vi.fn<(text: string) => Promise<undefined>>(),
+  showWarningMessage: vi.fn<(text: string) => Promise<string | undefined>>(),
+  showQuickPick: vi.fn<(choices: string[]) => Promise<string | undefined>>(),
+}));
+
+vi.mock('vscode', () => ({
+  commands: { executeCommand: () => undefined },
+  Diagnostic: Object,
+  DiagnosticSeverity: {},
+  Location: Object,
+  Range: Object,
+  Uri: { parse: String },
+  languages: { createDiagnosticCollection: () => vscode.shown },
+  window: vscode,
+}));
+
+const CHECKED = {
+  objects: 3,
+  problems: [{ uri: 'etcd-list:/a', level: 'warning', code: 'x', message: 'm', related: [] }],
+  notes: ['Not checked: a kind', 'Read 9 objects.'],
+};
+
+beforeEach(() => {
+  vi.resetAllMocks();
+  vscode.shown.clear();
+});
+
+function setup({ isLarge = false, contextNamespace = undefined as string | undefined } = {}) {
+  const requests: unknown[] = [];
+  const request = (_: string, params: { isConfirmed: boolean }) => {
+    requests.push(params);
+    return Promise.resolve(isLarge && !params.isConfirmed ? { toRead: 12_000 } : CHECKED);
+  };
+  const status = { state: 'connected', connectionNumber: 1, contextNamespace };
+  const changed = new Emitter<void>();
+  const store = { status, changed } as unknown as StatusStore;
+  const problems = new ClusterProblems({ request } as unknown as LspCaller, store);
+  return { problems, requests, status, changed };
+}
+
+it('ends with one line, and keeps the problems until another cluster is connected', async () => {
+  const { problems, status, changed } = setup();
+  await problems.check();
+  expect(vscode.showInformationMessage.mock.calls.flat()).toEqual([
+    'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
+  ]);
+  changed.fire();
+  expect([...vscode.shown.keys()]).toEqual(['etcd-list:/a']);
+  status.connectionNumber = 2;
+  changed.fire();
+  expect(vscode.shown.size).toBe(0);
+});
+
+it.each([
+  ['Read', 2, 1],
+  [undefined, 1, 0],
+])('reads a large cluster only if the answer is Read: %s', async (answer, sent, shown) => {
+  vscode.showWarningMessage.mockResolvedValue(answer);
+  const { problems, requests } = setup({ isLarge: true });
+  await problems.check();
+  expect(vscode.showWarningMessage.mock.calls[0]?.[0]).toContain('12,000 objects');
+  expect([requests.length, vscode.shown.size]).toEqual([sent, shown]);
+});
+
+it.each([
+  ['shop', ['shop']],
+  ['All namespaces', ['']],
+  [undefined, []],
+])("offers the context's namespace, and follows the choice %s", async (choice, namespaces) => {
+  vscode.showQuickPick.mockResolvedValue(choice);
+  const { problems, requests } = setup({ contextNamespace: 'shop' });
+  await problems.check();
+  expect(requests).toEqual(namespaces.map((namespace) => ({ namespace, isConfirmed: false })));
+});
