@@ -407,6 +407,8 @@ describe('an untrusted workspace', () => {
     'etcdList/hoverToken': { line: 'x', character: 0 },
   };
   const networked: readonly LspRequest[] = [
+    'etcdList/checkCluster',
+    'etcdList/openNamedObject',
     'etcdList/connect',
     'etcdList/connectContext',
     'etcdList/connectSnapshot',

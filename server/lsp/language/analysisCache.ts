@@ -38,19 +38,8 @@ export class AnalysisCache {
 
   /** Never rejects. */
   async get(document: HeldDocument): Promise<AnalysisResult> {
-    const { uri, version } = document;
-    let cached = this.byUri.get(uri);
-    if (cached?.version !== version)
-      cached = { version, result: this.worker.request(document, 'analyze', null) };
-    this.byUri.set(uri, cached);
-    const result = await cached.result;
-    // An outdated text must not get into the index.
-    if (!result.answered || this.byUri.get(uri) !== cached) return result;
-    const place = (cached.place ??= this.objects.setOpen(
-      uri,
-      result.value.summary,
-      document.getText(),
-    ));
+    const [cached, result, place] = await this.index(document);
+    if (!result.answered || place === undefined) return result;
     const indexVersion = this.objects.versionAt(place);
     const rendered = this.charts?.templateOf(document);
     const view = this.cluster?.viewOf(place.path);
@@ -69,6 +58,21 @@ export class AnalysisCache {
       };
     cached.checked = checked;
     return { answered: true, value: await checked.result };
+  }
+
+  /** Analyzes the document alone, and puts it into the index. An outdated text gets no place there. */
+  private async index(
+    document: HeldDocument,
+  ): Promise<readonly [CachedAnalysis, AnalysisResult, IndexedPath?]> {
+    const { uri, version } = document;
+    let cached = this.byUri.get(uri);
+    if (cached?.version !== version)
+      cached = { version, result: this.worker.request(document, 'analyze', null) };
+    this.byUri.set(uri, cached);
+    const result = await cached.result;
+    if (!result.answered || this.byUri.get(uri) !== cached) return [cached, result];
+    cached.place ??= this.objects.setOpen(uri, result.value.summary, document.getText());
+    return [cached, result, cached.place];
   }
 
   private async check(
@@ -94,9 +98,9 @@ export class AnalysisCache {
     return this.byUri.get(uri)?.place;
   }
 
-  /** The indexes to search for a document. */
+  /** The indexes to search for a document. Completion asks at each keystroke, so it runs no check. */
   async placesOf(document: HeldDocument): Promise<IndexedPath[]> {
-    await this.get(document);
+    await this.index(document);
     const inChart = this.charts?.placeOf(document);
     if (inChart !== undefined) return [inChart];
     const place = this.placeOf(document.uri);
