@@ -171,7 +171,7 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
 
   it('finds the same in a context, its etcd and its snapshot', async () => {
     const snapshot = join(cluster.dir, 'lint.db');
-    await compactAndSave(cluster, '1', snapshot);
+    await compactAndSave(cluster, 1, snapshot);
     const next = deployment('cart', { app: 'cart', tier: 'edge' });
     const said = ({ findings }: Report) =>
       findings.map(({ file, code, start, message, cluster: name = '' }) =>
