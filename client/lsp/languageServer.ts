@@ -13,6 +13,7 @@ import type { InitializationOptions, LspNotification } from '../../server/protoc
 import { hoverCommands, serverLanguages, settingsSection } from '../../server/protocol/names';
 import { LoginNotifications } from './loginNotices';
 import type { ServerHooks, ServerLife } from './serverLife';
+import { withRuleLink } from '../language/ruleLink';
 
 export interface ServerSetup {
   /** Absolute path of the server's bundle. */
@@ -111,6 +112,7 @@ function makeClient(setup: ServerSetup, hooks: ServerHooks) {
       textSynchronization: { delayOpenNotifications: true },
       markdown: { isTrusted: { enabledCommands: [...hoverCommands] } },
       middleware: {
+        handleDiagnostics: (uri, all, next) => next(uri, all.map(withRuleLink)),
         provideHover: (document, position, token, next) =>
           hoversAt(document, position) ? next(document, position, token) : undefined,
       },

@@ -9,7 +9,7 @@ import { importRules } from './importRules';
 import { inputLimits, usageLimits } from './inputLimits';
 import { editorLimits, fileLimits } from './limits';
 import { manifest, texts } from './manifest';
-import { connectionFields, diagnostics, settings } from './settings';
+import { checks, connectionFields, settings } from './settings';
 import { projectSchema } from './projectSchema';
 import { querySchema } from './querySchema';
 import { reasons } from './reasons';
@@ -30,7 +30,8 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
     verdicts,
     usageCauses,
   },
-  'docs/settings.md': { settings, connectionFields, diagnostics },
+  'docs/settings.md': { settings, connectionFields },
+  'docs/checks.md': { checks },
   'docs/rules.md': { decisions, gates, releases },
   'test/drill/README.md': { drill: drillTable },
   'ARCHITECTURE.md': { importRules },

@@ -1,4 +1,7 @@
 /** What docs/settings.md says of the settings, from package.json and its texts. */
+import { SEVERITIES, severityOf } from '../../server/language/diagnostics';
+import { DIAGNOSTICS, type DiagnosticCode } from '../../server/language/rules';
+import { ruleMarkdown } from '../../server/language/ruleTexts';
 import type { FeatureGate } from '../../server/protocol/kubernetes';
 import { settingsOf, withTexts } from '../../test/support/manifest';
 import { manifest, texts } from './manifest';
@@ -64,15 +67,10 @@ export function gateMeaning(name: FeatureGate): string {
     .join(' ');
 }
 
-/** The codes under their default severity. */
-export function diagnostics(): string {
-  const codes = Object.entries<Setting>(properties['etcdList.diagnostics.severity'].properties);
-  const severities = new Set(codes.map(([, each]) => each.default));
-  const parts = [...severities].map((severity) => {
-    const items = codes
-      .filter(([, each]) => each.default === severity)
-      .map(([name, each]) => `${code(name)}: ${aboutOf(each)}`);
-    return `### ${String(severity)}\n\n${list(items)}`;
-  });
-  return parts.join('\n\n');
+/** The text of each rule, the most severe first. */
+export function checks(): string {
+  const codes = Object.keys(DIAGNOSTICS) as DiagnosticCode[];
+  return SEVERITIES.flatMap((level) => codes.filter((each) => severityOf(each) === level))
+    .map((each) => `## ${each}\n\n${ruleMarkdown(each)}`)
+    .join('\n\n');
 }

@@ -61,6 +61,7 @@ const shipped = [
   'extension/dist/webview/usage/style.css',
   'extension/docs/audit-logs.md',
   'extension/docs/bench.md',
+  'extension/docs/checks.md',
   'extension/docs/cli-reference.md',
   'extension/docs/cli.md',
   'extension/docs/diagnosis.md',

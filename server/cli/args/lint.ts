@@ -43,6 +43,7 @@ const LINT_FLAGS = {
     parseLevel,
   ),
   ignore: repeated('--ignore <code>', 'Leave out diagnostics with this code; repeatable'),
+  explain: parsed('--explain <code>', 'Print what a code means, with an example', (flag, raw) => oneOf(flag, raw, CODES)),
   helm: toggle('--helm', 'Render Helm charts with your helm, and check their selectors'),
   values: repeated('--values <file>', 'Values file for --helm; repeatable'),
   set: repeated('--set <key=value>', 'Value for --helm; repeatable'),
@@ -88,12 +89,14 @@ export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
   flags: FLAGS,
   plan(paths, given, { env }) {
     const cluster = clusterPlan(paths, given, env);
-    if (paths.length === 0 && cluster === undefined) {
+    if (paths.length === 0 && cluster === undefined && given.explain === undefined) {
       throw usageError(
         'FILE is missing: name files, folders, or - for standard input, or check a cluster with --context; see "etcd-list lint --help"',
       );
     }
     const flags = readFlags(LINT_FLAGS, given);
+    if (flags.explain !== undefined && (paths.length > 0 || cluster !== undefined))
+      throw usageError('--explain checks nothing: leave out the files and the cluster');
     if (flags.helm && paths.length === 0) throw usageError('--helm needs the folder of a chart');
     const { namespace } = readFlags(CLUSTER_FLAGS, given);
     if (!flags.helm && flags.values.length + flags.set.length > 0)

@@ -1,5 +1,7 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
 import { PROJECT_FILE } from '../../checks/project/projectFile';
+import type { DiagnosticCode } from '../../language/rules';
+import { describeRule, RULE_TEXTS } from '../../language/ruleTexts';
 import type { LintPlan } from '../args/lint';
 import { warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
@@ -16,6 +18,7 @@ export async function runLint(
   context: Context,
   version: string,
 ): Promise<ExitCode> {
+  if (plan.explain !== undefined) return explainRule(plan.explain, context);
   // The exit code is the result, also in `lint | head`.
   context.outliveReader();
   const report = await lintFiles(plan, context);
@@ -35,4 +38,11 @@ export async function runLint(
   for (const line of lines) context.notes.line(line);
   const isClean = failing === undefined && unread.length === 0;
   return isClean ? ExitCode.done : ExitCode.failed;
+}
+
+async function explainRule(code: DiagnosticCode, { rows }: Context): Promise<ExitCode> {
+  const { example } = RULE_TEXTS[code];
+  const diff = example === undefined ? [] : ['The wrong line (-) and the right one (+):', example];
+  await rows.write(`${[code, describeRule(code), ...diff].join('\n\n')}\n`);
+  return ExitCode.done;
 }

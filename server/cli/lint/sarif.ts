@@ -2,7 +2,8 @@
 import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { DiagnosticLevel } from '../../language/diagnostics';
-import { DIAGNOSTICS } from '../../language/rules';
+import { DIAGNOSTICS, type DiagnosticCode } from '../../language/rules';
+import { describeRule, ruleMarkdown } from '../../language/ruleTexts';
 import { uncheckedLines } from './clusterText';
 import type { LintReport, PlacedDiagnostic } from './report';
 import { chartFailures, hiddenLines } from './text';
@@ -14,10 +15,12 @@ const levels: Readonly<Record<DiagnosticLevel, 'error' | 'warning' | 'note'>> = 
   hint: 'note',
 };
 
-const rules = Object.entries(DIAGNOSTICS).map(([id, { severity, about }]) => ({
+const rules = (Object.keys(DIAGNOSTICS) as DiagnosticCode[]).map((id) => ({
   id,
-  shortDescription: { text: about },
-  defaultConfiguration: { level: levels[severity] },
+  shortDescription: { text: DIAGNOSTICS[id].about },
+  fullDescription: { text: describeRule(id) },
+  help: { text: describeRule(id), markdown: ruleMarkdown(id) },
+  defaultConfiguration: { level: levels[DIAGNOSTICS[id].severity] },
 }));
 
 export function sarif(report: LintReport, version: string): string {

@@ -1,0 +1,359 @@
+/** What goes wrong for each rule, with an example: for the manual, `lint --explain` and SARIF. */
+import { DIAGNOSTICS, type DiagnosticCode } from './rules';
+
+export interface RuleText {
+  readonly effect: string;
+  /**
+   * A diff from the wrong text to the right one. A line `# NAME` starts another file, or the objects
+   * of the cluster. Objects lack their `apiVersion`. Tests check both sides.
+   */
+  readonly example?: string;
+}
+
+const POD = ' kind: Pod\n metadata: {name: web, labels: {app: web}}';
+const BUDGET = ' kind: PodDisruptionBudget\n spec:';
+const SERVICE = ' kind: Service\n metadata: {name: web}\n spec:';
+const QUERY = ' # pods.etcdlist';
+const TEMPLATE = ' # templates/web.yaml';
+const STORED = ' # in the cluster';
+const NEXT = ' ---';
+
+const lines = (...parts: readonly string[]): string => parts.join('\n');
+
+/** The line that is wrong, and the one that replaces it. */
+const change = (wrong: string, right: string): string => `-${wrong}\n+${right}`;
+
+const selector = (wrong: string, right: string): string =>
+  change(`  selector: ${wrong}`, `  selector: ${right}`);
+
+const expression = (wrong: string, right: string): string =>
+  lines(BUDGET, selector(`{matchExpressions: [${wrong}]}`, `{matchExpressions: [${right}]}`));
+
+const query = (wrong: string, right: string): string =>
+  lines(QUERY, change(`kubectl get ${wrong}`, `kubectl get ${right}`));
+
+const head = (kind: string, name: string): string =>
+  ` kind: ${kind}\n metadata: {name: ${name}}\n spec:`;
+
+const template = (labels: string, container = ''): string =>
+  `  template: {metadata: {labels: {${labels}}}, spec: {containers: [${container}]}}`;
+
+const deployment = (name: string, labels: string, container?: string): string =>
+  lines(head('Deployment', name), `   selector: {matchLabels: {${labels}}}`, ` ${template(labels, container)}`);
+
+const job = (labels: string): string => lines(head('Job', 'seed'), ` ${template(labels)}`);
+
+const WEB = 'app: shop, part: web';
+const NARROWED = selector('{app: shop}', `{${WEB}}`);
+const NARROWED_LABELS = selector('{matchLabels: {app: shop}}', `{matchLabels: {${WEB}}}`);
+const OVERLAPPING = lines(
+  head('Deployment', 'web'),
+  NARROWED_LABELS,
+  ` ${template(WEB)}`,
+  NEXT,
+  deployment('mail', 'app: shop, part: mail'),
+);
+const peer = (namespaceLabels: string): string =>
+  `  ingress: [from: [namespaceSelector: {matchLabels: {${namespaceLabels}}}]]`;
+const POLICY = ' kind: NetworkPolicy\n metadata: {name: web, namespace: shop}\n spec:\n   podSelector: {}';
+const CHART_NAME = '"{{ .Values.nameOverride | default .Chart.Name }}"';
+const BY_NAME = 'kubernetes.io/metadata.name';
+
+const BAD_REQUEST = 'The API server answers 400.';
+const REFUSED = 'The API server refuses the object.';
+
+export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
+  syntax: {
+    effect: 'kubectl stops at this file.',
+    example: lines(SERVICE, selector('{app: web', '{app: web}')),
+  },
+  'label-selector': { effect: BAD_REQUEST, example: query("pods -A -l 'app in web'", "pods -A -l 'app in (web)'") },
+  'field-selector': {
+    effect: BAD_REQUEST,
+    example: query('pods -A --field-selector spec.nodeName', 'pods -A --field-selector spec.nodeName=a'),
+  },
+  'label-key': {
+    effect: `${REFUSED} A key has at most one slash, and no blanks.`,
+    example: lines(SERVICE, selector('{shop/app/name: web}', '{shop.example/name: web}')),
+  },
+  'label-value': {
+    effect: `${REFUSED} A value has at most 63 letters, digits, dots, dashes and underscores.`,
+    example: lines(SERVICE, selector('{app: shop/web}', '{app: shop-web}')),
+  },
+  operator: {
+    effect: REFUSED,
+    example: expression('{key: app, operator: exists}', '{key: app, operator: Exists}'),
+  },
+  values: {
+    effect: `${REFUSED} In and NotIn need values, and Exists takes none.`,
+    example: expression('{key: app, operator: In}', '{key: app, operator: In, values: [web]}'),
+  },
+  'not-a-string': { effect: REFUSED, example: lines(SERVICE, selector('{public: yes}', '{public: "yes"}')) },
+  'read-as-other': {
+    effect: 'The cluster gets another label than the one that you wrote.',
+    example: lines(SERVICE, selector('{on: web}', '{"on": web}')),
+  },
+  'unsupported-field': {
+    effect: BAD_REQUEST,
+    example: query('pods -A --field-selector spec.node=a', 'pods -A --field-selector spec.nodeName=a'),
+  },
+  'field-as-label': {
+    effect: 'The list is empty, since no object has such a label.',
+    example: query('pods -A -l status.phase=Running', 'pods -A --field-selector status.phase=Running'),
+  },
+  request: {
+    effect: 'The request fails with the error that the finding quotes.',
+    example: lines(QUERY, change('GET /api/v1/pods?limit=all', 'GET /api/v1/pods?limit=500')),
+  },
+  query: { effect: 'The query does not run.', example: query("pods -A -l 'app=web", "pods -A -l 'app=web'") },
+  'template-labels': {
+    effect: `${REFUSED} A workload must select its own Pods.`,
+    example: lines(head('Deployment', 'web'), '   selector: {matchLabels: {app: web}}', change(template('app: shop'), template('app: web'))),
+  },
+  'immutable-selector': {
+    effect: 'The apply or upgrade fails. If the selector must change, follow "Change a selector" in the manual.',
+    example: lines(
+      head('Deployment', 'web'),
+      selector(`{matchLabels: {${WEB}}}`, '{matchLabels: {app: shop}}'),
+      ` ${template(WEB)}`,
+      STORED,
+      deployment('web', 'app: shop'),
+    ),
+  },
+  'breaks-selector': {
+    effect: 'After the rollout, a Service has no endpoints, or a budget, policy or monitor covers nothing.',
+    example: lines(
+      head('Deployment', 'web'),
+      '   selector: {matchLabels: {app: shop}}',
+      change(template('app: shop, part: ui'), template(WEB)),
+      STORED,
+      deployment('web', WEB),
+      NEXT,
+      SERVICE,
+      '   selector: {part: web}',
+    ),
+  },
+  'probably-invalid': {
+    effect: 'The API server refuses the object that this text ends up in, unless something repairs it.',
+    example: lines(' # values.yaml', change('selector: {matchLabels: {app: a/b}}', 'selector: {matchLabels: {app: a-b}}')),
+  },
+  contradiction: {
+    effect: 'The selector never matches: all its requirements must hold at once.',
+    example: query('pods -A -l app=web,app=mail', "pods -A -l 'app in (web,mail)'"),
+  },
+  'duplicate-requirement': { effect: 'The second one changes nothing.', example: query('pods -A -l app=web,app=web', 'pods -A -l app=web') },
+  'empty-selector': {
+    effect: 'An empty selector means all Pods in a budget, and none in a Service.',
+    example: lines(BUDGET, selector('{}', '{matchLabels: {app: web}}')),
+  },
+  'selects-nothing': { effect: 'Nothing in the connected cluster matches now, which may be fine. Only VS Code shows it.' },
+  'probably-misspelled': {
+    effect: 'The selector finds nothing, and nobody is told.',
+    example: lines(POD, query('pods -A -l app=weeb', 'pods -A -l app=web')),
+  },
+  'selects-no-pod': {
+    effect: 'A Service has no endpoints. A budget, monitor, policy or scheduling rule does not apply.',
+    example: lines(SERVICE, selector('{app: shop}', '{app: web}'), NEXT, POD),
+  },
+  'selects-no-node': {
+    effect: 'The Pods stay Pending, and a DaemonSet makes none.',
+    example: lines(
+      head('Pod', 'web'),
+      change('  nodeSelector: {edge: ""}', '  nodeSelector: {edge: "true"}'),
+      STORED,
+      ' kind: Node\n metadata: {name: a, labels: {edge: "true"}}',
+    ),
+  },
+  'no-prometheus': {
+    effect: 'Prometheus has no such target or rule, and reports no error.',
+    example: lines(
+      ' kind: PrometheusRule',
+      change('metadata: {name: web}', 'metadata: {name: web, labels: {release: main}}'),
+      STORED,
+      head('Prometheus', 'main'),
+      '   ruleSelector: {matchLabels: {release: main}}',
+    ),
+  },
+  'selects-no-service': {
+    effect: "No metrics are collected. A ServiceMonitor reads a Service's labels, not its selector.",
+    example: lines(
+      head('ServiceMonitor', 'web'),
+      selector('{matchLabels: {app: shop}}', '{matchLabels: {app: web}}'),
+      NEXT,
+      ' kind: Service\n metadata: {name: web, labels: {app: web}}',
+    ),
+  },
+  'selects-no-namespace': {
+    effect: 'The policy cuts the traffic that this peer should allow.',
+    example: lines(POLICY, change(peer(`${BY_NAME}: ingres`), peer(`${BY_NAME}: ingress`)), NEXT, ' kind: Namespace\n metadata: {name: ingress}'),
+  },
+  'overlapping-budgets': {
+    effect: 'The API server refuses to evict a Pod with two budgets, so a drain hangs.',
+    example: lines(
+      POD,
+      NEXT,
+      head('PodDisruptionBudget', 'web'),
+      '   selector: {matchLabels: {app: web}}',
+      NEXT,
+      head('PodDisruptionBudget', 'others'),
+      selector('{matchExpressions: [{key: app, operator: Exists}]}', '{matchExpressions: [{key: app, operator: NotIn, values: [web]}]}'),
+    ),
+  },
+  'budget-selects-job': {
+    effect: 'While such a Pod exists, the budget allows no disruption, so a drain hangs.',
+    example: lines(head('PodDisruptionBudget', 'web'), '   maxUnavailable: 1', NARROWED_LABELS, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+  },
+  'selects-other-workload': {
+    effect: 'Its clients reach the wrong program.',
+    example: lines(
+      SERVICE,
+      selector('{app: mail}', '{app: web}'),
+      NEXT,
+      POD,
+      NEXT,
+      POD.replaceAll('web', 'mail'),
+      NEXT,
+      head('Service', 'mail'),
+      '   selector: {app: mail}',
+    ),
+  },
+  'selects-extra-pods': {
+    effect: 'A share of the requests goes to Pods that do not answer.',
+    example: lines(SERVICE, '   ports: [port: 80]', NARROWED, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+  },
+  'lists-extra-pods': {
+    effect: 'DNS, kubectl or an ingress controller may pick Pods that do not answer.',
+    example: lines(SERVICE, '   clusterIP: None\n   ports: [port: 80]', NARROWED, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+  },
+  'overlapping-workloads': { effect: "kubectl logs and exec may pick the other workload's Pods.", example: OVERLAPPING },
+  'autoscaler-counts-others': {
+    effect: "The autoscaler averages the other workload's Pods too, and scales by the wrong load.",
+    example: lines(OVERLAPPING, NEXT, head('HorizontalPodAutoscaler', 'web'), '   scaleTargetRef: {kind: Deployment, name: web}'),
+  },
+  'separate-peers': {
+    effect: 'Either peer may hold, so every Pod of that namespace is let in.',
+    example: lines(
+      POLICY,
+      '   ingress:\n   - from:',
+      `     - namespaceSelector: {matchLabels: {${BY_NAME}: edge}}`,
+      change('    - podSelector: {matchLabels: {app: proxy}}', '      podSelector: {matchLabels: {app: proxy}}'),
+      NEXT,
+      ' kind: Pod\n metadata: {name: web, namespace: shop, labels: {app: web}}',
+    ),
+  },
+  'misspelled-key': {
+    effect: 'The selector that a chart or an operator makes of it matches nothing.',
+    example: lines(' # values.yaml', change('selector: {matchLabels: {app.kuberentes.io/name: web}}', 'selector: {matchLabels: {app.kubernetes.io/name: web}}')),
+  },
+  'scraped-twice': {
+    effect: 'Prometheus stores each series twice, so sums double.',
+    example: lines(
+      head('ServiceMonitor', 'web'),
+      '   endpoints: [port: http]',
+      selector('{matchLabels: {app: web}}', '{matchLabels: {app: web, scrape: "yes"}}'),
+      ...['name: a, labels: {app: web, scrape: "yes"}', 'name: b, labels: {app: web}'].map(
+        (metadata) => `${NEXT}\n kind: Service\n metadata: {${metadata}}\n spec: {selector: {app: web}, ports: [{name: http, port: 80}]}`,
+      ),
+    ),
+  },
+  'scaffold-selector': {
+    effect: 'Many operators have this label, so another one in the namespace gets a share of the traffic.',
+    example: lines(SERVICE, selector('{control-plane: controller-manager}', '{control-plane: controller-manager, app: web}')),
+  },
+  'version-in-claim': {
+    effect: 'The claim templates cannot change, so the next upgrade fails.',
+    example: lines(
+      head('StatefulSet', 'db'),
+      '   selector: {matchLabels: {app: db}}',
+      ` ${template('app: db')}`,
+      change('  volumeClaimTemplates: [metadata: {labels: {helm.sh/chart: db-1.2.0}}]', '  volumeClaimTemplates: [metadata: {labels: {app: db}}]'),
+    ),
+  },
+  'version-in-selector': {
+    effect: "A workload's next upgrade fails. A Service drops all old Pods at once, before new ones are ready.",
+    example: lines(SERVICE, selector('{app: web, helm.sh/chart: web-1.2.0}', '{app: web}')),
+  },
+  'pod-labels-in-selector': {
+    effect: 'When a user changes podLabels, an upgrade fails, or a Service drops all old Pods at once.',
+    example: lines(TEMPLATE, SERVICE, '   selector:\n     app: web', '-    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}'),
+  },
+  'selector-lacks-release': {
+    effect: 'Two releases in one namespace get the traffic of each other.',
+    example: lines(
+      TEMPLATE,
+      head('Service', '"{{ .Release.Name }}"'),
+      selector('{app: web}', '{app: web, release: "{{ .Release.Name }}"}'),
+      NEXT,
+      ' kind: Pod\n metadata: {name: "{{ .Release.Name }}", labels: {app: web, release: "{{ .Release.Name }}"}}',
+    ),
+  },
+  'template-fails': {
+    effect: 'Whoever turns this switch on cannot install the chart.',
+    example: lines(
+      ' # values.yaml\n service: {enabled: false}',
+      TEMPLATE,
+      ' {{- if .Values.service.enabled }}',
+      SERVICE,
+      selector('{app: "{{ include "no.such.helper" . }}"}', '{app: web}'),
+      ' {{- end }}',
+    ),
+  },
+  'unset-value': {
+    effect: 'Without that value, the selector lacks the label or matches nothing.',
+    example: lines(' # values.yaml', change('team:', 'team: shop'), TEMPLATE, SERVICE, '   selector:\n     app: web\n     team: {{ .Values.team }}'),
+  },
+  'name-override-miss': {
+    effect: 'For a user who sets nameOverride, the selector matches nothing.',
+    example: lines(
+      ' # values.yaml\n nameOverride: ""',
+      TEMPLATE,
+      SERVICE,
+      selector('{app: web}', `{app: ${CHART_NAME}}`),
+      NEXT,
+      ` kind: Pod\n metadata: {name: web, labels: {app: ${CHART_NAME}}}`,
+    ),
+  },
+  'digest-in-label': {
+    effect: 'For a user who pins the image by its digest, the API server refuses the object.',
+    example: lines(
+      ' # values.yaml\n image: {tag: v1}',
+      TEMPLATE,
+      ' kind: Pod\n metadata:\n   name: web\n   labels:',
+      change('    version: {{ .Values.image.tag | quote }}', '    version: {{ .Values.image.tag | splitList "@" | first | quote }}'),
+    ),
+  },
+  'namespace-name-label': {
+    effect: 'No namespace has the label name unless somebody adds it, so the selector matches nothing.',
+    example: lines(POLICY, change(peer('name: ingress'), peer(`${BY_NAME}: ingress`))),
+  },
+  'no-effect': {
+    effect: 'Kubernetes or this tool ignores the part, or reads it in another way. The finding says how.',
+    example: lines(SERVICE, '-  # etcd-list-ignore label-value', '   selector: {app: web}'),
+  },
+  'idle-flag': { effect: 'The query sends the same request without it.', example: query('pods -A -o yaml', 'pods -A') },
+  'unknown-resource': { effect: 'The request fails, unless the cluster defines this resource.', example: query('podds -A', 'pods -A') },
+  'assumed-namespace': { effect: 'The query lists only that namespace.', example: query('pods', 'pods -n shop') },
+  deprecated: {
+    effect: 'It may stop working in a later release of Kubernetes.',
+    example: lines(head('Pod', 'web'), change('  nodeSelector: {beta.kubernetes.io/os: linux}', '  nodeSelector: {kubernetes.io/os: linux}')),
+  },
+  'common-labels': {
+    effect: 'Kustomize warns of it. Keep includeSelectors, or the selectors of installed workloads change.',
+    example: lines(' # kustomization.yaml', change('commonLabels: {app: web}', 'labels: [{pairs: {app: web}, includeSelectors: true}]')),
+  },
+  'not-checked': { effect: 'A mistake there would go unnoticed. The finding says why, and what to do.' },
+  'project-file': { effect: 'lint ends with exit code 2. VS Code uses the rest of the file.' },
+  'more-findings': { effect: 'Fix the findings that are shown, and check again.' },
+};
+
+/** The sentences of a rule. */
+export function describeRule(code: DiagnosticCode): string {
+  const { severity, about } = DIAGNOSTICS[code];
+  const level = severity === 'information' ? 'remark' : severity;
+  return `${level.replace(/^./, (first) => first.toUpperCase())}: ${about}. ${RULE_TEXTS[code].effect}`;
+}
+
+export function ruleMarkdown(code: DiagnosticCode): string {
+  const { example } = RULE_TEXTS[code];
+  return describeRule(code) + (example === undefined ? '' : `\n\n\`\`\`diff\n${example}\n\`\`\``);
+}

@@ -1,0 +1,12 @@
+/** The examples of the rules for charts. */
+import { dirname } from 'node:path';
+import { it } from 'vitest';
+import { checkExample, examples } from '../support/ruleExamples';
+import { describeHelm } from './support';
+
+describeHelm('the example of a rule', (helm) => {
+  it.each(examples.filter(({ isChart }) => isChart))(
+    'has $code on its wrong side, and nothing on the right one',
+    ({ code, example }) => checkExample(code, example, dirname(helm)),
+  );
+});

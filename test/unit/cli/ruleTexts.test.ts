@@ -1,0 +1,30 @@
+/** The texts of the rules. `test/helm` checks the examples of charts. */
+import { expect, it } from 'vitest';
+import { runCommand } from '../../cli/inProcess';
+import { checkExample, examples } from '../../support/ruleExamples';
+
+it.each(examples.filter(({ isChart }) => !isChart))(
+  'finds $code in its wrong example, and nothing in the right one',
+  ({ code, example }) => checkExample(code, example),
+);
+
+it('prints the text of a rule for --explain', async () => {
+  const { stdout, code } = await runCommand(['lint', '--explain', 'selects-no-pod']);
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^selects-no-pod\n\nWarning: .*A Service has no endpoints/s);
+  expect(stdout).toContain('\n-  selector: {app: shop}\n+  selector: {app: web}\n');
+});
+
+it('names the right code for a misspelled one', async () => {
+  const { stderr, code } = await runCommand(['lint', '--explain', 'selects-no-pods']);
+  expect(code).toBe(2);
+  expect(stderr).toContain('selects-no-pod');
+});
+
+it('carries the texts in SARIF, and no address', async () => {
+  const { stdout } = await runCommand(['lint', '-osarif', '-'], { input: 'a: b' });
+  const { runs } = JSON.parse(stdout) as { runs: { tool: { driver: { rules: object[] } } }[] };
+  const rule = runs[0]!.tool.driver.rules.find((each) => 'id' in each && each.id === 'label-value');
+  expect(JSON.stringify(rule)).toMatch(/"help":.*The API server refuses the object.*```diff/);
+  expect(rule).not.toHaveProperty('helpUri');
+});
