@@ -26,6 +26,10 @@ import {
   COST_OF_DOCUMENT,
   MANIFEST_LIMITS,
 } from '../../server/language/manifest/limits';
+import { CLUSTER_LIMITS } from '../../server/checks/cluster/clusterReader';
+import { MAX_ALTERNATIVES } from '../../server/checks/project/globs';
+import { MAX_PROJECT_BYTES } from '../../server/checks/project/yamlField';
+import { MAX_BUILT_OBJECTS } from '../../server/language/across/builds';
 import { MAX_LEXEMES } from '../../server/language/yaml/parseYaml';
 import { MAX_INDEX_SIZE } from '../../server/language/across/objectIndex';
 import { MAX_LABELS_COMPARED } from '../../server/language/across/search';
@@ -74,13 +78,22 @@ const OF_FILES: readonly Row[] = [
   ],
   [
     'Helm chart',
-    `${count(CHART_LIMITS.files)} files, ${binarySize(CHART_LIMITS.bytes)}; ${CHART_LIMITS.renders} sets of values, ${CHART_LIMITS.retries} retries`,
+    `${count(CHART_LIMITS.files)} files, ${binarySize(CHART_LIMITS.bytes)}; ${CHART_LIMITS.renders} sets of values, each with 4 more renders to confirm errors, ${CHART_LIMITS.retries} retries`,
   ],
   [
     'one run of Helm',
     `${CHART_LIMITS.ms / 1000} s, ${binarySize(CHART_LIMITS.outputBytes)} of output`,
   ],
   ['request in a query file', binarySize(MAX_REQUEST_LENGTH)],
+  ['objects with labels or selectors in one Kustomize build', count(MAX_BUILT_OBJECTS)],
+  [
+    'read from a cluster',
+    `${count(CLUSTER_LIMITS.objects)} objects of a kind, ${count(CLUSTER_LIMITS.pods)} Pods in all; -A asks above ${count(CLUSTER_LIMITS.withoutAsking)} objects`,
+  ],
+  [
+    '`.etcd-list.yaml`',
+    `${binarySize(MAX_PROJECT_BYTES)}, ${MAX_ALTERNATIVES} alternatives in a pattern, no aliases`,
+  ],
 ];
 
 const OF_VS_CODE: readonly Row[] = [

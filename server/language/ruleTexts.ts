@@ -39,7 +39,11 @@ const template = (labels: string, container = ''): string =>
   `  template: {metadata: {labels: {${labels}}}, spec: {containers: [${container}]}}`;
 
 const deployment = (name: string, labels: string, container?: string): string =>
-  lines(head('Deployment', name), `   selector: {matchLabels: {${labels}}}`, ` ${template(labels, container)}`);
+  lines(
+    head('Deployment', name),
+    `   selector: {matchLabels: {${labels}}}`,
+    ` ${template(labels, container)}`,
+  );
 
 const job = (labels: string): string => lines(head('Job', 'seed'), ` ${template(labels)}`);
 
@@ -55,7 +59,8 @@ const OVERLAPPING = lines(
 );
 const peer = (namespaceLabels: string): string =>
   `  ingress: [from: [namespaceSelector: {matchLabels: {${namespaceLabels}}}]]`;
-const POLICY = ' kind: NetworkPolicy\n metadata: {name: web, namespace: shop}\n spec:\n   podSelector: {}';
+const POLICY =
+  ' kind: NetworkPolicy\n metadata: {name: web, namespace: shop}\n spec:\n   podSelector: {}';
 const CHART_NAME = '"{{ .Values.nameOverride | default .Chart.Name }}"';
 const BY_NAME = 'kubernetes.io/metadata.name';
 
@@ -67,10 +72,16 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     effect: 'kubectl stops at this file.',
     example: lines(SERVICE, selector('{app: web', '{app: web}')),
   },
-  'label-selector': { effect: BAD_REQUEST, example: query("pods -A -l 'app in web'", "pods -A -l 'app in (web)'") },
+  'label-selector': {
+    effect: BAD_REQUEST,
+    example: query("pods -A -l 'app in web'", "pods -A -l 'app in (web)'"),
+  },
   'field-selector': {
     effect: BAD_REQUEST,
-    example: query('pods -A --field-selector spec.nodeName', 'pods -A --field-selector spec.nodeName=a'),
+    example: query(
+      'pods -A --field-selector spec.nodeName',
+      'pods -A --field-selector spec.nodeName=a',
+    ),
   },
   'label-key': {
     effect: `${REFUSED} A key has at most one slash, and no blanks.`,
@@ -88,30 +99,47 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     effect: `${REFUSED} In and NotIn need values, and Exists takes none.`,
     example: expression('{key: app, operator: In}', '{key: app, operator: In, values: [web]}'),
   },
-  'not-a-string': { effect: REFUSED, example: lines(SERVICE, selector('{public: yes}', '{public: "yes"}')) },
+  'not-a-string': {
+    effect: REFUSED,
+    example: lines(SERVICE, selector('{public: yes}', '{public: "yes"}')),
+  },
   'read-as-other': {
     effect: 'The cluster gets another label than the one that you wrote.',
     example: lines(SERVICE, selector('{on: web}', '{"on": web}')),
   },
   'unsupported-field': {
     effect: BAD_REQUEST,
-    example: query('pods -A --field-selector spec.node=a', 'pods -A --field-selector spec.nodeName=a'),
+    example: query(
+      'pods -A --field-selector spec.node=a',
+      'pods -A --field-selector spec.nodeName=a',
+    ),
   },
   'field-as-label': {
     effect: 'The list is empty, since no object has such a label.',
-    example: query('pods -A -l status.phase=Running', 'pods -A --field-selector status.phase=Running'),
+    example: query(
+      'pods -A -l status.phase=Running',
+      'pods -A --field-selector status.phase=Running',
+    ),
   },
   request: {
     effect: 'The request fails with the error that the finding quotes.',
     example: lines(QUERY, change('GET /api/v1/pods?limit=all', 'GET /api/v1/pods?limit=500')),
   },
-  query: { effect: 'The query does not run.', example: query("pods -A -l 'app=web", "pods -A -l 'app=web'") },
+  query: {
+    effect: 'The query does not run.',
+    example: query("pods -A -l 'app=web", "pods -A -l 'app=web'"),
+  },
   'template-labels': {
     effect: `${REFUSED} A workload must select its own Pods.`,
-    example: lines(head('Deployment', 'web'), '   selector: {matchLabels: {app: web}}', change(template('app: shop'), template('app: web'))),
+    example: lines(
+      head('Deployment', 'web'),
+      '   selector: {matchLabels: {app: web}}',
+      change(template('app: shop'), template('app: web')),
+    ),
   },
   'immutable-selector': {
-    effect: 'The apply or upgrade fails. If the selector must change, follow "Change a selector" in the manual.',
+    effect:
+      'The apply or upgrade fails. If the selector must change, follow "Change a selector" in the manual.',
     example: lines(
       head('Deployment', 'web'),
       selector(`{matchLabels: {${WEB}}}`, '{matchLabels: {app: shop}}'),
@@ -121,7 +149,8 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'breaks-selector': {
-    effect: 'After the rollout, a Service has no endpoints, or a budget, policy or monitor covers nothing.',
+    effect:
+      'After the rollout, a Service has no endpoints, or a budget, policy or monitor covers nothing.',
     example: lines(
       head('Deployment', 'web'),
       '   selector: {matchLabels: {app: shop}}',
@@ -134,25 +163,36 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'probably-invalid': {
-    effect: 'The API server refuses the object that this text ends up in, unless something repairs it.',
-    example: lines(' # values.yaml', change('selector: {matchLabels: {app: a/b}}', 'selector: {matchLabels: {app: a-b}}')),
+    effect:
+      'The API server refuses the object that this text ends up in, unless something repairs it.',
+    example: lines(
+      ' # values.yaml',
+      change('selector: {matchLabels: {app: a/b}}', 'selector: {matchLabels: {app: a-b}}'),
+    ),
   },
   contradiction: {
     effect: 'The selector never matches: all its requirements must hold at once.',
     example: query('pods -A -l app=web,app=mail', "pods -A -l 'app in (web,mail)'"),
   },
-  'duplicate-requirement': { effect: 'The second one changes nothing.', example: query('pods -A -l app=web,app=web', 'pods -A -l app=web') },
+  'duplicate-requirement': {
+    effect: 'The second one changes nothing.',
+    example: query('pods -A -l app=web,app=web', 'pods -A -l app=web'),
+  },
   'empty-selector': {
     effect: 'An empty selector means all Pods in a budget, and none in a Service.',
     example: lines(BUDGET, selector('{}', '{matchLabels: {app: web}}')),
   },
-  'selects-nothing': { effect: 'Nothing in the connected cluster matches now, which may be fine. Only VS Code shows it.' },
+  'selects-nothing': {
+    effect:
+      'Nothing in the connected cluster matches now, which may be fine. Only VS Code shows it.',
+  },
   'probably-misspelled': {
     effect: 'The selector finds nothing, and nobody is told.',
     example: lines(POD, query('pods -A -l app=weeb', 'pods -A -l app=web')),
   },
   'selects-no-pod': {
-    effect: 'A Service has no endpoints. A budget, monitor, policy or scheduling rule does not apply.',
+    effect:
+      'A Service has no endpoints. A budget, monitor, policy or scheduling rule does not apply.',
     example: lines(SERVICE, selector('{app: shop}', '{app: web}'), NEXT, POD),
   },
   'selects-no-node': {
@@ -175,7 +215,8 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'selects-no-service': {
-    effect: "No metrics are collected. A ServiceMonitor reads a Service's labels, not its selector.",
+    effect:
+      "No metrics are collected. A ServiceMonitor reads a Service's labels, not its selector.",
     example: lines(
       head('ServiceMonitor', 'web'),
       selector('{matchLabels: {app: shop}}', '{matchLabels: {app: web}}'),
@@ -185,7 +226,12 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'selects-no-namespace': {
     effect: 'The policy cuts the traffic that this peer should allow.',
-    example: lines(POLICY, change(peer(`${BY_NAME}: ingres`), peer(`${BY_NAME}: ingress`)), NEXT, ' kind: Namespace\n metadata: {name: ingress}'),
+    example: lines(
+      POLICY,
+      change(peer(`${BY_NAME}: ingres`), peer(`${BY_NAME}: ingress`)),
+      NEXT,
+      ' kind: Namespace\n metadata: {name: ingress}',
+    ),
   },
   'overlapping-budgets': {
     effect: 'The API server refuses to evict a Pod with two budgets, so a drain hangs.',
@@ -196,12 +242,23 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       '   selector: {matchLabels: {app: web}}',
       NEXT,
       head('PodDisruptionBudget', 'others'),
-      selector('{matchExpressions: [{key: app, operator: Exists}]}', '{matchExpressions: [{key: app, operator: NotIn, values: [web]}]}'),
+      selector(
+        '{matchExpressions: [{key: app, operator: Exists}]}',
+        '{matchExpressions: [{key: app, operator: NotIn, values: [web]}]}',
+      ),
     ),
   },
   'budget-selects-job': {
     effect: 'While such a Pod exists, the budget allows no disruption, so a drain hangs.',
-    example: lines(head('PodDisruptionBudget', 'web'), '   maxUnavailable: 1', NARROWED_LABELS, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+    example: lines(
+      head('PodDisruptionBudget', 'web'),
+      '   maxUnavailable: 1',
+      NARROWED_LABELS,
+      NEXT,
+      deployment('web', WEB),
+      NEXT,
+      job('app: shop'),
+    ),
   },
   'selects-other-workload': {
     effect: 'Its clients reach the wrong program.',
@@ -219,16 +276,40 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'selects-extra-pods': {
     effect: 'A share of the requests goes to Pods that do not answer.',
-    example: lines(SERVICE, '   ports: [port: 80]', NARROWED, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+    example: lines(
+      SERVICE,
+      '   ports: [port: 80]',
+      NARROWED,
+      NEXT,
+      deployment('web', WEB),
+      NEXT,
+      job('app: shop'),
+    ),
   },
   'lists-extra-pods': {
     effect: 'DNS, kubectl or an ingress controller may pick Pods that do not answer.',
-    example: lines(SERVICE, '   clusterIP: None\n   ports: [port: 80]', NARROWED, NEXT, deployment('web', WEB), NEXT, job('app: shop')),
+    example: lines(
+      SERVICE,
+      '   clusterIP: None\n   ports: [port: 80]',
+      NARROWED,
+      NEXT,
+      deployment('web', WEB),
+      NEXT,
+      job('app: shop'),
+    ),
   },
-  'overlapping-workloads': { effect: "kubectl logs and exec may pick the other workload's Pods.", example: OVERLAPPING },
+  'overlapping-workloads': {
+    effect: "kubectl logs and exec may pick the other workload's Pods.",
+    example: OVERLAPPING,
+  },
   'autoscaler-counts-others': {
     effect: "The autoscaler averages the other workload's Pods too, and scales by the wrong load.",
-    example: lines(OVERLAPPING, NEXT, head('HorizontalPodAutoscaler', 'web'), '   scaleTargetRef: {kind: Deployment, name: web}'),
+    example: lines(
+      OVERLAPPING,
+      NEXT,
+      head('HorizontalPodAutoscaler', 'web'),
+      '   scaleTargetRef: {kind: Deployment, name: web}',
+    ),
   },
   'separate-peers': {
     effect: 'Either peer may hold, so every Pod of that namespace is let in.',
@@ -236,14 +317,23 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       POLICY,
       '   ingress:\n   - from:',
       `     - namespaceSelector: {matchLabels: {${BY_NAME}: edge}}`,
-      change('    - podSelector: {matchLabels: {app: proxy}}', '      podSelector: {matchLabels: {app: proxy}}'),
+      change(
+        '    - podSelector: {matchLabels: {app: proxy}}',
+        '      podSelector: {matchLabels: {app: proxy}}',
+      ),
       NEXT,
       ' kind: Pod\n metadata: {name: web, namespace: shop, labels: {app: web}}',
     ),
   },
   'misspelled-key': {
     effect: 'The selector that a chart or an operator makes of it matches nothing.',
-    example: lines(' # values.yaml', change('selector: {matchLabels: {app.kuberentes.io/name: web}}', 'selector: {matchLabels: {app.kubernetes.io/name: web}}')),
+    example: lines(
+      ' # values.yaml',
+      change(
+        'selector: {matchLabels: {app.kuberentes.io/name: web}}',
+        'selector: {matchLabels: {app.kubernetes.io/name: web}}',
+      ),
+    ),
   },
   'scraped-twice': {
     effect: 'Prometheus stores each series twice, so sums double.',
@@ -252,13 +342,21 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       '   endpoints: [port: http]',
       selector('{matchLabels: {app: web}}', '{matchLabels: {app: web, scrape: "yes"}}'),
       ...['name: a, labels: {app: web, scrape: "yes"}', 'name: b, labels: {app: web}'].map(
-        (metadata) => `${NEXT}\n kind: Service\n metadata: {${metadata}}\n spec: {selector: {app: web}, ports: [{name: http, port: 80}]}`,
+        (metadata) =>
+          `${NEXT}\n kind: Service\n metadata: {${metadata}}\n spec: {selector: {app: web}, ports: [{name: http, port: 80}]}`,
       ),
     ),
   },
   'scaffold-selector': {
-    effect: 'Many operators have this label, so another one in the namespace gets a share of the traffic.',
-    example: lines(SERVICE, selector('{control-plane: controller-manager}', '{control-plane: controller-manager, app: web}')),
+    effect:
+      'Many operators have this label, so another one in the namespace gets a share of the traffic.',
+    example: lines(
+      SERVICE,
+      selector(
+        '{control-plane: controller-manager}',
+        '{control-plane: controller-manager, app: web}',
+      ),
+    ),
   },
   'version-in-claim': {
     effect: 'The claim templates cannot change, so the next upgrade fails.',
@@ -266,16 +364,26 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       head('StatefulSet', 'db'),
       '   selector: {matchLabels: {app: db}}',
       ` ${template('app: db')}`,
-      change('  volumeClaimTemplates: [metadata: {labels: {helm.sh/chart: db-1.2.0}}]', '  volumeClaimTemplates: [metadata: {labels: {app: db}}]'),
+      change(
+        '  volumeClaimTemplates: [metadata: {labels: {helm.sh/chart: db-1.2.0}}]',
+        '  volumeClaimTemplates: [metadata: {labels: {app: db}}]',
+      ),
     ),
   },
   'version-in-selector': {
-    effect: "A workload's next upgrade fails. A Service drops all old Pods at once, before new ones are ready.",
+    effect:
+      "A workload's next upgrade fails. A Service drops all old Pods at once, before new ones are ready.",
     example: lines(SERVICE, selector('{app: web, helm.sh/chart: web-1.2.0}', '{app: web}')),
   },
   'pod-labels-in-selector': {
-    effect: 'When a user changes podLabels, an upgrade fails, or a Service drops all old Pods at once.',
-    example: lines(TEMPLATE, SERVICE, '   selector:\n     app: web', '-    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}'),
+    effect:
+      'When a user changes podLabels, an upgrade fails, or a Service drops all old Pods at once.',
+    example: lines(
+      TEMPLATE,
+      SERVICE,
+      '   selector:\n     app: web',
+      '-    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}',
+    ),
   },
   'selector-lacks-release': {
     effect: 'Two releases in one namespace get the traffic of each other.',
@@ -300,7 +408,13 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'unset-value': {
     effect: 'Without that value, the selector lacks the label or matches nothing.',
-    example: lines(' # values.yaml', change('team:', 'team: shop'), TEMPLATE, SERVICE, '   selector:\n     app: web\n     team: {{ .Values.team }}'),
+    example: lines(
+      ' # values.yaml',
+      change('team:', 'team: shop'),
+      TEMPLATE,
+      SERVICE,
+      '   selector:\n     app: web\n     team: {{ .Values.team }}',
+    ),
   },
   'name-override-miss': {
     effect: 'For a user who sets nameOverride, the selector matches nothing.',
@@ -319,29 +433,55 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       ' # values.yaml\n image: {tag: v1}',
       TEMPLATE,
       ' kind: Pod\n metadata:\n   name: web\n   labels:',
-      change('    version: {{ .Values.image.tag | quote }}', '    version: {{ .Values.image.tag | splitList "@" | first | quote }}'),
+      change(
+        '    version: {{ .Values.image.tag | quote }}',
+        '    version: {{ .Values.image.tag | splitList "@" | first | quote }}',
+      ),
     ),
   },
   'namespace-name-label': {
-    effect: 'No namespace has the label name unless somebody adds it, so the selector matches nothing.',
+    effect:
+      'No namespace has the label name unless somebody adds it, so the selector matches nothing.',
     example: lines(POLICY, change(peer('name: ingress'), peer(`${BY_NAME}: ingress`))),
   },
   'no-effect': {
-    effect: 'Kubernetes or this tool ignores the part, or reads it in another way. The finding says how.',
+    effect:
+      'Kubernetes or this tool ignores the part, or reads it in another way. The finding says how.',
     example: lines(SERVICE, '-  # etcd-list-ignore label-value', '   selector: {app: web}'),
   },
-  'idle-flag': { effect: 'The query sends the same request without it.', example: query('pods -A -o yaml', 'pods -A') },
-  'unknown-resource': { effect: 'The request fails, unless the cluster defines this resource.', example: query('podds -A', 'pods -A') },
-  'assumed-namespace': { effect: 'The query lists only that namespace.', example: query('pods', 'pods -n shop') },
+  'idle-flag': {
+    effect: 'The query sends the same request without it.',
+    example: query('pods -A -o yaml', 'pods -A'),
+  },
+  'unknown-resource': {
+    effect: 'The request fails, unless the cluster defines this resource.',
+    example: query('podds -A', 'pods -A'),
+  },
+  'assumed-namespace': {
+    effect: 'The query lists only that namespace.',
+    example: query('pods', 'pods -n shop'),
+  },
   deprecated: {
     effect: 'It may stop working in a later release of Kubernetes.',
-    example: lines(head('Pod', 'web'), change('  nodeSelector: {beta.kubernetes.io/os: linux}', '  nodeSelector: {kubernetes.io/os: linux}')),
+    example: lines(
+      head('Pod', 'web'),
+      change(
+        '  nodeSelector: {beta.kubernetes.io/os: linux}',
+        '  nodeSelector: {kubernetes.io/os: linux}',
+      ),
+    ),
   },
   'common-labels': {
-    effect: 'Kustomize warns of it. Keep includeSelectors, or the selectors of installed workloads change.',
-    example: lines(' # kustomization.yaml', change('commonLabels: {app: web}', 'labels: [{pairs: {app: web}, includeSelectors: true}]')),
+    effect:
+      'Kustomize warns of it. Keep includeSelectors, or the selectors of installed workloads change.',
+    example: lines(
+      ' # kustomization.yaml',
+      change('commonLabels: {app: web}', 'labels: [{pairs: {app: web}, includeSelectors: true}]'),
+    ),
   },
-  'not-checked': { effect: 'A mistake there would go unnoticed. The finding says why, and what to do.' },
+  'not-checked': {
+    effect: 'A mistake there would go unnoticed. The finding says why, and what to do.',
+  },
   'project-file': { effect: 'lint ends with exit code 2. VS Code uses the rest of the file.' },
   'more-findings': { effect: 'Fix the findings that are shown, and check again.' },
 };

@@ -81,7 +81,7 @@ describe('completion', () => {
 });
 
 describe('lint', () => {
-  it('reports every finding code as JSON', async () => {
+  it('reports the findings of the samples as JSON', async () => {
     writeFileSync(join(dir, 'binary.yaml'), 'a: \0');
     writeFileSync(join(dir, 'tab.yaml'), 'apiVersion: v1\nkind: Service\nspec:\n\tselector: {}\n');
     const files = ['findings.yaml', 'across', 'findings.etcdlist', 'binary.yaml', 'tab.yaml'];
@@ -90,16 +90,21 @@ describe('lint', () => {
     const report = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };
     expectShape(report, contract.lint);
     const found = Object.fromEntries(report.findings.map((one) => [one.code, one.severity]));
-    // These need an editor, a file with thousands of findings, or Helm.
-    const others = {
-      'project-file': 'error',
-      'more-findings': 'information',
-      'selects-nothing': 'hint',
-      'probably-misspelled': 'warning',
-      'selector-lacks-release': 'information',
-      'pod-labels-in-selector': 'warning',
+    expect(contract.findings).toMatchObject(found);
+    expect(Object.keys(found).length).toBeGreaterThanOrEqual(36);
+  });
+
+  // The other codes need an editor, a cluster, Helm or thousands of findings.
+  it('knows every finding code with its severity', async () => {
+    const { stdout } = await run(['lint', '-o', 'sarif', 'findings.yaml']);
+    const { runs } = JSON.parse(stdout) as {
+      runs: { tool: { driver: { rules: { id: string; help: { text: string } }[] } } }[];
     };
-    expect({ ...found, ...others }).toEqual(contract.findings);
+    const severities = runs[0]!.tool.driver.rules.map(({ id, help }) => [
+      id,
+      /^\w+/.exec(help.text)![0].toLowerCase().replace('remark', 'information'),
+    ]);
+    expect(Object.fromEntries(severities)).toEqual(contract.findings);
   });
 
   it('reads .etcd-list.yaml', async () => {

@@ -1,6 +1,7 @@
 /** A changed label shows the selectors that it breaks in files that are closed. */
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { until } from './support/waiting';
 
 const DEPLOYMENT = `apiVersion: apps/v1
 kind: Deployment
@@ -119,6 +120,30 @@ describeVSCode(
       await expect.poll(() => marked.count()).toBe(0);
       await page.keyboard.press('Control+S');
       await page.locator('.tab.active:not(.dirty)').waitFor();
+    });
+
+    it('opens the text of a rule from its code in the Problems view', async () => {
+      const code = workbench();
+      const { page } = code;
+      await code.openFile('checkout-service.yaml');
+      await code.palette('Problems: Focus on Problems View');
+      await page.locator('.view-line', { hasText: /selector:/ }).click();
+      await page.keyboard.press('End');
+      for (const key of ['ArrowLeft', 'ArrowLeft', 's']) await page.keyboard.press(key);
+      await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).waitFor();
+      await page.keyboard.press('Control+S');
+      await page.locator('.tab.active:not(.dirty)').waitFor();
+      await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).click();
+      await until('the text of the rule', async () => {
+        for (const frame of page.frames()) {
+          const top = await frame
+            .locator('h2#selects-no-pod')
+            .evaluateAll(([heading]) => heading?.getBoundingClientRect().top);
+          if (top !== undefined && Math.abs(top) < 100) return true;
+        }
+        return false;
+      });
+      await code.screenshot('rule');
     });
   },
 );

@@ -30,7 +30,9 @@ function filesOf(example: string, side: '-' | '+'): Record<string, string> {
     const kind = /^.kind: (\w+)/.exec(line)?.[1];
     const version = kind && API_VERSIONS.find(([kinds]) => kinds.test(kind))![1];
     if (line.startsWith(' # ')) name = line.slice(3);
-    else files[name] = `${files[name] ?? ''}${version ? `apiVersion: ${version}\n` : ''}${line.slice(1)}\n`;
+    else
+      files[name] =
+        `${files[name] ?? ''}${version ? `apiVersion: ${version}\n` : ''}${line.slice(1)}\n`;
   }
   return files;
 }
@@ -39,14 +41,20 @@ async function clusterFlags(text: string): Promise<string[]> {
   const objects = parseAllDocuments(text)
     .map((each) => each.toJS() as KubeJson)
     .map((each) =>
-      each.kind === 'Node' ? each : { ...each, metadata: { ...each.metadata, namespace: 'default' } },
+      each.kind === 'Node'
+        ? each
+        : { ...each, metadata: { ...each.metadata, namespace: 'default' } },
     );
   const { kubeconfig } = await startFakeCluster([namespace('default'), ...objects]);
   return ['--kubeconfig', kubeconfig];
 }
 
 /** With `helmFolder`, the files are those of a chart. */
-export async function checkExample(code: string, example: string, helmFolder?: string): Promise<void> {
+export async function checkExample(
+  code: string,
+  example: string,
+  helmFolder?: string,
+): Promise<void> {
   const lint = async (side: '-' | '+'): Promise<PlacedDiagnostic[]> => {
     const { [STORED]: stored, ...files } = filesOf(example, side);
     if (helmFolder) files['Chart.yaml'] = 'apiVersion: v2\nname: web\nversion: 1.0.0\n';

@@ -43,7 +43,9 @@ const LINT_FLAGS = {
     parseLevel,
   ),
   ignore: repeated('--ignore <code>', 'Leave out diagnostics with this code; repeatable'),
-  explain: parsed('--explain <code>', 'Print what a code means, with an example', (flag, raw) => oneOf(flag, raw, CODES)),
+  explain: parsed('--explain <code>', 'Print what a code means, with an example', (flag, raw) =>
+    oneOf(flag, raw, CODES),
+  ),
   helm: toggle('--helm', 'Render Helm charts with your helm, and check their selectors'),
   values: repeated('--values <file>', 'Values file for --helm; repeatable'),
   set: repeated('--set <key=value>', 'Value for --helm; repeatable'),
