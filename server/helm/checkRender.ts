@@ -26,6 +26,7 @@ import {
 } from './model';
 import type { Origins } from './origins';
 import { blockOf, type Output } from './output';
+import { selectorLines } from './selectorLines';
 import { placeOfEntry } from '../language/across/places';
 
 export interface Render {
@@ -53,12 +54,6 @@ export interface RenderedTemplate extends Pick<
   readonly output: Output;
   readonly analysis: DocumentAnalysis;
 }
-
-/** In a name or a label's value, but not in a label's key or a file's name. */
-const RELEASE_NAME = new RegExp(
-  String.raw`${RELEASE.name}(?![\w./-]*(?:!?=|:\d| (?:not)?in \())`,
-  'g',
-);
 
 /** Errors that do not depend on the place where their word is printed. */
 const ABOUT_ONE_WORD = /^(?:label-key|label-value|not-a-string|operator)$/;
@@ -185,14 +180,8 @@ export class RenderChecker {
     const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
     const anchor = output.nearestKey(within.start);
     const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
-    // What the user copies must be right for every release. An error quotes the API server.
-    const worded = (text: string): string =>
-      isError(found) ? text : text.replace(RELEASE_NAME, '{{ .Release.Name }}');
-    const related = found.related?.map((each) => ({ ...each, message: worded(each.message) }));
     return {
       ...found,
-      ...(related && { related }),
-      message: worded(found.message),
       switches: this.render.switchesFor(paths, isError(found)),
       span: output.literal(found.span) ?? anchor,
       anchor,
@@ -213,6 +202,8 @@ function placedSummary(
     .map((object) => ({
       ...object,
       namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : namespace),
+      anyRelease: RELEASE.name,
+      selectorLines: selectorLines(object, output),
       position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
     }));
   return { ...summary, objects };

@@ -13,7 +13,7 @@ import {
 } from './nearMiss';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEffect, mayLabelNamespace } from './policies';
-import { describeEntry, relatedTo } from './places';
+import { describeEntry, forAnyRelease, relatedTo } from './places';
 import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL, templatePath } from '../manifest/roles';
 import { Distance, isMet, isSameObject, mayBeMet, some, take, type Search } from './search';
 import {
@@ -282,11 +282,13 @@ function difference({ entry: { object }, failing }: NearMiss): string {
   if (failing.length === 0)
     return `has these labels, but is in namespace ${object.namespace ?? ''}`;
   const parts = failing.slice(0, MAX_DIFFERENCES).map((each) => {
-    const wanted = labelSelectorOf([each]).toString();
+    const values = each.values.map((it) => forAnyRelease(it, object));
+    const wanted = labelSelectorOf([{ ...each, values }]).toString();
     const value = object.labels.get(each.key);
-    const label = value === undefined ? misspelledLabel(each, object) : [each.key, value];
+    const label =
+      value === undefined ? misspelledLabel(each, object) : ([each.key, value] as const);
     return label
-      ? `has ${label.join('=')} instead of ${wanted}`
+      ? `has ${label[0]}=${forAnyRelease(label[1], object)} instead of ${wanted}`
       : `${each.operator === '=' ? 'has no label' : 'does not match'} ${wanted}`;
   });
   const more = failing.length - parts.length;

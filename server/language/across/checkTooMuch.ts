@@ -16,7 +16,7 @@ import { canonicalRequirement } from '../selectors/contradictions';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
-import { describeEntry, relatedTo, titleOf } from './places';
+import { describeEntry, forAnyRelease, relatedTo, titleInMessage } from './places';
 import {
   Distance,
   isSameObject,
@@ -109,8 +109,8 @@ function narrowingAdvice(
       extras.every((each) => each.object.labels.get(key) !== value) &&
       servers.every((each) => each.object.labels.get(key) === value && isSteady(each, key)),
   );
-  if (label) return `Add ${label.join('=')} to this selector.`;
-  const names = servers.map((each) => titleOf(each.object)).join(' and ');
+  if (label) return `Add ${label[0]}=${forAnyRelease(label[1], object)} to this selector.`;
+  const names = servers.map((each) => titleInMessage(each.object)).join(' and ');
   return `Add a label to the Pod template of ${names}, roll that out, and then add it to this selector.`;
 }
 

@@ -4,7 +4,7 @@ import { encodeText } from '../../common/sourceText/encodeText';
 import { cellText } from '../../common/text/escape';
 import { isReleaseLabel } from '../manifest/checkVersionLabels';
 import type { ManifestCompletionContext } from '../manifest/completion';
-import { CONTROLLER_LABEL } from '../manifest/roles';
+import { CONTROLLER_LABEL, isJob } from '../manifest/roles';
 import type { DocumentObject } from '../manifest/summary';
 import type { CompletionChoice } from '../model';
 import type { IndexedPath } from './checkAcross';
@@ -54,20 +54,25 @@ function selectable(
   const isOpen = selects ? target.usesContextNamespace : target.namespace === 'default';
   const written = isOpen ? '' : target.namespace;
   const namespaces = search.builtNamespaces(search.path, written);
+  // In a template, only the render shows the name.
+  const rendered = search.index.entriesOf(search.path).filter(({ object }) => object.anyRelease);
+  const names = ownerName === undefined ? rendered.map(({ object }) => object.name) : [ownerName];
+  const stems = names.map((name) => nameStem(name ?? '\n'));
   const ranked = [...search.scan([search.within(target.resource ?? '', Distance.far)])]
     .filter((entry) => written === undefined || search.mayBeBuiltIn(namespaces, entry))
     .map((entry) => ({
       entry,
       distance: search.distance(entry),
       fits: otherLabels.every(([key, value]) => entry.object.labels.get(key) === value),
-      isNamed: nameStem(entry.object.name ?? '') === nameStem(ownerName ?? '\n'),
+      isNamed: stems.includes(nameStem(entry.object.name ?? '')),
     }));
   ranked.sort(
     (a, b) =>
       Number(b.distance === Distance.file) - Number(a.distance === Distance.file) ||
       Number(b.fits) - Number(a.fits) ||
       Number(b.isNamed) - Number(a.isNamed) ||
-      a.distance - b.distance,
+      a.distance - b.distance ||
+      Number(isJob(a.entry.object.kind)) - Number(isJob(b.entry.object.kind)),
   );
   return ranked.map(({ entry }) => entry);
 }
@@ -78,7 +83,7 @@ function fileOf({ path, folder }: IndexedObject, from: IndexedPath): string {
 }
 
 function offersOf(
-  { labels, name, selectorKeys = [] }: DocumentObject,
+  { labels, name, selectorKeys = [], selectorLines, anyRelease }: DocumentObject,
   { kind, key: wanted, layout, selects }: ManifestCompletionContext,
 ): Omit<OfferedLabel, 'detail'>[] {
   // A query may well ask for one release.
@@ -92,7 +97,14 @@ function offersOf(
   const selected = stable.filter(([key]) => selectorKeys.includes(key));
   if (layout === undefined || selected.length === 0) return keys;
   const { before, separator, after } = layout;
-  const entries = selected.map((label) => label.map((it) => encodeText(it, 'yaml')).join(': '));
-  const text = before === '' ? entries.join(', ') : `matchLabels: {${entries.join(', ')}}`;
+  // A chart's own lines stay right with other values, such as `nameOverride`. They need a block.
+  const indent = /\n( *)$/.exec(separator)?.[1];
+  const lines = selected.length === selectorKeys.length ? selectorLines : undefined;
+  const entries =
+    lines && indent
+      ? lines.map((line) => line.replace(/nindent 0 \}\}$/, `nindent ${indent.length} }}`))
+      : selected.map((label) => label.map((it) => encodeText(it, 'yaml')).join(': '));
+  const whole = before === '' ? entries.join(', ') : `matchLabels: {${entries.join(', ')}}`;
+  const text = anyRelease && name ? `${name}: ${whole}` : whole;
   return [{ text, yaml: before + entries.join(separator) + after }, ...keys];
 }

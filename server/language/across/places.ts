@@ -9,6 +9,15 @@ export function titleOf({ kind, name, namespace, stored }: DocumentObject): stri
   return stored && namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
 }
 
+/** A name or a label's value as the user may copy it into a chart: right for every release. */
+export function forAnyRelease(value: string, { anyRelease }: DocumentObject): string {
+  return anyRelease === undefined ? value : value.replaceAll(anyRelease, '{{ .Release.Name }}');
+}
+
+export function titleInMessage(object: DocumentObject): string {
+  return titleOf({ ...object, name: object.name && forAnyRelease(object.name, object) });
+}
+
 /** Undefined unless the object was read from a cluster. An operator's object has the name of its first Pod. */
 export function storedName(object: DocumentObject): StoredName | undefined {
   const { stored, kind, name = '', namespace = '' } = object;
@@ -23,7 +32,7 @@ export function describeEntry(entry: IndexedObject, from: string): string {
   const { line } = entry.object.position;
   const path = entry.object.writtenIn ?? entry.path;
   const file = path === from ? 'line ' : `${relative(dirname(from), path)}:`;
-  return `${titleOf(entry.object)} (${file}${line})`;
+  return `${titleInMessage(entry.object)} (${file}${line})`;
 }
 
 /** Where the object's labels are. The message is its title. */
@@ -43,5 +52,5 @@ export function atSelector(
 }
 
 export function relatedTo(entry: IndexedObject, part = 'Labels'): RelatedPlace {
-  return { ...placeOfEntry(entry), message: `${part} of ${titleOf(entry.object)}` };
+  return { ...placeOfEntry(entry), message: `${part} of ${titleInMessage(entry.object)}` };
 }

@@ -127,6 +127,10 @@ export interface DocumentObject {
   readonly addedKeys?: readonly string[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */
   readonly movedFolders?: readonly string[];
+  /** In a rendered chart, the text that stands for the name of any release. */
+  readonly anyRelease?: string;
+  /** In a rendered chart, the template's lines for `selectorKeys`. Calls end in `nindent 0`. */
+  readonly selectorLines?: readonly string[] | undefined;
   readonly stored?: StoredFacts;
   /** Its tool deletes it before it applies it again, as with a hook. */
   readonly isRecreated?: boolean;

@@ -7,9 +7,10 @@ import { join, resolve } from 'node:path';
 import { isBelow, localPath } from '../../common/localPath';
 import { atOrigins } from '../../helm/atOrigins';
 import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../helm/find';
-import { RELEASE, type CheckedChart, type CheckedTemplate, failedChart } from '../../helm/model';
+import { type CheckedChart, type CheckedTemplate, failedChart } from '../../helm/model';
 import type { IndexedPath } from '../../language/across/checkAcross';
 import { ObjectIndex } from '../../language/across/objectIndex';
+import { forAnyRelease } from '../../language/across/places';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
@@ -215,14 +216,10 @@ export class OpenCharts {
 /** What completion inserts must be right for every release. */
 function indexOfLabels(chart: string, { templates }: CheckedChart): ObjectIndex {
   const index = new ObjectIndex(undefined, () => chart);
-  const general = ([key, value]: [string, string]): [string, string] => [
-    key,
-    value.replaceAll(RELEASE.name, '{{ .Release.Name }}'),
-  ];
   for (const [path, { summary }] of templates) {
     const objects = summary?.objects.map((each) => ({
       ...each,
-      labels: new Map([...each.labels].map(general)),
+      labels: new Map([...each.labels].map(([key, value]) => [key, forAnyRelease(value, each)])),
     }));
     index.set(path, objects && { objects, editedKeys: [] });
   }
