@@ -13,7 +13,17 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import { useServer } from '../lsp/client';
-import { below, budget, HELPERS, LABELS, METADATA, OVEN, service, WRONG } from './charts';
+import {
+  below,
+  budget,
+  deployment,
+  HELPERS,
+  LABELS,
+  METADATA,
+  OVEN,
+  service,
+  WRONG,
+} from './charts';
 import { describeHelm, folderWith, ovenWith } from './support';
 
 const server = useServer();
@@ -177,6 +187,7 @@ describeHelm('the language server', (helm) => {
     await code.open(SERVICE);
     await code.marks('values.yaml').toEqual(['1 selects-no-pod']);
     await code.marks().toEqual([]);
+    await code.hover().toMatch(/Selects nothing.*marked in \.\..values.yaml:1/);
     await code.client.notify('etcdList/settings', { 'diagnostics.closedFiles': false });
     await code.marks().toEqual(MARKED);
     await code.marks('values.yaml').toEqual([]);
@@ -259,6 +270,62 @@ describeHelm('the language server', (helm) => {
       position: { line: 6, character: 17 },
     });
     expect(items.map(({ textEdit }) => textEdit?.newText)).toEqual(["'{{ .Release.Name }}'"]);
+  });
+
+  it('names no match in the hover of a selector that misses once a switch is on', async () => {
+    const labels =
+      '{{- include "oven.labels" . | nindent 8 }}\n        tier: {{ ternary "cold" "hot" .Values.on }}';
+    const files = {
+      'values.yaml': '"on": false',
+      'templates/deployment.yaml': deployment({ labels }),
+      'templates/budget.yaml': budget('if .Values.on', LABELS),
+      [SERVICE]: service(WRONG),
+    };
+    const code = await start(ovenWith(files));
+    await code.open(SERVICE);
+    await code.marks().toEqual(MARKED);
+    await code.hover().toContain('tier=hot');
+    await code.hover().not.toContain('Selects Deployment');
+  });
+
+  it("completes a selector with each workload's own lines, the namesake first", async () => {
+    const workload = (suffix: string, selector: string): string =>
+      deployment({ suffix, selector, labels: selector });
+    const job = `apiVersion: batch/v1
+kind: CronJob
+metadata: { name: {{ include "oven.name" . }}-clean }
+spec:
+  jobTemplate:
+    spec:
+      template:
+        metadata:
+          labels: {{- include "oven.labels" . | nindent 12 }}
+          {{- with .Values.annotations }}
+          annotations: {}
+          {{- end }}
+        spec: { containers: [{ name: main }] }
+`;
+    const files = {
+      'templates/cronjob.yaml': job,
+      'templates/deployment.yaml': `{{- $part := "api" }}\n${workload('-api', 'part: {{ $part }}')}`,
+      'templates/web.yaml': workload('-web', `${LABELS}\n        part: web`),
+      [SERVICE]: service('part: web', '-web'),
+    };
+    const code = await start(ovenWith(files));
+    await code.open(SERVICE);
+    await code.hover().toContain('Selects Deployment');
+    await code.type(SERVICE, service('', '-web').replace('        \n', '    \n'));
+    const { items } = await code.ask<CompletionList>('completion', SERVICE, {
+      position: { line: 6, character: 4 },
+    });
+    const call = '{{- include "oven.labels" . | nindent 4 }}';
+    const whole = items.filter(({ label }) => label.includes(': '));
+    expect(whole.map(({ label, textEdit }) => [label.split(':')[0], textEdit?.newText])).toEqual([
+      ['release-name-oven-web', `${call}\n    part: web`],
+      // Another template does not have the variable.
+      ['release-name-oven-api', 'part: api'],
+      ['release-name-oven-clean', call],
+    ]);
   });
 
   it('runs nothing until the workspace is trusted, and says so once', async () => {

@@ -1,6 +1,9 @@
 /** What the editor shows of a template's rendered selectors. */
+import { dirname, relative } from 'node:path';
+import { LineIndex } from '../../common/sourceText/lines';
 import { contains, type Span } from '../../common/sourceText/span';
-import type { CheckedTemplate, RenderedSelector } from '../../helm/model';
+import type { CheckedTemplate, Finding, RenderedSelector } from '../../helm/model';
+import { ruleOf } from '../../language/rules';
 import { selectsText } from '../../language/stored/selectorHover';
 import { escapeMarkdown } from '../../language/tokenMarkdown';
 
@@ -23,18 +26,30 @@ export function renderedHover(
   path: string,
 ): { readonly value: string; readonly span: Span } | undefined {
   const known = renderedAt(template, offset).filter(({ labels }) => labels);
-  const value = known
-    .slice(0, MAX_SHOWN)
-    .map((each) => describe(each, path))
-    .join('\n\n');
-  return known[0] && { value, span: known[0].span };
+  const { diagnostics = [], moved = [] } = template ?? {};
+  const isMiss = ({ code, anchor }: Finding): boolean =>
+    ruleOf(code).explainsNoMatch === true && anchor?.start === known[0]?.anchor.start;
+  const isMarked = [...diagnostics, ...moved].some(isMiss);
+  const paragraphs = known.slice(0, MAX_SHOWN).map((each) => describe(each, path, isMarked));
+  const origin = moved.find(isMiss)?.origin;
+  if (origin) {
+    const { line } = new LineIndex(origin.text).positionAt(origin.span.start);
+    const file = escapeMarkdown(relative(dirname(path), origin.path));
+    paragraphs.push(`It misses because of the label that is marked in ${file}:${line}.`);
+  }
+  return known[0] && { value: paragraphs.join('\n\n'), span: known[0].span };
 }
 
-function describe({ labels = '', selected, switches }: RenderedSelector, path: string): string {
+function describe(
+  { labels = '', selected, switches }: RenderedSelector,
+  path: string,
+  isMarked: boolean,
+): string {
   const title = switches === '' ? 'Helm renders' : `With ${escapeMarkdown(switches)}, Helm renders`;
   // Valid labels have no backticks.
   const head = `${title}:\n\n\`${labels.replaceAll(/,(?![^(]*\))/g, '`, `')}\``;
   if (selected === undefined) return head;
   if (selected.length === 0) return `${head}\n\nSelects nothing in this chart.`;
-  return `${head}\n\n${selectsText(selected, path)}`;
+  // The mark may be about other values, or about the Pods that were meant.
+  return isMarked ? head : `${head}\n\n${selectsText(selected, path)}`;
 }
