@@ -8,7 +8,7 @@ import { dist } from '../support/programs';
 import { audit, charts, editor, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
-import { context, json, lists, snapshots, yaml } from './serverCases';
+import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
 
 type Group = (scale: number, dir: string) => Iterable<Case> | AsyncIterable<Case>;
 
@@ -22,6 +22,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   snapshots,
   lint,
   charts,
+  selectors,
   editor,
   panel,
 };

@@ -10,6 +10,7 @@ import { startEtcd, type EtcdOptions, type RunningEtcd } from '../support/etcdSe
 import { ONE_PERCENT, storedPods } from '../support/storedPods';
 import { digests, fromJson, type Output } from './answers';
 import { runSide, type Answer, type Case, type Side } from './measure';
+import { BROKEN, storedWorkloads } from './storedWorkloads';
 import { etcdctl, etcdList, kubernetes, oracle } from './peers';
 
 const PODS = 150_000;
@@ -176,4 +177,50 @@ export async function* context(scale: number): AsyncGenerator<Case> {
   } finally {
     certificates.remove();
   }
+}
+
+const BY_KUBECTL =
+  'namespaces,deployments,statefulsets,daemonsets,jobs,cronjobs,services,pdb,netpol,hpa';
+
+const brokenNames = fromJson((json) => {
+  const { findings } = json as { findings: { object: { name: string } }[] };
+  return findings.map(({ object }) => object.name).join();
+});
+
+function* podKeys(pods: number): Generator<string> {
+  for (const [key] of storedPods(pods)) yield key;
+}
+
+/** `lint -A`, with a Deployment and a Service for every 20 Pods. */
+export async function* selectors(scale: number): AsyncGenerator<Case> {
+  const lint = (where: string, ...flags: string[]): Omit<Case, 'peers'> => ({
+    name: `lint -A: ${where}`,
+    ours: etcdList(['lint', '-A', '--yes', '-ojson', ...flags], brokenNames),
+    expected: BROKEN,
+    since: '0.7.0',
+  });
+  const [few, many] = [Math.ceil(5000 * scale), Math.ceil(PODS * scale)];
+  const certificates = makeCertificates();
+  async function* inContext({ url, writer }: RunningEtcd): AsyncGenerator<Case> {
+    await writer.bulkLoad(storedWorkloads(podKeys(few)));
+    const binary = kubernetes('kube-apiserver');
+    const server = await startApiServer({ binary, etcdUrl: url, certificates });
+    const kubeconfig = `--kubeconfig=${server.kubeconfig}`;
+    const command = [kubernetes('kubectl'), kubeconfig, 'get', BY_KUBECTL, '-A', '-ojson'] as const;
+    try {
+      const ours = lint(`a context with ${thousands(few)} Pods`, '--context=test', kubeconfig);
+      yield { ...ours, peers: [{ name: 'kubectl get', command }] };
+    } finally {
+      await server.stop();
+    }
+  }
+  try {
+    yield* withPods(few, inContext, { tls: { certificates, mode: 'mutual' } });
+  } finally {
+    certificates.remove();
+  }
+  yield* withPods(many, async function* ({ endpoint, writer }) {
+    await writer.bulkLoad(storedWorkloads(podKeys(many)));
+    yield { ...lint(`an etcd with ${thousands(many)} Pods`, `--endpoints=${endpoint}`), peers: [] };
+  });
 }

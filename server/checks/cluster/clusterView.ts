@@ -87,7 +87,8 @@ export class ClusterView {
     const matched = selectionsOf(this.applied.index.entriesOf(path)).flatMap(
       ({ selection, start }) => (this.applied.selectedBy(selection).some(isCertain) ? start : []),
     );
-    return { diagnostics: this.check(path), matched };
+    const isCompared = this.files.objects.has(path) && !this.files.notCompared.has(path);
+    return { diagnostics: this.check(path), matched, isCompared };
   }
 
   /** The selectors that match nothing that was read, while more was not read. */

@@ -12,20 +12,29 @@ export interface ClusterFindings {
   readonly diagnostics: readonly Diagnostic[];
   /** The anchors of the selectors that select something in the cluster. */
   readonly matched: readonly number[];
+  /** Whether all objects of the file were compared with the cluster. */
+  readonly isCompared: boolean;
 }
 
 /** From the rendered text to the template. */
-export function inTemplate(found: ClusterFindings, { place, keyAt }: AppliedTemplate): ClusterFindings {
+export function inTemplate(
+  found: ClusterFindings,
+  { place, keyAt }: AppliedTemplate,
+): ClusterFindings {
   const matched = found.matched.map((offset) => keyAt(offset).start);
-  return { diagnostics: found.diagnostics.map(place), matched };
+  return { ...found, diagnostics: found.diagnostics.map(place), matched };
 }
 
 /** What the cluster shows overrules a guess from the files, and adds what they did not show. */
 export function withCluster(
   own: readonly Diagnostic[],
-  { diagnostics, matched }: ClusterFindings,
+  { diagnostics, matched, isCompared }: ClusterFindings,
 ): Diagnostic[] {
-  const kept = own.filter((each) => !isMiss(each) || !matched.includes(startOf(each)));
+  const isOverruled = (each: Diagnostic): boolean =>
+    isMiss(each)
+      ? matched.includes(startOf(each))
+      : isCompared && ruleOf(each.code).needs === 'cluster';
+  const kept = own.filter((each) => !isOverruled(each));
   const isNew = (found: Diagnostic): boolean =>
     !kept.some((each) => each.code === found.code && startOf(each) === startOf(found));
   return sortByPosition([...kept, ...diagnostics.filter(isNew)]);

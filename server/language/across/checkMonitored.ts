@@ -37,7 +37,8 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
     server.object.name !== undefined &&
     ([object, server.object].some(storedName) || search.distance(server) < Distance.far);
   const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
-  if (nearest === undefined || mayHaveOtherReader(search, object)) return [];
+  if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object]))
+    return [];
   const { server, isOutside } = nearest;
   const message = `No ${server.object.kind} here selects this ${object.kind}, so it has no effect. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
   const fixes = isOutside ? [] : addLabelFix(nearest, object, monitored.addLabel);
@@ -112,13 +113,14 @@ const OTHER_READERS = [
 ];
 const READER_APPS = ['alloy', 'alloy-metrics', 'grafana-agent', 'victoria-metrics-operator'];
 
-function mayHaveOtherReader(search: Search, { stored }: ObjectSummary): boolean {
+function mayHaveOtherReader(search: Search, compared: readonly ObjectSummary[]): boolean {
   const { index } = search;
   const runs = (name: string): boolean =>
     index.get('pods', 'label', `app.kubernetes.io/name=${name}`).size > 0 ||
     index.get('pods', 'named', name).size > 0;
   if (ofKinds(search, OTHER_READERS).length > 0 || READER_APPS.some(runs)) return true;
-  if (stored !== undefined) return false;
+  // A cluster shows which servers were installed.
+  if (compared.some(({ stored }) => stored)) return false;
   const isHidden = (entry: IndexedObject): boolean =>
     entry.object.role === 'unread' || index.overlays.at(entry.path)?.hasCharts === true;
   return (

@@ -324,6 +324,25 @@ describe('a file', () => {
     expect(findings).toMatchObject([{ code: 'overlapping-budgets', severity }]);
   });
 
+  it("has its monitor judged by the cluster's Prometheuses, whatever the files install", async () => {
+    const server = (name: string) =>
+      object('monitoring.coreos.com/v1 Prometheus', name, {
+        ruleSelector: { matchLabels: { release: name } },
+      });
+    const rule = object(
+      'monitoring.coreos.com/v1 PrometheusRule',
+      'cart',
+      {},
+      { labels: { release: 'main' } },
+    );
+    const release = object('helm.toolkit.fluxcd.io/v2 HelmRelease', 'stack', { values: {} });
+    const inFiles = { files: { 'a.yaml': [server('other'), rule] } };
+    expect((await lint([], inFiles)).codes).toEqual(['no-prometheus']);
+    expect((await lint([server('main')], inFiles)).codes).toEqual([]);
+    const byFlux = { files: { 'a.yaml': [release, rule] } };
+    expect((await lint([server('other')], byFlux)).codes).toEqual(['no-prometheus']);
+  });
+
   it('gets no finding about a stored object that it does not touch', async () => {
     const files = { 'a.yaml': [deployment('door', { app: 'door' })] };
     expect((await lint([cart, service('cart', { app: 'catr' })], { files })).codes).toEqual([]);
