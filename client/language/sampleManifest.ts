@@ -1,6 +1,6 @@
 import { window, workspace } from 'vscode';
 
-const SAMPLE = `# Hover over the mark, and choose Quick Fix.
+const SAMPLE = `# Use Quick Fix on the mark.
 apiVersion: v1
 kind: Service
 metadata: { name: checkout }

@@ -31,7 +31,8 @@ describeVSCode([newestVSCode], { name: 'whole workspace', files: toCheck }, (wor
     const code = workbench();
     await openWalkthrough(code);
     await pressInStep(code, 'Check your selectors', 'Open a manifest with a typo');
-    await code.hoverOver('chekout', /selects no Pod/);
+    await code.page.locator('.view-line', { hasText: 'chekout' }).waitFor();
+    await code.page.locator('.squiggly-warning').waitFor();
     await code.screenshot('sample');
     await code.palette('View: Revert and Close Editor');
   });
