@@ -10,7 +10,7 @@ import {
   type Diagnostic,
   type RelatedPlace,
 } from '../diagnostics';
-import { UNKNOWN_EDIT } from '../manifest/patchEdits';
+import { mayChangeLabels, UNKNOWN_EDIT } from '../manifest/patchEdits';
 import { TARGETS, UNREAD_FILE } from '../manifest/summary';
 import { BuildIndex, findMiss, usesOfLabel, type Break, type LabelUses } from './buildIndex';
 import { ownSteps } from './buildSteps';
@@ -44,8 +44,8 @@ const Outcome = { unknown: 0, matched: 1, deleted: 2 } as const;
 interface CheckedBuild {
   /** By the file that wrote the label. */
   readonly marks: ReadonlyMap<string, readonly Diagnostic[]>;
-  /** By the anchor of a selector. */
-  readonly outcomes: ReadonlyMap<Span, number>;
+  /** By the anchor of a selector, and by the position of a deleted object. */
+  readonly outcomes: ReadonlyMap<object | undefined, number>;
 }
 
 /** Checks each build once for each version of the index. */
@@ -88,13 +88,15 @@ export class Builds {
     });
   }
 
-  /** Whether every build deletes the selector that has this warning, or gives it a match. */
+  /** Whether every build deletes an object that the warning is about, or gives its selector a match. */
   private disproves(found: Diagnostic, path: string): boolean {
     const { start } = found.anchor ?? found.span;
     const anchorsAt = ({ object: { selections, offset } }: IndexedObject): Span[] =>
       selections.flatMap(({ anchor }) => (offset + anchor.start === start ? anchor : []));
     const [anchor] = isError(found) ? [] : this.index.entriesOf(path).flatMap(anchorsAt);
-    const outcomes = anchor ? this.buildsOf(path).map(({ outcomes }) => outcomes.get(anchor)) : [];
+    const outcomes = (anchor ? this.buildsOf(path) : []).map(
+      ({ outcomes }) => outcomes.get(anchor) ?? outcomes.get(found.related?.[0]?.start),
+    );
     const isMiss = Object.values(TARGETS).some(({ code }) => code === found.code);
     const needed = isMiss ? Outcome.matched : Outcome.deleted;
     return outcomes.length > 0 && outcomes.every((it = Outcome.unknown) => it >= needed);
@@ -156,19 +158,18 @@ export class Builds {
 
   private check(top: string): CheckedBuild {
     const all = this.objectsOf(top);
-    const outcomes = new Map<Span, number>();
+    const outcomes = new Map<object, number>();
     const marks = new Map<string, Diagnostic[]>();
-    if (all.every(({ steps, isDeleted }) => steps.length === 0 && !isDeleted))
-      return { outcomes, marks };
+    if (keepsAllMatches(all)) return { outcomes, marks };
     const objects = finalObjects(all);
     const build = new BuildIndex(objects, top);
     const selections = objects.flatMap(({ object }) => object.selections);
-    const written = all.flatMap(({ source, isDeleted }) =>
-      source.object.selections.map(({ anchor }) => ({ anchor, isDeleted })),
-    );
     // A build may have several copies of an object.
-    for (const [anchor, copies] of groupBy(written, (it) => it.anchor))
-      if (copies.every((it) => it.isDeleted)) outcomes.set(anchor, Outcome.deleted);
+    for (const [{ object }, copies] of groupBy(all, (it) => it.source)) {
+      const places = [object.position, ...object.selections.map(({ anchor }) => anchor)];
+      if (copies.every((it) => it.isDeleted))
+        for (const at of places) outcomes.set(at, Outcome.deleted);
+    }
     for (const [anchor, copies] of groupBy(selections, (it) => it.anchor))
       if (copies.every((it) => build.hasMatch(it))) outcomes.set(anchor, Outcome.matched);
     for (const [file, breaks] of groupBy(build.breaks(), (it) => it.file)) {
@@ -195,6 +196,33 @@ export class Builds {
     return !findMiss(new Search(this.index, source.path), source, { ...written, requirements });
   }
 }
+
+/** The common case, which needs no index: the steps write only new keys, and to both sides alike. */
+function keepsAllMatches(all: readonly BuiltObject[]): boolean {
+  const objects = all.map(({ source }) => source.object);
+  const used = new Set(
+    objects.flatMap((it) => it.selections).flatMap((it) => it.requirements.map(({ key }) => key)),
+  );
+  const reached = groupBy(
+    all.flatMap(({ steps }) => steps),
+    ({ step }) => step,
+  );
+  const added = new Set(
+    [...reached.keys()].flatMap((it) => ('key' in it && it.isInSelectors ? it.key : [])),
+  );
+  const isFree = (key = ''): boolean => !used.has(key) && !added.has(key);
+  const labelsPods = objects.every(({ role, kind }) => role !== 'pods' || LABELLED_PODS.test(kind));
+  const isHarmless = [...reached].every(([step, { length }]) => {
+    if ('path' in step)
+      return !mayChangeLabels(step) || (step.path.at(-2) === 'labels' && isFree(step.path.at(-1)));
+    return step.isInSelectors
+      ? labelsPods && length === all.length && !used.has(step.key)
+      : isFree(step.key);
+  });
+  return isHarmless && !all.some(({ isDeleted }) => isDeleted);
+}
+
+const LABELLED_PODS = /^(?:Pod|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job)$/;
 
 function finalObjects(all: readonly BuiltObject[]): FinalObject[] {
   return all.filter(({ isDeleted }) => !isDeleted).map(finalObject);

@@ -46,9 +46,9 @@ export function afterSteps(
   const [{ source }, steps] = [built, [...built.steps]];
   let { id } = built;
   let [target, reach]: [PatchTarget, number] = [{}, Reach.none];
-  for (const { step, ...place } of all) {
+  for (const { step, file, order } of all) {
     if ('affixes' in step) id = renamed(id, step);
-    else if ('key' in step) steps.push({ ...place, step });
+    else if ('key' in step) steps.push({ step, file, order });
     else {
       // A patch finds its objects before it changes them.
       if (step.target !== target) {
@@ -62,7 +62,7 @@ export function afterSteps(
       const text = reach === Reach.certain ? step.text : null;
       if (step.path.length === 0 && text === undefined) return { ...built, isDeleted: true };
       if (ID_FIELDS.some((field) => overlaps(step.path, field))) id = { ...id, isUnsure: true };
-      steps.push({ ...place, step: { ...step, text } });
+      steps.push({ step: { ...step, text }, file, order });
     }
   }
   return { ...built, id, steps };

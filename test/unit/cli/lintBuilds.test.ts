@@ -205,6 +205,13 @@ describe('a label in a kustomization', () => {
     expect(await marks(files)).toEqual(['net/kustomization.yaml:2 selects-no-pod']);
   });
 
+  it('is marked if it reaches a Service, but not the Pods of a custom workload', async () => {
+    const rollout = OVEN.replace(/apps.*\n.*/, 'argoproj.io/v1alpha1\nkind: Rollout');
+    const overlay = 'labels: [{pairs: {env: prod}, includeSelectors: true}]';
+    const files = withOverlay(`${rollout}---\n${service()}`, overlay);
+    expect(await marks(files)).toEqual(['prod/kustomization.yaml:2 selects-no-pod']);
+  });
+
   it('ends at kustomizations that include each other', async () => {
     const files = withOverlay(BASE, 'labels: [{pairs: {env: prod}}]', {
       'base/kustomization.yaml': 'resources: [all.yaml, ../loop]',
@@ -220,6 +227,7 @@ describe('a Service with a typo in a base', () => {
 
   it.each([
     ['deletes it', DELETE],
+    ['deletes its workload', DELETE.replace('v1, kind: Service', 'apps/v1, kind: Deployment')],
     [
       'corrects it',
       `patches:\n${jsonPatch('Service', 'op: replace, path: /spec/selector/room, value: back')}`,
