@@ -39,15 +39,13 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd with authentication', () => {
       const panel = await ListPanel.open(code);
       // The page takes the focus as soon as the prompt has it, as one that VS Code has just shown.
       await code.page.evaluate(() => {
-        const steal = ({ target }: Event): void => {
-          if (!(target instanceof HTMLInputElement) || target.type !== 'password') return;
-          document.removeEventListener('focusin', steal);
-          setTimeout(() => {
-            document.querySelector<HTMLElement>('iframe.webview')?.focus();
-            document.body.dataset['thief'] = document.activeElement?.tagName;
-          });
-        };
-        document.addEventListener('focusin', steal);
+        const observer = new MutationObserver(() => {
+          if (!document.querySelector('input[type=password]:focus')) return;
+          observer.disconnect();
+          document.querySelector<HTMLElement>('iframe.webview')?.focus();
+          document.body.dataset['thief'] = document.activeElement?.tagName;
+        });
+        observer.observe(document.body, { attributes: true, subtree: true });
       });
       await panel.button('Connect to guarded').click();
       await code.page.locator('body[data-thief=IFRAME] input[type=password]:focus').waitFor();

@@ -172,6 +172,7 @@ describe('package.json', () => {
     expect(yamlValidation.flatMap(({ fileMatch }) => fileMatch)).toEqual([
       '*.etcdlist.yaml',
       '*.etcdlist.yml',
+      '.etcd-list.yaml',
     ]);
   });
 
