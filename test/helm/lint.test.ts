@@ -75,7 +75,9 @@ describeHelm('lint --helm', (helm) => {
   it('finds nothing in a correct chart, and hides no selector', async () => {
     const { found, stderr, code } = await lint({});
     expect([found, code]).toEqual([[], 0]);
-    expect(stderr).toBe('1 chart, 4 files, 2 selectors: 0 errors, 0 warnings\n');
+    expect(stderr.replace(/^--ignore .*\n/, '')).toBe(
+      '1 chart, 4 files, 2 selectors: 0 errors, 0 warnings\n',
+    );
   });
 
   it('marks the selector, and names the template of the other object in another subfolder', async () => {

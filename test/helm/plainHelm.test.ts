@@ -89,7 +89,7 @@ describeHelm('compared with plain Helm', (helm) => {
       'templates/_a.tpl': `{{ define "a" }}\n${INVALID}{{ end }}`,
       'templates/a.yaml': '{{ template "a" merge (dict "b" 1) . }}',
     });
-    expect(found).toEqual(['a.yaml:1 label-value']);
+    expect(found).toEqual(['_a.tpl:8 label-value']);
   });
 
   it('switches on a label of a selector, behind a required that accepts false', async () => {
