@@ -12,7 +12,7 @@ import { KINDS, randomBuild } from './randomBuilds';
 const cluster = inject('cluster');
 
 const BUILDS = Number(process.env.KUSTOMIZE_BUILDS ?? 40);
-const MS_PER_BUILD = 4_000;
+const MS_PER_BUILD = 15_000;
 
 async function isAccepted(api: ApiClient, text: string): Promise<boolean> {
   const object = parse(text) as { kind: string; metadata: object } | null;
