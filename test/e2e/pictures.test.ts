@@ -347,7 +347,6 @@ metadata: { name: orders, namespace: shop }
 spec:
   selector:
     matchLabels:
-      app: orders
       tier: api
   template:
     metadata:
@@ -383,7 +382,8 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await page.locator('.squiggly-warning').first().waitFor();
     if (await page.locator('.part.sidebar').isVisible())
       await code.palette('View: Toggle Primary Side Bar Visibility');
-    await resize(code, 820, 1000);
+    await resize(code, 820);
+    await page.locator('.codelens-decoration', { hasText: 'Pods in shop' }).waitFor();
     const refused = /server will refuse[^]*3 of Deployment orders, 2 of Job orders-migrate/;
     await crop(code, 'cluster', [tabs(code), await code.hoverOver('tier', refused)], 10);
     for (const theme of ['dark', 'high contrast', 'light'] as const) {
