@@ -15,7 +15,9 @@ export type ObjectAddress = TypeOf<typeof ObjectAddress>;
 
 /** The editor shows the path, which must not look like a file's. The query says what to read. */
 export function objectUri({ cluster, resource, namespace, name }: ObjectAddress): string {
-  const path = [resource, namespace, `${name} (stored).yaml`].filter(Boolean).map(encodeURIComponent);
+  const path = [resource, namespace, `${name} (stored).yaml`]
+    .filter(Boolean)
+    .map(encodeURIComponent);
   const query = encodeURIComponent(JSON.stringify({ cluster, resource, namespace, name }));
   return `${objectScheme}:/${path.join('/')}?${query}`;
 }

@@ -385,7 +385,8 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await resize(code, 820);
     await page.locator('.codelens-decoration', { hasText: 'Pods in shop' }).waitFor();
     const refused = /server will refuse[^]*3 of Deployment orders, 2 of Job orders-migrate/;
-    await crop(code, 'cluster', [tabs(code), await code.hoverOver('tier', refused)], 10);
+    const owners = (await code.hoverOver('tier', refused)).getByText('Job orders-migrate');
+    await crop(code, 'cluster', [tabs(code), owners], 6);
     for (const theme of ['dark', 'high contrast', 'light'] as const) {
       await code.theme(theme);
       await crop(code, `cluster ${theme}`, [tabs(code), await code.hoverOver('tier', refused)], 10);
