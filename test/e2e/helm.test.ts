@@ -75,3 +75,41 @@ describeVSCode([newestVSCode], { name: 'helm', files, settings, newWindow: false
     },
   );
 });
+
+const PLAIN = 'app: oven\n        release: {{ .Release.Name }}';
+const twoServices = below('oven', {
+  ...OVEN,
+  'templates/service.yaml': service(PLAIN),
+  'templates/headless.yaml': service(PLAIN, '-headless'),
+});
+
+describeVSCode([newestVSCode], { name: 'helper', files: twoServices, settings }, (workbench) => {
+  it.skipIf(isHelmMissing)('marks closed templates or the helper while it is edited', async () => {
+    const code = workbench();
+    const { page } = code;
+    installHelm(code);
+    const rows = page.locator('.markers-panel .monaco-list-row');
+    const expectMarksIn = (files: string[]): Promise<void> =>
+      expect
+        .poll(async () => (await rows.locator('.label-name').allInnerTexts()).sort())
+        .toEqual(files);
+    const setApp = async (value: string): Promise<void> => {
+      await page.locator('.view-line', { hasText: /^app:/ }).click();
+      await page.keyboard.press('End');
+      await page.keyboard.press('Shift+Home');
+      await page.keyboard.insertText(`app: ${value}`);
+    };
+
+    await code.openFile('oven/templates/_helpers.tpl');
+    await code.palette('Problems: Focus on Problems View');
+    await setApp('stove');
+    await expectMarksIn(['headless.yaml', 'service.yaml']);
+    await setApp('ovne');
+    await expectMarksIn(['_helpers.tpl']);
+    await code.hoverOver('ovne', /and 1 more place: This Service selects no Pod/);
+    await code.screenshot('helper');
+    await setApp('oven');
+    await expectMarksIn([]);
+    await code.palette('View: Revert and Close Editor');
+  });
+});

@@ -8,7 +8,7 @@ import type { Locator } from 'playwright-core';
 import { it, onTestFinished } from 'vitest';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { seedCluster } from '../../server/sources/demo/seed';
-import { below, OVEN } from '../helm/charts';
+import { below, OVEN, service } from '../helm/charts';
 import * as fake from '../support/fakeCluster';
 import { startFaultProxy } from '../support/faultProxy';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
@@ -45,21 +45,14 @@ spec:
     tier:${' '}
 `;
 
-const template = `apiVersion: v1
-kind: Service
-metadata:
-  name: {{ include "oven.name" . }}
-  labels:
-    {{- include "oven.labels" . | nindent 4 }}
-spec:
-  type: ClusterIP
-  ports:
-    - name: http
-      port: 80
-      targetPort: http
-  selector:
-    app: {{ .Chart.Name }}-web
-    release: {{ .Release.Name }}
+const helpers = `{{- define "oven.name" -}}
+{{ .Release.Name }}-oven
+{{- end }}
+
+{{- define "oven.labels" -}}
+release: {{ .Release.Name }}
+app: ovne
+{{- end }}
 `;
 
 /** The token that the demo's first list ends with. */
@@ -84,7 +77,7 @@ const files = {
   'nginx.yaml': manifest,
   'web.yaml': unfinished,
   'nginx.etcdlist': queries,
-  ...below('oven', { ...OVEN, 'templates/service.yaml': template }),
+  ...below('oven', { ...OVEN, 'templates/_helpers.tpl': helpers, 'templates/service.yaml': service('app: oven'), 'templates/headless.yaml': service('app: oven', '-headless') }),
   'client.log': `GET /api/v1/pods?limit=100&continue=${firstToken}\n`,
 };
 const settings = {
@@ -159,18 +152,14 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await code.page.keyboard.press('Escape');
   });
 
-  it('shows a marked selector in a Helm template', async () => {
+  it('shows a marked label in a Helm helper', async () => {
     const code = workbench();
     installHelm(code);
-    // Below the selector, the hover would cover its labels.
-    code.server.changeSettings({ 'editor.hover.above': true });
-    onTestFinished(() => code.server.changeSettings({ 'editor.hover.above': undefined }));
     await resize(code, 820);
-    await openAlone(code, 'oven/templates/service.yaml');
+    await openAlone(code, 'oven/templates/_helpers.tpl');
     await code.page.locator('.squiggly-warning').first().waitFor();
-    const hover = await code.hoverOver('selector', /selects no Pod[^]*Helm renders/);
-    const last = code.page.locator('.view-line', { hasText: 'Release.Name' });
-    await crop(code, 'template', [tabs(code), hover, last.locator('> span')], 10);
+    const hover = await code.hoverOver('ovne', /selects no Pod/);
+    await crop(code, 'template', [tabs(code), hover], 10);
     await resize(code, 700);
   });
 
