@@ -16,6 +16,9 @@ const SIGN =
 /** Query files written as YAML, and kustomizations, which need not say what they are. */
 const BY_NAME = /\.etcdlist\.ya?ml$|(?:^|[\\/])(?:kustomization\.ya?ml|Kustomization)$/;
 
+/** A chart's helpers and values write labels, and a helper may have any language. */
+const IN_CHART = /\/templates\/(?:.*\/)?_[^/]*\.tpl$|\/values\.yaml$/;
+
 /** A helper may write the whole object. */
 const CALLS_HELPER = /\{\{-? *include "/;
 
@@ -25,7 +28,7 @@ const SELECTING_COMMAND =
 
 /** True wherever the language server would find something: what it looks at, it is started for. */
 export function mayHoldSelectors({ languageId, uri, text }: DocumentPreview): boolean {
-  if (languageId === queryLanguage) return true;
+  if (languageId === queryLanguage || IN_CHART.test(uri)) return true;
   if (scriptLanguages.includes(languageId)) return SELECTING_COMMAND.test(text());
   if (!manifestLanguages.includes(languageId)) return false;
   if (BY_NAME.test(uri)) return true;

@@ -47,6 +47,12 @@ describe('mayHoldSelectors', () => {
     expect([finds(text, 'yaml', name), starts(text, 'yaml', name)]).toEqual([true, true]);
   });
 
+  it("starts the server for a chart's helpers and values", () => {
+    expect(starts('app: web', 'plaintext', '/web/templates/_helpers.tpl')).toBe(true);
+    expect(starts('app: web', 'yaml', '/web/values.yaml')).toBe(true);
+    expect(starts('app: web', 'plaintext', '/web/templates/page.tpl')).toBe(false);
+  });
+
   it('starts the server for any query file', () => {
     expect(starts('', 'etcdlist', 'a.etcdlist')).toBe(true);
     expect(starts('resource: pods\n', 'yaml', 'file:///a/b.etcdlist.yaml')).toBe(true);
