@@ -77,7 +77,12 @@ const files = {
   'nginx.yaml': manifest,
   'web.yaml': unfinished,
   'nginx.etcdlist': queries,
-  ...below('oven', { ...OVEN, 'templates/_helpers.tpl': helpers, 'templates/service.yaml': service('app: oven'), 'templates/headless.yaml': service('app: oven', '-headless') }),
+  ...below('oven', {
+    ...OVEN,
+    'templates/_helpers.tpl': helpers,
+    'templates/service.yaml': service('app: oven'),
+    'templates/headless.yaml': service('app: oven', '-headless'),
+  }),
   'client.log': `GET /api/v1/pods?limit=100&continue=${firstToken}\n`,
 };
 const settings = {

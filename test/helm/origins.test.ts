@@ -99,6 +99,11 @@ describeHelm('the origin of a label', (helm) => {
     expect((await lint(files)).found).toEqual([`service.yaml:${line} selects-no-pod`]);
   });
 
+  it('names the label that a term in the values should have', async () => {
+    const { message } = await lint(spreadBy('{ matchLabels: { app: ovne } }'));
+    expect(message).toContain('The Pod has app=oven.');
+  });
+
   const IN_TEMPLATES = ['deployment.yaml:6', 'deployment.yaml:11', 'service.yaml:6'];
 
   it('marks the templates if two lines may be the origin', async () => {

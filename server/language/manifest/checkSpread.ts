@@ -26,9 +26,12 @@ export function checkSpread(
     ({ key }) => !CONTROLLER_LABEL.test(key),
   );
   if (missed === undefined) return;
-  const message =
-    "Select this Pod's own labels: the constraint counts other Pods, so it does not spread this one.";
   const { key, span: anchor, typo, isOmission } = missed;
+  const own = template.read.labels.find(
+    (it) => it.key === (typo?.part === 'key' ? typo.meant : key),
+  );
+  const has = own ? ` The Pod has ${own.key}=${own.value}.` : '';
+  const message = `Select this Pod's own labels: the constraint counts other Pods, so it does not spread this one.${has}`;
   const found = diagnostic('selects-no-pod', message, typo?.span ?? anchor, typo?.fixes);
   collector.push({ ...found, anchor, ...(isOmission && { omission: { label: key } }) });
 }
