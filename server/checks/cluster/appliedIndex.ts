@@ -1,7 +1,8 @@
 /** The objects of a cluster as they will be after the files are applied. */
 import { sep } from 'node:path';
 import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
-import { isMet } from '../../language/across/search';
+import { addTo } from '../../language/across/overlays';
+import { isMet, some } from '../../language/across/search';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
@@ -15,6 +16,8 @@ export class AppliedIndex {
   readonly index = new ObjectIndex(Infinity, (_, object) => folderOfNamespace(object?.namespace));
   /** The stored objects that no file replaces. */
   readonly stored: IndexedObject[] = [];
+  /** By a label's key, those of them that have a selector with it. */
+  readonly asking = new Map<string, Set<IndexedObject>>();
   /** For an object of a file, the stored one of the same kind, namespace and name. */
   readonly twins = new Map<ObjectSummary, ObjectSummary>();
 
@@ -44,14 +47,31 @@ export class AppliedIndex {
       this.index.set(identity, { objects: [kept], editedKeys: [] });
       this.stored.push(...this.index.entriesOf(identity));
     }
+    for (const entry of this.stored)
+      for (const { key } of entry.object.selections.flatMap(({ requirements }) => requirements))
+        addTo(this.asking, key, entry);
   }
 
-  /** The objects whose labels, or whose Pods' labels, match. */
-  selectedBy(selection: ObjectSelection): IndexedObject[] {
-    const { target } = selection;
-    return namespacesOf(selection)
-      .flatMap((each) => [...this.index.get(target, ...(each === ALL ? ['all'] : ['in', each]))])
-      .filter(({ object }) => selects(selection, object));
+  /** Whether an object that passes the test has matching labels, or Pods with such. */
+  hasMatch(selection: ObjectSelection, test?: (object: ObjectSummary) => boolean): boolean {
+    const { target, requirements } = selection;
+    const labelled = requirements
+      .filter(({ operator }) => operator === '=')
+      .map(({ key, values }) => this.index.get(target, 'label', `${key}=${values.join()}`));
+    return namespacesOf(selection).some((namespace) => {
+      const isMatch = ({ object }: IndexedObject): boolean =>
+        object.role === target &&
+        [ALL, object.namespace].includes(namespace) &&
+        selects(selection, object) &&
+        test?.(object) !== false;
+      const [all, running] =
+        namespace === ALL
+          ? [this.index.get(target, 'all'), this.index.get('running')]
+          : [this.index.get(target, 'in', namespace), this.index.get('running', namespace)];
+      const fewest = labelled.reduce((best, each) => (each.size < best.size ? each : best), all);
+      // The index lacks the labels that Pods got while they ran.
+      return some(fewest, isMatch) || some(running, isMatch);
+    });
   }
 }
 

@@ -63,16 +63,17 @@ const OWN_PODS: readonly ObjectSelection['purpose'][] = ['workload', 'antiAffini
 /** The stored selectors that select the twin, and nothing once the object has replaced it. */
 export function findBroken(applied: AppliedIndex, object: ObjectSummary): Broken[] {
   const twin = applied.twins.get(object);
-  if (!twin || [...twin.labels].every(([key, value]) => object.labels.get(key) === value))
-    return [];
+  if (twin === undefined) return [];
+  const changed = [...twin.labels].filter(([key, value]) => object.labels.get(key) !== value);
+  const asking = new Set(changed.flatMap(([key]) => [...(applied.asking.get(key) ?? [])]));
   const isBroken = (selection: ObjectSelection): boolean =>
     selection.target === object.role &&
     !OWN_PODS.includes(selection.purpose) &&
     namespacesOf(selection).some((each) => each === ALL || each === object.namespace) &&
     selects(selection, twin) &&
-    applied.selectedBy(selection).length === 0;
+    !applied.hasMatch(selection);
   // A file that we cannot compare may replace an object whose keys are unknown.
-  return applied.stored
+  return [...asking]
     .filter((owner) => owner.object.unknownKeys !== undefined)
     .flatMap((owner) =>
       owner.object.selections.filter(isBroken).map((selection) => ({ owner, selection })),

@@ -1,4 +1,5 @@
 /** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. Start here. */
+import { groupBy } from '../../common/groupBy';
 import { withChecksAcross } from '../../language/across/checkAcross';
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { Distance, Search, some, unlessTooMany } from '../../language/across/search';
@@ -83,9 +84,9 @@ export class ClusterView {
 
   /** For `checkFile`. */
   findingsOf(path: string): ClusterFindings {
-    const isCertain = ({ object }: IndexedObject): boolean => object.unknownKeys !== undefined;
+    const isCertain = ({ unknownKeys }: ObjectSummary): boolean => unknownKeys !== undefined;
     const matched = selectionsOf(this.applied.index.entriesOf(path)).flatMap(
-      ({ selection, start }) => (this.applied.selectedBy(selection).some(isCertain) ? start : []),
+      ({ selection, start }) => (this.applied.hasMatch(selection, isCertain) ? start : []),
     );
     const isCompared = this.files.objects.has(path) && !this.files.notCompared.has(path);
     return { diagnostics: this.check(path), matched, isCompared };
@@ -100,10 +101,12 @@ export class ClusterView {
   suspectNamespaces(subject: Subject): Set<string> {
     const likely: ObjectSelection[] = [];
     const others: ObjectSelection[] = [];
-    for (const entry of this.entriesOf(subject)) {
-      likely.push(...findBroken(this.applied, entry.object).map(({ selection }) => selection));
-      const unmatched = this.unmatched([entry]);
-      const isLikely = unmatched.length > 0 && this.checkAcross([entry]).some(isMiss);
+    const parts = groupBy(this.entriesOf(subject), ({ path, folder }) => path + folder);
+    for (const entries of parts.values()) {
+      for (const { object } of entries)
+        likely.push(...findBroken(this.applied, object).map(({ selection }) => selection));
+      const unmatched = this.unmatched(entries);
+      const isLikely = unmatched.length > 0 && this.checkAcross(entries).some(isMiss);
       (isLikely ? likely : others).push(...unmatched);
     }
     const ofPods = [...likely, ...others].filter(({ target }) => target === 'pods');
@@ -114,14 +117,14 @@ export class ClusterView {
     return entries
       .flatMap(({ object }) => object.selections)
       .filter(({ purpose }) => purpose !== 'workload' && purpose !== 'antiAffinity')
-      .filter((each) => this.applied.selectedBy(each).length === 0);
+      .filter((each) => !this.applied.hasMatch(each));
   }
 
   private isKnown(selection: ObjectSelection): boolean {
     const { target, purpose } = selection;
     // A term is compared only with the Pods of its own workload.
     if (purpose === 'antiAffinity') return true;
-    if (this.applied.selectedBy(selection).length > 0) return true;
+    if (this.applied.hasMatch(selection)) return true;
     return namespacesOf(selection).every((each) => this.stored.isComplete(target, each));
   }
 

@@ -45,7 +45,10 @@ function summarizePod(pod: JsonObject): ObjectSummary {
 
 function storedFacts(whole: JsonObject, resource: string): StoredFacts {
   const owners = listAt(whole, 'metadata', 'ownerReferences');
-  const owner = owners.find((each) => valueAt(each, 'controller') === true);
+  // A Node owns the mirrors of its static Pods, which have nothing else in common.
+  const owner = owners.find(
+    (each) => valueAt(each, 'controller') === true && textAt(each, 'kind') !== 'Node',
+  );
   const controller = owner && { kind: textAt(owner, 'kind'), name: textAt(owner, 'name') };
   return { resource, controller: controller || undefined };
 }
@@ -96,7 +99,8 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
  * `kubectl apply` removes only what it has applied before. Helm and a server-side apply remove what
- * the file lacks. Flux and Argo CD add labels that no file has, so all may come back.
+ * the file lacks, unless somebody else wrote it. Flux and Argo CD add labels that no file has, so
+ * all may come back.
  */
 function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
   const annotations = mapAt(whole, 'metadata.annotations');
@@ -105,13 +109,16 @@ function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
   const isGitOps =
     marks.some((key) => GITOPS_MARK.test(key)) ||
     managers.some((each) => GITOPS_MANAGER.test(textAt(each, 'manager')));
+  const writers = managers.filter((each) => !textAt(each, 'subresource'));
   const isReplaced =
     annotations.has('meta.helm.sh/release-name') ||
-    managers.some((each) => textAt(each, 'operation') === 'Apply' && !textAt(each, 'subresource'));
+    writers.some((each) => textAt(each, 'operation') === 'Apply');
   const lastApplied = isReplaced ? whole : parseJson(annotations.get(LAST_APPLIED));
   const applied = isGitOps ? undefined : lastApplied;
+  // We do not read who wrote which field. Others seldom change the labels of a template.
+  const isShared = isReplaced && new Set(writers.map((each) => textAt(each, 'manager'))).size > 1;
   const keptAt = (path: string): string[] => {
-    const removed = mapAt(applied, path);
+    const removed = mapAt(isShared && path === 'metadata.labels' ? undefined : applied, path);
     return [...mapAt(whole, path).keys()].filter((key) => !removed.has(key));
   };
   return {
