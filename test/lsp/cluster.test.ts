@@ -166,6 +166,15 @@ describe('marks', () => {
     await eventually(() => expect(lists.toSorted()).toEqual([...first, ...first].sort()));
   });
 
+  it('reads the ReplicaSets of a namespace that another file has had read', async () => {
+    const replicaSet = (app: string) => ({ ...deployment('old', { app }), kind: 'ReplicaSet' });
+    const { open, shows } = await editor([...SHOP, applied(replicaSet('old'))]);
+    await open('orders.yaml', orders({ tier: 'web' }));
+    await shows('orders.yaml', 'breaks-selector');
+    await open('old.yaml', replicaSet('new'));
+    await shows('old.yaml', 'immutable-selector');
+  });
+
   it('reads nothing for closed files, or while completion is off', async () => {
     const elsewhere = deployment('mail', { app: 'mail' }, {}, { namespace: 'mail' });
     const { open, shows, lists, client, lenses } = await editor([...SHOP, namespace('mail')], {

@@ -79,7 +79,8 @@ export class ClusterReader {
     namespaces: Iterable<string>,
     more: readonly StoredKind[] = [],
   ): Promise<void> {
-    const wanted = [...new Set(namespaces)].filter((each) => !this.stored.has(each));
+    const isWanted = (each: string): boolean => more.length > 0 || !this.stored.has(each);
+    const wanted = [...new Set(namespaces)].filter(isWanted);
     if (wanted.length === 0) return;
     const existing = await this.namespaceNames();
     const kinds = [...(await this.storedKinds()), ...more];

@@ -45,8 +45,11 @@ export function lintCluster(
       const notCompared = [...files.notCompared]
         .filter(([file]) => isReported?.(file))
         .map(([file, reason]) => ({ file, reason }));
-      const { cluster: name, unread } = reader.stored;
-      if (reader.cost.objects === 0 && unread.some(({ resource }) => resource === 'services'))
+      const { cluster: name, unread, objects } = reader.stored;
+      const lacks = (resource: string): boolean => unread.some((it) => it.resource === resource);
+      // Many accounts may list Namespaces, and nothing in them.
+      const isEmpty = objects.every(({ role }) => role === 'namespaces');
+      if (isEmpty && lacks('services') && lacks('deployments.apps'))
         throw failure(
           `nothing could be read from ${name}: ${uncheckedLines({ name, notChecked: unread, undecided: 0, notCompared: [] }).join('; ')}`,
         );
