@@ -380,6 +380,7 @@ class ChartCheck {
         ({ anchor, labels }) => `${anchor.start} ${labels}`,
       ),
       judged: judgedParts(template, all),
+      inSecrets: partsAt(template, new Set(all.flatMap(({ output }) => output.secretKeys))),
       hiddenSelectors: unrendered.length + (first?.analysis.summary?.templatedSelectors ?? 0),
       note,
       summary: first && { objects, editedKeys: [] },
@@ -460,16 +461,20 @@ class ChartCheck {
   }
 }
 
-/** From each key to the next, if Helm has printed it in a render that could be read and left no doubt. */
-function judgedParts({ keys, text }: Template, results: readonly Result[]): Span[] {
+/** What Helm has printed in a render that could be read and left no doubt. */
+function judgedParts(template: Template, results: readonly Result[]): Span[] {
   const clear = results.filter(
     ({ analysis, doubtful }) => !analysis.diagnostics.some(isUnread) && !doubtful?.length,
   );
   const printed = new Set(clear.flatMap(({ output }) => output.marks.map(({ key }) => key)));
+  const inHelpers = printed.size > 0 ? template.keys.filter(({ block }) => block?.helper) : [];
+  return partsAt(template, new Set([...printed, ...inHelpers]));
+}
+
+/** From each of the `chosen` keys to the next key. */
+function partsAt({ keys, text }: Template, chosen: ReadonlySet<Key>): Span[] {
   return keys.flatMap((key, i) =>
-    printed.has(key) || (key.block?.helper && printed.size > 0)
-      ? { start: key.start, end: (keys[i + 1]?.start ?? text.length) - 1 }
-      : [],
+    chosen.has(key) ? { start: key.start, end: (keys[i + 1]?.start ?? text.length) - 1 } : [],
   );
 }
 

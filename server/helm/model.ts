@@ -80,6 +80,8 @@ export interface CheckedTemplate {
   readonly selectors: readonly RenderedSelector[];
   /** The parts of the text for which Helm's output overrules the check of the text itself. */
   readonly judged: readonly Span[];
+  /** The parts that Helm has printed in Secrets, where only the template's text can show an error. */
+  readonly inSecrets?: readonly Span[];
   /** Number of selectors that were not rendered, or only in part. */
   readonly hiddenSelectors: number;
   /** Says why the template was not checked, or only in part. */

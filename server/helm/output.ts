@@ -17,7 +17,7 @@ const INSERTED = new RegExp(
 const WITHOUT_PORT = /(: \S{0,99}zq\d+unknown\S{0,99}):(?=\r?$)/gm;
 
 /** A hook that runs only in `helm test`. */
-const TEST_HOOK = /helm\.sh\/hook["']?:\s*["']?(?:test[\w-]*,? *)+["']?\s*(?:[#}]|$)/m;
+const TEST_HOOK = /helm\.sh\/hook["']?:\s*["']?(?:test[\w-]*(?![\w-]),? *)+["']?\s*(?:[#}]|$)/m;
 
 /** Also in a List, or as JSON. What only refers to a Secret has no data. */
 const hasSecret = (document: string): boolean =>
@@ -35,6 +35,9 @@ export class Output {
   /** Whether a selector was dropped because it is in one List with a Secret. */
   readonly hidesSelector: boolean;
 
+  /** The keys that Helm has printed in Secrets. */
+  readonly secretKeys: Key[];
+
   private readonly tests: Span[] = [];
 
   /** `id` is the number in this template's marks. */
@@ -46,6 +49,9 @@ export class Output {
     const parts = printed.split(/^(?=---)/m);
     this.hidesSelector = parts.some(
       (each) => hasSecret(each) && /\bitems/.test(each) && /selector/i.test(each),
+    );
+    this.secretKeys = [...parts.filter(hasSecret).join('').matchAll(MARK)].flatMap(
+      ([, file, number]) => (Number(file) === id && template.keys[Number(number)]) || [],
     );
     const documents = parts
       .filter((each) => !hasSecret(each))

@@ -7,7 +7,15 @@ import { contains } from '../common/sourceText/span';
 import { truncate } from '../common/text/escape';
 import { CHART_LIMITS, ChartError, RELEASE, ValuesError, type ChartRequest } from './model';
 import type { ChartFiles } from './readChart';
-import { allowMissing, FAIL, missingHelpers, REQUIRED_TAG, rewrite, Unknowns } from './rewrite';
+import {
+  allowMissing,
+  FAIL,
+  missingHelpers,
+  REQUIRED_TAG,
+  rewrite,
+  Unknowns,
+  UNMARK_HELPER,
+} from './rewrite';
 import { runHelm } from './runHelm';
 import { isPartial, parseTemplate, type Action, type Template } from './template';
 import { applyEdits } from '../common/sourceText/mappedText';
@@ -26,7 +34,7 @@ const NOT_NEEDED = /^(?:Secret|CustomResourceDefinition)$/;
 
 /** What a pipeline replaces in values: `%TAG%`, `@TAG@`, `${TAG}`, `#{TAG}#`, or a value in `{{ }}`. */
 const PLACEHOLDER =
-  /(%%?|@@?)[A-Za-z_][\w.-]+\1|[$#]\{\{?[^{}\n]+\}\}?#?|(?<=[:,-] +|\[ *)\{\{(?!-| *(?:if|else|end|range|with)\b)[^{}\n]+\}\}/g;
+  /(%%?|@@?)[A-Za-z_][\w.-]+\1|[$#]\{\{?[^{}\n]+\}\}?#?|\{\{(?<=(?:[:,-] +|\[ *)..)(?!-| *(?:if|else|end|range|with)\b)[^{}\n]+\}\}/g;
 const UNREADABLE_VALUES = /cannot load values\.yaml|^failed to parse values-/;
 
 /** Each `required` that fails costs a run. After these, all of them get a default. */
@@ -81,6 +89,7 @@ export class Renderer {
       if (!this.texts.has(name)) this.write(`chart/${name}`, content);
     }
     this.setTemplate('templates/_missing-helpers.tpl', missingHelpers(templates, this.unknowns));
+    this.write('chart/templates/_without-marks.tpl', UNMARK_HELPER);
     this.defineFail('');
     // A missing subchart would have brought values.
     if (this.chart.missing.length > 0) this.allowMissing();

@@ -21,6 +21,9 @@ export const MARK = /__at(\d+)x(\d+)__/g;
 /** The helper that is called in place of `fail`. */
 export const FAIL = 'zq0fail';
 
+const UNMARK = 'zq0unmark';
+export const UNMARK_HELPER = `{{ define "${UNMARK}" }}{{ regexReplaceAll \`${MARK.source}\` . "" }}{{ end }}`;
+
 /** Replaces the message of a `required`, so that Helm's error shows which one has failed. */
 export const REQUIRED_TAG = /zq\d+x\d+x\d+required/;
 
@@ -32,7 +35,7 @@ const OPERAND = String.raw`(?:${STRING}|(?:[$.][\w.]*|${CALL}[\w.]*)(?=[\s)|]|$)
 /** The name of a template's file, or a name that is computed. */
 const FILE_NAME = String.raw`(?=[$.(]|"[^"\n]*/templates/)${OPERAND}`;
 const FRAGILE = new RegExp(
-  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+${OPERAND}|(include)\s+${FILE_NAME}\s+${OPERAND})`,
+  String.raw`${STRING}|(?<![\w.$)])(?:(fail)\b|(required)\s+${OPERAND}|(include)\s+${FILE_NAME}(?:\s+${OPERAND})?(?=\s*(?:[)|]|$)))`,
   'g',
 );
 const CHAIN = new RegExp(
@@ -66,7 +69,7 @@ export function rewrite({ name, text, actions, keys }: Template, id: number): st
 function disarm(code: string, id: string): string {
   return code.replace(FRAGILE, (all, ...[fail, required, include, at]: (string | undefined)[]) => {
     if (fail) return `include "${FAIL}"`;
-    if (include) return `regexReplaceAll \`${MARK.source}\` (${all}) ""`;
+    if (include) return `${all} | include "${UNMARK}"`;
     return required ? `required "zq${id}x${at}required"${all.replace(/[^\n]/g, '')}` : all;
   });
 }

@@ -6,7 +6,7 @@ import { blockOf, type Output } from './output';
 import type { Block } from './template';
 
 /** The conditions after a block belong to the next key. */
-const NEXT_CONDITIONS = /(?:\s*\{\{-? *(?:if|else|with|range)\b.*)+$/;
+const NEXT_CONDITIONS = /(?:\s*\{\{-? *(?:if|else|with|range)\b.*(?!.))+$/;
 const LABEL = /^[\w./-]+: /;
 const CALL = /^\{\{-? *(.*\|) *n?indent (\d+) *\}\}$/;
 

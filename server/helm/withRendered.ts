@@ -8,7 +8,7 @@ const UNPROVEN = 'Invalid as written, but Helm did not render this part.';
 /** The diagnostics of a template's output, and those of its own text that the output does not refute. */
 export function withRendered(
   own: readonly Diagnostic[],
-  { diagnostics, selectors, judged, text, isOrigin }: CheckedTemplate,
+  { diagnostics, selectors, judged, inSecrets = [], text, isOrigin }: CheckedTemplate,
 ): Diagnostic[] {
   if (isOrigin) return withMovedHere(own, diagnostics);
   const isSame = (written: Diagnostic, { code, span, anchor = span }: Finding): boolean => {
@@ -26,7 +26,7 @@ export function withRendered(
       // Only the template shows that a label's value is a version.
       if (each.code === 'version-in-selector' || each.code === 'version-in-claim') return each;
       if (judged.some((part) => contains(part, each.span.start))) return [];
-      if (!isError(each)) return each;
+      if (!isError(each) || inSecrets.some((part) => contains(part, each.span.start))) return each;
       const message = shownMessage(each, text);
       return { ...each, code: 'probably-invalid' as const, advice: UNPROVEN, message };
     });

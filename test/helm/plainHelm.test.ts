@@ -11,6 +11,7 @@ import { randomChart } from './randomCharts';
 import { describeHelm, folderWith, lintHelm, ovenWith } from './support';
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
+const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}\n';
 const INVALID = service('app: {{ print "a b" }}');
 
 /** The arguments that set what a finding names. */
@@ -82,6 +83,21 @@ describeHelm('compared with plain Helm', (helm) => {
     const { findings } = await lintHelm(helm, [chart]);
     const found = findings.map(({ file, code }) => `${relative(chart, file)} ${code}`);
     expect(found.sort()).toEqual(plainErrors(chart)?.sort() ?? []);
+  });
+
+  it('prints the same for a template that is included in a pipeline', async () => {
+    const name = '. | include (print $.Template.BasePath "/b.yaml") | fromYaml';
+    const { found } = await lint({
+      'templates/a.yaml': `${MAP}  labels:\n    of: {{ ${name} | dig "metadata" "name" "a b" }}\n`,
+      'templates/b.yaml': MAP,
+    });
+    expect(found).toEqual([]);
+  });
+
+  it('keeps the error of a Secret that shares its template with another object', async () => {
+    const secret = `${MAP.replace('ConfigMap', 'Secret')}  labels:\n    team: a b\n`;
+    const { found } = await lint({ 'templates/a.yaml': `${secret}---\n${MAP}` });
+    expect(found).toEqual(['a.yaml:6 label-value']);
   });
 
   it('keeps the whole pipeline of a call of template', async () => {

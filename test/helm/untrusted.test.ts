@@ -175,6 +175,31 @@ describeHelm('an untrusted chart', (helm) => {
     expect(existsSync(seen.split('\n')[0] ?? '')).toBe(false);
   });
 
+  it.each([
+    ['a hook', 'templates/a.yaml', 'note: |\n  helm.sh/hook: {{ repeat 60 "test" }}!\n'],
+    [
+      'conditions in a selector',
+      'templates/a.yaml',
+      `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: a
+spec:
+  selector:
+    matchLabels:
+      a: b${'{{ if false }}c{{ end }}'.repeat(60)}
+      d: e
+  template:
+    metadata:
+      labels: { a: b, d: e }
+`,
+    ],
+    ['values with a placeholder', 'values.yaml', `tag: %TAG%\na:${' '.repeat(900_000)}b\n`],
+  ])('comes to an end with %s that could make a pattern backtrack', async (_, name, text) => {
+    const { charts } = await lintHelm(helm, [ovenWith({ [name]: text })]);
+    expect(charts).toHaveLength(1);
+  });
+
   it('shows nothing of a rendered Secret', async () => {
     const secret =
       'apiVersion: v1\nkind: Secret\nmetadata:\n  labels: { a: {{ .Values.password }} }\nstringData:\n  a: {{ .Values.password }}\n';

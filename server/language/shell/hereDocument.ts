@@ -43,7 +43,8 @@ export function findHereEnd(
 }
 
 /** A shell without a script of its own, also behind another program such as `sudo`. */
-const SHELL = /(?:^|[ /])(?:ba|da|z)?sh(?: -[eluvx]*(?:o pipefail)?)*(?: -[eluvx]*s[eluvx]*(?: .*)?)?$/;
+const SHELL =
+  /(?:^|[ /])(?:ba|da|z)?sh(?: -[eluvx]*(?:o pipefail)?)*(?: -[eluvx]*s[eluvx]*(?: .*)?)?$/;
 
 export const runsItsInput = (command: readonly ShellWord[]): boolean =>
   SHELL.test(command.map(({ text }) => text.text).join(' '));

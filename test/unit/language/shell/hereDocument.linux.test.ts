@@ -118,7 +118,13 @@ const statement = fc.oneof(
     .map(([a, b, between]) => `cat ${a.operator}${between}${b.operator}\n${a.text}\n${b.text}`),
   ofScript.chain(({ operator, text }) =>
     fc
-      .constantFrom('bash %', 'bash -eu %', 'bash -euo pipefail %', 'env A=b bash -s -- a %', 'cat % | bash')
+      .constantFrom(
+        'bash %',
+        'bash -eu %',
+        'bash -euo pipefail %',
+        'env A=b bash -s -- a %',
+        'cat % | bash',
+      )
       .map((command) => `${command.replace('%', () => operator)}\n${text}`),
   ),
 );
