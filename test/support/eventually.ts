@@ -5,6 +5,6 @@ import { vi } from 'vitest';
  * `vi.waitFor`, whose one second is too short on a busy machine. It gives up before a unit test times
  * out, so the report shows the failed assertion.
  */
-export function eventually(check: () => void): Promise<void> {
-  return vi.waitFor(check, { timeout: 50_000 });
+export async function eventually(check: () => unknown): Promise<void> {
+  await vi.waitFor(check, { timeout: 50_000 });
 }

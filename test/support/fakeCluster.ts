@@ -13,7 +13,7 @@ const pluralOf = (kind: string) => `${kind.toLowerCase().replace(/y$/, 'ie').rep
 
 /** `failures` has the status with which the lists of a plural fail. */
 export async function startFakeCluster(objects: KubeJson[], failures: Record<string, number> = {}) {
-  const builtIn = BUILT_IN.map(({ group, kind = '', resource, namespaced = true }) => {
+  const builtIn = BUILT_IN.map(({ group, kind, resource, namespaced = true }) => {
     const version = group === 'autoscaling' ? 'v2' : 'v1';
     return { apiVersion: group ? `${group}/${version}` : 'v1', kind, name: resource, namespaced };
   });

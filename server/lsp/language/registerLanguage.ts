@@ -224,9 +224,9 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       charts,
       definitionsChanged,
       filesChanged,
-    }).catch(
-      (error: unknown) => void port.console.debug(`Cannot watch the workspace: ${String(error)}`),
-    );
+    }).catch((error: unknown): undefined => {
+      port.console.debug(`Cannot watch the workspace: ${String(error)}`);
+    });
     objects.searchEnded();
     // The index knows only the open documents that are files.
     if (objects.needsOthers(NO_PATH)) diagnostics.refresh();
@@ -234,7 +234,9 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     return files;
   };
   const readFiles = (): Promise<WorkspaceFiles | undefined> => (reading ??= search());
-  const readWorkspace = async (): Promise<void> => void (await readFiles());
+  const readWorkspace = async (): Promise<void> => {
+    await readFiles();
+  };
   const needsWorkspace = (uri: string): boolean => {
     const place = analyses.placeOf(uri);
     if (place !== undefined && objects.needsOthers(place.path)) return true;

@@ -188,7 +188,7 @@ describe('the stored objects', () => {
     ['a namespace that does not exist', { args: ['-n', 'shpo'] }],
     [
       'a user who may list nothing',
-      { failures: new Proxy({}, { get: () => 403 }) as Record<string, number> },
+      { failures: new Proxy({}, { get: () => 403 }) },
     ],
   ])('are never reported as free of errors after %s', async (_, options) => {
     const { code, stderr } = await lint([cart], options);

@@ -196,7 +196,7 @@ describe('comparing two revisions', () => {
     await documents.compare(params, ['8', '9'], source.token);
     const [, left, right, title] = vscode.executeCommand.mock.lastCall ?? [];
     const texts = () =>
-      [left, right].map((uri) => uri && documents.provideTextDocumentContent(uri));
+      [left, right].map((uri) => uri && (documents.provideTextDocumentContent(uri) as string));
     return { title, texts };
   }
 
