@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { cached } from '../language/cached';
+import { WELL_KNOWN_KEYS } from '../language/manifest/checkWellKnownKeys';
 import { lineStart, nextLineStart } from '../common/sourceText/lines';
 import type { Span } from '../common/sourceText/span';
 import type { ChartRequest, Origin } from './model';
@@ -37,8 +38,10 @@ export class Origins {
     private readonly request: ChartRequest,
   ) {}
 
-  /** Of two spellings, the typo is the one that the chart has once, if it has the other more often. */
+  /** Of two spellings, the typo is the one that the chart has once, if the other is commoner or well known. */
   ofTypo(a: string, b: string): Origin | undefined {
+    if (WELL_KNOWN_KEYS.includes(a)) return this.ofWord(b);
+    if (WELL_KNOWN_KEYS.includes(b)) return this.ofWord(a);
     const [rare = [], usual = []] = [this.find(a), this.find(b)].sort(
       (x, y) => x.length - y.length,
     );

@@ -30,7 +30,9 @@ export function withWrittenNumber(
   const texts = [...values.join('\n').matchAll(PLAIN_ENTRY)].flatMap(([, key = '', text = '']) =>
     key && words.includes(key.toLowerCase()) && valueOf(text) === valueOf(printed) ? text : [],
   );
-  if (valueOf(printed) === undefined || texts.every((text) => text === printed)) return found;
+  if (valueOf(printed) === undefined) return found;
+  if (texts.every((text) => text === printed))
+    return { ...found, advice: 'Add | quote where the template prints this value.' };
   const written = [...new Set(texts)].map((text) => `"${text}"`).join(' or ');
   const advice = `Helm prints the value as ${printed}, so quote it first where it is set.`;
   return { ...found, advice, message: found.message.replace(`"${printed}"`, written) };

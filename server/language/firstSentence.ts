@@ -44,7 +44,7 @@ const RULES: readonly Rule[] = [
   ],
   [
     /`selector` does not match template `labels`$/,
-    () => 'Make the selector match the labels of the template.',
+    () => 'Give the Pod template the labels of the selector, which cannot change once it is installed.',
   ],
   [/`selector` not auto-generated$/, () => 'Remove the selector, or set manualSelector: true.'],
   [/`selector` will be auto-generated$/, () => 'Remove the selector.'],

@@ -48,6 +48,14 @@ describeHelm('the origin of a label', (helm) => {
   });
 
   it.each<[string, Files, string]>([
+    [
+      'a typo in a well-known key',
+      {
+        [TPL]: withLine('app.kubernetes.io/nmae: oven'),
+        [SERVICE]: service('app.kubernetes.io/name: oven'),
+      },
+      '_helpers.tpl:4 selects-no-pod',
+    ],
     ['a typo in the Pods of two Services', TYPO, '_helpers.tpl:3 selects-no-pod'],
     [
       "a typo in a workload's own Pods",

@@ -124,8 +124,12 @@ export class Overlays {
       allEdits(this.at(at)).some((it) =>
         ('file' in it ? read(it, at) : [it]).some(mayChangeLabels),
       );
-    const users = [...this.builders(path)].filter((at) =>
-      cached(this.knownRelabels, at, () => relabels(at)),
+    const objects = this.files.get(path)?.summary.objects ?? [];
+    // A label that replaces another in selectors too can make workloads alike, and no selector miss.
+    const replaces = ({ key, value, isInSelectors }: AddedLabel): boolean =>
+      isInSelectors && objects.some(({ labels }) => (labels.get(key) ?? value) !== value);
+    const users = [...this.builders(path)].filter(
+      (at) => cached(this.knownRelabels, at, () => relabels(at)) || this.at(at)?.labels.some(replaces),
     );
     const above = new Set(users.flatMap((at) => [...this.above(this.at(at) ? at : path)]));
     return this.topsOf(path).flatMap((top) => (above.has(top) ? dirname(top) : []));

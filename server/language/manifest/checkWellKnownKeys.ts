@@ -6,7 +6,7 @@ import type { SelectorInfo } from '../model';
 import { replaceFix } from '../selectors/typos';
 import type { DiagnosticCollector } from './diagnosticCollector';
 
-const WELL_KNOWN_KEYS = Object.entries({
+export const WELL_KNOWN_KEYS = Object.entries({
   'app.kubernetes.io': ['name', 'instance', 'version', 'component', 'part-of', 'managed-by'],
   'kubernetes.io': ['metadata.name', 'hostname', 'arch', 'os'],
   'node.kubernetes.io': ['instance-type'],

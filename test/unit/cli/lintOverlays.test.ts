@@ -352,3 +352,12 @@ it('suggests --enable-helm if a base has a chart', async () => {
     expect.stringMatching(/^kubectl kustomize --enable-helm .*prod/),
   ]);
 });
+
+it.each([
+  ['app', 1],
+  ['team', 0],
+])('advises a build only if an overlay replaces a label in selectors: %s', async (key, builds) => {
+  const base = 'apiVersion: v1\nkind: Pod\nmetadata: {name: web, labels: {app: web}}\n';
+  const overlay = `labels: [{pairs: {${key}: shop}, includeSelectors: true}]`;
+  expect((await lint(withOverlay(base, overlay))).hidden.commands).toHaveLength(builds);
+});
