@@ -34,7 +34,7 @@ export function checkChartRules(
     output.probes.some((at) => output.parents(at).includes(line))
   ) {
     const message = isWorkload
-      ? `Keep podLabels out of this selector: when a user changes them, the upgrade fails with "field is immutable". Add them only to the Pod template. ${CHANGE_SELECTOR}`
+      ? `Keep podLabels out of this selector: when a user changes them, the API server refuses the upgrade. Add them only to the Pod template. ${CHANGE_SELECTOR}`
       : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
     found.push(diagnostic('pod-labels-in-selector', message, anchor));
   }

@@ -62,6 +62,8 @@ const location = object({
 const rule = object({
   id: text,
   shortDescription: message,
+  fullDescription: message,
+  help: object({ text, markdown: text }),
   defaultConfiguration: object({ level }),
 });
 const result = object({
@@ -77,7 +79,7 @@ const run = object({
   invocations: list(
     object({
       executionSuccessful: truth,
-      toolExecutionNotifications: list(object({ level, message, locations: list(location) })),
+      toolExecutionNotifications: list(object({ level, message, 'locations?': list(location) })),
     }),
   ),
   columnKind: oneOf('utf16CodeUnits', 'unicodeCodePoints'),

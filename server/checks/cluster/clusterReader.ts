@@ -1,8 +1,10 @@
 /** Reads what the checks need from any source, in pages. It never reads a Secret or a ConfigMap. */
 import type { JsonObject } from '../../kube/decode/jsonValue';
 import { toPrintable } from '../../kube/print/printable';
+import { cached } from '../../language/cached';
 import type { ObjectSummary } from '../../language/manifest/summary';
 import { readPages, type ListPage } from '../../lists/pages';
+import { listForTarget, type PreparedList } from '../../lists/prepare';
 import { plainRequest } from '../../lists/request';
 import { TargetError } from '../../lists/targets/errors';
 import type { StoredValue } from '../../lists/targets/target';
@@ -45,6 +47,7 @@ export class ClusterReader {
   readonly stored: StoredObjects;
   readonly cost: ReadCost = { lists: 0, objects: 0, pods: 0, bytes: 0 };
   private kinds: Promise<readonly StoredKind[]> | undefined;
+  private readonly prepared = new Map<string, Promise<PreparedList>>();
   /** Each list that was started, as `NAMESPACE/RESOURCE`. */
   private readonly started = new Set<string>();
 
@@ -190,7 +193,9 @@ export class ClusterReader {
     onProgress?.(resource, cost);
     const request = { ...plainRequest(resource, namespace, BigInt(limit)), continueToken };
     const notice = (): void => undefined;
-    const list = await source.prepare(request, { signal, notice, needsContent: true });
+    // Finding a resource may take requests of its own.
+    const prepare = () => source.prepare(request, { signal, notice, needsContent: true });
+    const list = listForTarget(request, (await cached(this.prepared, resource, prepare)).target);
     const { store } = await source.open(list, { signal, metadataOnly: onlyMetadata !== undefined });
     const items: ListItem<StoredValue>[] = [];
     const onItems = (some: readonly ListItem<StoredValue>[]): void => void items.push(...some);

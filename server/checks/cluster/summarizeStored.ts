@@ -26,8 +26,15 @@ export function summarizeStored(whole: JsonObject, resource: string): ObjectSumm
     ({ code, doubtedCode }) => ruleOf(code).explainsNoMatch && doubtedCode === undefined,
   );
   const stored = { ...storedFacts(whole, resource), findings, kept: keptByApply(whole) };
-  return { ...summary, ...NOWHERE, stored };
+  return { ...summary, ...NOWHERE, stored, ...(hasEnded(whole) && { isIdleHook: true }) };
 }
+
+/** The Pods of a Job that has ended get no traffic. */
+const hasEnded = (whole: JsonObject): boolean =>
+  textAt(whole, 'kind') === 'Job' &&
+  listAt(whole, 'status', 'conditions').some(
+    (each) => /^(?:Complete|Failed)$/.test(textAt(each, 'type')) && textAt(each, 'status') === 'True',
+  );
 
 /** Pods are many, and only their labels count. */
 function summarizePod(pod: JsonObject): ObjectSummary {

@@ -70,19 +70,16 @@ const SOURCE_FLAGS = {
 
 const FLAGS = { ...LINT_FLAGS, ...CLUSTER_FLAGS, ...SOURCE_FLAGS };
 
-export interface ClusterPlan extends Values<typeof CLUSTER_FLAGS> {
-  readonly connection: ConnectionPlan;
-}
-
-export interface LintPlan extends Values<typeof LINT_FLAGS> {
-  readonly namespace: string | undefined;
+export interface LintPlan extends Values<typeof LINT_FLAGS>, Values<typeof CLUSTER_FLAGS> {
   /** Undefined unless a flag asks for a cluster, whatever the environment holds. */
-  readonly cluster: ClusterPlan | undefined;
+  readonly connection: ConnectionPlan | undefined;
   readonly command: 'lint';
   /** Files and folders; `-` is standard input. */
   readonly paths: readonly string[];
   readonly ignore: readonly DiagnosticCode[];
 }
+
+export type ClusterPlan = LintPlan & { readonly connection: ConnectionPlan };
 
 export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
   description: 'Check selectors and labels in manifests, query files or a cluster',
@@ -90,37 +87,36 @@ export const lintCommand: CommandSpec<typeof FLAGS, LintPlan> = {
   operands: { '[files...]': 'files, folders, or - for standard input' },
   flags: FLAGS,
   plan(paths, given, { env }) {
-    const cluster = clusterPlan(paths, given, env);
-    if (paths.length === 0 && cluster === undefined && given.explain === undefined) {
+    const connection = clusterConnection(paths, given, env);
+    if (paths.length === 0 && connection === undefined && given.explain === undefined) {
       throw usageError(
         'FILE is missing: name files, folders, or - for standard input, or check a cluster with --context; see "etcd-list lint --help"',
       );
     }
-    const flags = readFlags(LINT_FLAGS, given);
-    if (flags.explain !== undefined && (paths.length > 0 || cluster !== undefined))
+    const flags = readFlags({ ...LINT_FLAGS, ...CLUSTER_FLAGS }, given);
+    if (flags.explain !== undefined && (paths.length > 0 || connection !== undefined))
       throw usageError('--explain checks nothing: leave out the files and the cluster');
     if (flags.helm && paths.length === 0) throw usageError('--helm needs the folder of a chart');
-    const { namespace } = readFlags(CLUSTER_FLAGS, given);
     if (!flags.helm && flags.values.length + flags.set.length > 0)
       throw usageError('--values and --set need --helm');
     if (!flags.helm && flags.release !== undefined) throw usageError('--release needs --helm');
     const codes = flags.ignore.map((code) => oneOf('--ignore', code, CODES));
-    return { command: 'lint', paths, ...flags, ignore: codes, namespace, cluster };
+    return { command: 'lint', paths, ...flags, ignore: codes, connection };
   },
 };
 
-function clusterPlan(
+function clusterConnection(
   paths: readonly string[],
   given: Given<typeof FLAGS>,
   env: Environment,
-): ClusterPlan | undefined {
+): ConnectionPlan | undefined {
   const flags = readFlags(CLUSTER_FLAGS, given);
   if (flags.live || namesEtcd(given, {}) || contextPlan(given) !== undefined) {
     if (flags.allNamespaces && paths.length > 0)
       throw usageError(
         '-A checks what is stored, and files name their own namespaces: leave out one of them',
       );
-    return { ...flags, connection: sourcePlan(given, env) };
+    return sourcePlan(given, env);
   }
   // A chart is rendered for a namespace.
   const rest = given.helm ? { ...given, namespace: undefined } : given;

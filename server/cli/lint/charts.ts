@@ -94,15 +94,15 @@ export async function lintCharts(
 
 /** Reads the kubeconfig, and contacts no server. */
 async function contextNamespace(
-  { cluster }: LintPlan,
+  { connection }: LintPlan,
   context: Context,
 ): Promise<string | undefined> {
-  if (cluster?.connection.context === undefined) return undefined;
+  if (connection?.context === undefined) return undefined;
   const [{ withSource }, { defaultNamespace }] = [
     await import('../session'),
     await import('./cluster'),
   ];
-  return withSource(cluster.connection, context, (source) => defaultNamespace(source));
+  return withSource(connection, context, (source) => defaultNamespace(source));
 }
 
 function helmOf(env: Context['env'], folders: readonly string[]): string {

@@ -1,6 +1,7 @@
 /** `lint` with a connection: reads the cluster once, before any file is reported on. */
 import { appliedFiles, type ApplyOptions } from '../../checks/cluster/appliedFiles';
 import { CLUSTER_LIMITS, ClusterReader, type ReadCost } from '../../checks/cluster/clusterReader';
+import { unreadLines } from '../../checks/cluster/clusterText';
 import { readCluster, type ClusterView, type Subject } from '../../checks/cluster/clusterView';
 import { ALL } from '../../checks/cluster/storedObjects';
 import { cellText } from '../../common/text/escape';
@@ -11,7 +12,6 @@ import type { ClusterPlan } from '../args/lint';
 import { throttledStatus, type Context } from '../context';
 import { failure, usageError } from '../exit';
 import { sourceName, withSession } from '../session';
-import { uncheckedLines } from './clusterText';
 import type { ClusterReport } from './report';
 
 export interface LintedCluster {
@@ -49,10 +49,11 @@ export function lintCluster(
       const lacks = (resource: string): boolean => unread.some((it) => it.resource === resource);
       // Many accounts may list Namespaces, and nothing in them.
       const isEmpty = objects.every(({ role }) => role === 'namespaces');
-      if (isEmpty && lacks('services') && lacks('deployments.apps'))
-        throw failure(
-          `nothing could be read from ${name}: ${uncheckedLines({ name, notChecked: unread, undecided: 0, notCompared: [] }).join('; ')}`,
-        );
+      if (isEmpty && lacks('services') && lacks('deployments.apps')) {
+        const hint = plan.allNamespaces ? ['Try one namespace, with -n.'] : [];
+        const lines = [`nothing could be read from ${cellText(name)}`, ...unreadLines(unread), ...hint];
+        throw failure(lines.join('\n'));
+      }
       const undecided = view.undecided(subject);
       const notChecked = unread.map(({ resource, namespace, reason }) => ({
         resource,
@@ -62,7 +63,7 @@ export function lintCluster(
       return {
         view,
         subject,
-        report: { name, read: reader.cost, notChecked, undecided, notCompared },
+        report: { name, ...('namespace' in subject && subject), read: reader.cost, notChecked, undecided, notCompared },
       };
     } finally {
       context.notes.clearStatus();

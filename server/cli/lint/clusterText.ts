@@ -20,7 +20,7 @@ export function uncheckedLines({
   notChecked,
   undecided,
   notCompared,
-}: Omit<ClusterReport, 'read'>): string[] {
+}: ClusterReport): string[] {
   const lines = [...unreadLines(notChecked), ...undecidedLines(undecided)];
   for (const [reason, all] of groupBy(notCompared, (each) => each.reason))
     lines.push(

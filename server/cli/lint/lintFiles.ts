@@ -48,7 +48,8 @@ export async function lintFiles(plan: LintPlan, context: Context): Promise<LintR
   const kustomize = new KustomizeContext(context.signal, context.confinement?.mayEnter);
   const texts = new Map<string, string>();
   const known = { project, setups, kustomize, templates, helm, texts };
-  const cluster = plan.cluster && (await readCluster(plan, plan.cluster, context, known));
+  const { connection } = plan;
+  const cluster = connection && (await readCluster({ ...plan, connection }, context, known));
   const state = { ...known, cluster, matched: new Set<DiagnosticCode>() };
   const files = plan.paths.length === 0 ? await lintStored(plan, context, state) : [];
   const unread: UnreadFile[] = [];
@@ -101,12 +102,12 @@ interface LintState {
 
 /** Indexes the named files first: they say which namespaces to read. */
 async function readCluster(
-  { paths }: LintPlan,
   plan: ClusterPlan,
   context: Context,
   { project, setups, kustomize, templates, texts }: Omit<LintState, 'cluster' | 'matched'>,
 ): Promise<LintedCluster> {
   const { index } = project;
+  const { paths } = plan;
   for await (const found of findFiles(paths)) {
     if (found instanceof UnreadableFileError || !found.isNamed) continue;
     // An unreadable file is reported where it is checked.

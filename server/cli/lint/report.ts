@@ -77,6 +77,8 @@ export interface LintedChart {
 
 export interface ClusterReport {
   readonly name: string;
+  /** Without files, the namespace that was checked. Empty for all. */
+  readonly namespace?: string;
   readonly read: ReadCost;
   readonly notChecked: readonly Omit<Unread, 'target'>[];
   /** Number of selectors that match nothing that was read, but may match what was not. */

@@ -124,6 +124,7 @@ export function lintSummary(report: LintReport): string {
     ...(report.excluded > 0 ? [`${counted(report.excluded, 'file')} excluded`] : []),
   ];
   const noun = report.cluster && fileCount(files) === 0 ? 'stored object' : 'file';
+  const where = report.cluster?.namespace ? ` in namespace ${report.cluster.namespace}` : '';
   const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
-  return `${ofCharts}${counted(files.length, noun)}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
+  return `${ofCharts}${counted(files.length, noun)}${where}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
 }

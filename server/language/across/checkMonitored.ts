@@ -40,7 +40,7 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object]))
     return [];
   const { server, isOutside } = nearest;
-  const message = `No ${server.object.kind} here selects this ${object.kind}, so it has no effect. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
+  const message = `No ${server.object.kind} here selects this ${object.kind}. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
   const fixes = isOutside ? [] : addLabelFix(nearest, object, monitored.addLabel);
   const omission = {
     isNamespace: misses.some((miss) => miss.isOutside),

@@ -81,6 +81,8 @@ function candidates(
       .slice(0, MAX_CANDIDATES)
       .map((label) => search.scan([[index.get(target, 'label', label)], near])),
     search.scan([[index.get(target, 'relabelled')]]),
+    // A dump has all namespaces in one file.
+    search.scan([owner.object.stored ? [index.get(target, 'in', selection.namespace ?? '')] : []]),
     search.scan([search.within(target, Distance.file)]),
     search.scan([target === 'namespaces' ? search.within(target, Distance.far) : near]),
   ];

@@ -17,7 +17,7 @@ const KEYS = /^(?:helm\.sh\/chart|chart|app\.kubernetes\.io\/version|version)$/;
 /** `version: v1` names one of several workloads that run side by side, as with Istio. */
 const RELEASE = /\d+\.\d+|\.Chart\.(?:App)?Version|\.image\.tag\b|include\s+"[^"]*\.chart"/;
 
-const IS_REFUSED = `the API server refuses that update with "field is immutable". ${CHANGE_SELECTOR}`;
+const IS_REFUSED = `the API server refuses that update. ${CHANGE_SELECTOR}`;
 const LOSES_PODS =
   'the Service then drops all old Pods at once, whether or not the new ones are ready.';
 

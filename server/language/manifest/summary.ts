@@ -121,7 +121,7 @@ export interface DocumentObject {
   /** What a Node must match to run its Pods. */
   readonly requiredNodes?: readonly SelectorInfo[];
   readonly monitoring?: Monitoring;
-  /** A Helm hook that runs only before the installation, or at its removal. */
+  /** A Helm hook that runs only before the installation, or at its removal; or a stored Job that has ended. */
   readonly isIdleHook?: boolean;
   /** Label keys that Flux or Argo CD adds to the Namespaces that this object applies. */
   readonly addedKeys?: readonly string[];

@@ -131,12 +131,12 @@ describe('get', () => {
     ['run x --limit=5', 'unknown flag --limit: it belongs to get and compare'],
     ['run x --top=5', 'unknown flag --top: it belongs to usage, audit and metrics; see'],
     [
-      'lint --kubeconfig x',
-      'unknown flag --kubeconfig: it belongs to overview, get, resources, usage, run, explain, audit, metrics and mcp',
+      'demo --kubeconfig x',
+      'unknown flag --kubeconfig: it belongs to overview, get, resources, usage, ',
     ],
     [
-      'lint --context x',
-      'unknown flag --context: it belongs to overview, get, resources, usage, run, explain, audit, metrics and mcp; see',
+      'demo --context x',
+      'unknown flag --context: it belongs to overview, get, resources, usage, ',
     ],
     ['get pods -l app in nginx', "put the selector in quotes: -l 'app in (nginx)'"],
     ['get pods -l app notin (a,b)', "-l 'app notin (a,b)'"],

@@ -43,7 +43,7 @@ it('adds up repeated --endpoints, and refuses them only if all are empty', async
 });
 
 describe('--from-manifest', () => {
-  it.each(['get pods', 'probe', 'resources', 'compare pods --limit=1', 'explain pods', 'run x'])(
+  it.each(['get pods', 'probe', 'resources', 'compare pods --limit=1', 'explain pods', 'run x', 'lint'])(
     'connects etcd-list %s',
     async (command) => {
       const plan = await connection(`${command} --from-manifest kube-apiserver.yaml`);

@@ -71,6 +71,7 @@ describe('the stored objects', () => {
     ]);
     expect(code).toBe(0);
     expect(stderr).toMatch(/^Read 5 objects \(1 Pod, .*\) from prod in 11 lists\.$/m);
+    expect(stderr).toContain('2 stored objects in namespace shop');
   });
 
   it('cause no list of Pods while every selector matches a template, and never one of Secrets', async () => {
@@ -116,6 +117,16 @@ describe('the stored objects', () => {
     expect((await lint([cart, tiedTo('7f4b')])).codes).toEqual([]);
     const { findings } = await lint([cart, cartPod(), tiedTo('7f4b')]);
     expect(findings[0]?.message).toContain('has pod-template-hash=5d9c instead of');
+  });
+
+  it.each([
+    ['Suspended', ['selects-extra-pods']],
+    ['Complete', []],
+  ])('get a warning for a Service that selects a Job only until it ends: %s', async (type, codes) => {
+    const template = { metadata: { labels: CART }, spec: { containers: [{ name: 'seed' }] } };
+    const status = { conditions: [{ type, status: 'True' }] };
+    const job = { ...object('batch/v1 Job', 'seed', { template }), status };
+    expect((await lint([cart, job, service('cart', CART)])).codes).toEqual(codes);
   });
 
   it('get a warning for a monitor that looks only in its own namespace', async () => {

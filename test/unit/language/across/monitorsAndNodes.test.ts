@@ -52,7 +52,7 @@ describe('a monitor that no Prometheus selects', () => {
   ])('names the label that a %s lacks', async (kind, field, server) => {
     const text = prometheus(wants('release: tower', field), 'main', server);
     expect(await messages(text + monitor('app: kiln', kind))).toEqual([
-      `No ${server} here selects this ${kind}, so it has no effect. ${server} main asks for release=tower.`,
+      `No ${server} here selects this ${kind}. ${server} main asks for release=tower.`,
     ]);
     expect(await messages(text + monitor('release: tower', kind))).toEqual([]);
   });

@@ -62,13 +62,13 @@ describe('a version in the labels of a kustomization', () => {
     ['resources: [../jobs]\npatches: [{patch: "[]", target: {kind: Job}}]', undefined],
     ['configMapGenerator: [{name: a}]', undefined],
     ['resources: [job.yaml, service.yaml]', 'drops all old Pods'],
-    ['resources: [service.yaml, web.yaml]', 'field is immutable'],
-    ['resources: [job.yaml, ../base]', 'field is immutable'],
-    ['resources: [list.json]', 'field is immutable'],
-    ['resources: [job.yaml, https://example.com/web.yaml]', 'field is immutable'],
-    ['resources: [job.yaml]\ntransformers: [more.yaml]', 'field is immutable'],
-    ['helmCharts: [{name: web}]', 'field is immutable'],
-    ['apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component', 'field is immutable'],
+    ['resources: [service.yaml, web.yaml]', 'refuses that update'],
+    ['resources: [job.yaml, ../base]', 'refuses that update'],
+    ['resources: [list.json]', 'refuses that update'],
+    ['resources: [job.yaml, https://example.com/web.yaml]', 'refuses that update'],
+    ['resources: [job.yaml]\ntransformers: [more.yaml]', 'refuses that update'],
+    ['helmCharts: [{name: web}]', 'refuses that update'],
+    ['apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component', 'refuses that update'],
   ])('with %j has the warning %j', async (rest, text) => {
     const files = { 'app/kustomization.yaml': `${LABELS}${rest}\n` };
     const wanted = text === undefined ? [] : [expect.stringContaining(text)];
