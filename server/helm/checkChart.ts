@@ -228,12 +228,23 @@ class ChartCheck {
     const probes = valueProbes(this.chart, this.templates, all);
     if (guards === undefined || probes.length === 0) return;
     let digest: Finding | undefined;
-    for (const after of (await this.check(guards, probes, true).catch(ignoreChartError)) ?? []) {
+    const probed = (await this.check(guards, probes, true).catch(ignoreChartError)) ?? [];
+    const isKnown = ({ summary }: Result): boolean =>
+      summary?.objects.every(
+        ({ role, unknownKeys }) => role !== 'unread' && unknownKeys?.length === 0,
+      ) === true;
+    const known = probed.filter(isKnown).map(({ output }) => this.pathOf(output.template));
+    // An object that this render lacks, or shows only in part, may still match.
+    const isProven = ({ related = [] }: Finding): boolean =>
+      related.every(({ path }) => known.includes(path));
+    for (const after of probed) {
       const { template } = after.output;
       const earlier = this.results.get(template) ?? [];
       const before = earlier.find((each) => each.guards === guards);
       if (before === undefined || !this.chart.own.has(template.name)) continue;
-      const found = probes.includes(RENAME) ? missesOnceRenamed(before, after, earlier) : [];
+      const found = probes.includes(RENAME)
+        ? missesOnceRenamed(before, after, earlier).filter(isProven)
+        : [];
       // One helper usually writes the label for all templates.
       if (digest === undefined && (digest = digestInLabel(after, probes))) found.push(digest);
       this.fragile.set(template, found);

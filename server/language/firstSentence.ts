@@ -44,7 +44,8 @@ const RULES: readonly Rule[] = [
   ],
   [
     /`selector` does not match template `labels`$/,
-    () => 'Give the Pod template the labels of the selector, which cannot change once it is installed.',
+    () =>
+      'Give the Pod template the labels of the selector, which cannot change once it is installed.',
   ],
   [/`selector` not auto-generated$/, () => 'Remove the selector, or set manualSelector: true.'],
   [/`selector` will be auto-generated$/, () => 'Remove the selector.'],

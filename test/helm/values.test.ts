@@ -67,6 +67,16 @@ describeHelm('values that are set later', (helm) => {
     expect(plainErrors(files, 'nameOverride=other')).toEqual(['template-labels']);
   });
 
+  it('blames no selector if its workload fails to render with nameOverride', async () => {
+    const more = '      hostname: {{ if .Values.nameOverride }}{{ .Values.no.such }}{{ end }}\n';
+    const { found } = await lint({
+      ...NAMED,
+      'templates/deployment.yaml': deployment({ more }),
+      'templates/service.yaml': service(fixed('oven')),
+    });
+    expect(found).toEqual([]);
+  });
+
   it('finds a spread constraint and an optional budget that miss with nameOverride', async () => {
     const more = `      topologySpreadConstraints:
         - maxSkew: 1

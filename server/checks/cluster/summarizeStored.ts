@@ -33,7 +33,8 @@ export function summarizeStored(whole: JsonObject, resource: string): ObjectSumm
 const hasEnded = (whole: JsonObject): boolean =>
   textAt(whole, 'kind') === 'Job' &&
   listAt(whole, 'status', 'conditions').some(
-    (each) => /^(?:Complete|Failed)$/.test(textAt(each, 'type')) && textAt(each, 'status') === 'True',
+    (each) =>
+      /^(?:Complete|Failed)$/.test(textAt(each, 'type')) && textAt(each, 'status') === 'True',
   );
 
 /** Pods are many, and only their labels count. */

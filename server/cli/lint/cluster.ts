@@ -51,7 +51,11 @@ export function lintCluster(
       const isEmpty = objects.every(({ role }) => role === 'namespaces');
       if (isEmpty && lacks('services') && lacks('deployments.apps')) {
         const hint = plan.allNamespaces ? ['Try one namespace, with -n.'] : [];
-        const lines = [`nothing could be read from ${cellText(name)}`, ...unreadLines(unread), ...hint];
+        const lines = [
+          `nothing could be read from ${cellText(name)}`,
+          ...unreadLines(unread),
+          ...hint,
+        ];
         throw failure(lines.join('\n'));
       }
       const undecided = view.undecided(subject);
@@ -63,7 +67,14 @@ export function lintCluster(
       return {
         view,
         subject,
-        report: { name, ...('namespace' in subject && subject), read: reader.cost, notChecked, undecided, notCompared },
+        report: {
+          name,
+          ...('namespace' in subject && subject),
+          read: reader.cost,
+          notChecked,
+          undecided,
+          notCompared,
+        },
       };
     } finally {
       context.notes.clearStatus();

@@ -129,7 +129,8 @@ export class Overlays {
     const replaces = ({ key, value, isInSelectors }: AddedLabel): boolean =>
       isInSelectors && objects.some(({ labels }) => (labels.get(key) ?? value) !== value);
     const users = [...this.builders(path)].filter(
-      (at) => cached(this.knownRelabels, at, () => relabels(at)) || this.at(at)?.labels.some(replaces),
+      (at) =>
+        cached(this.knownRelabels, at, () => relabels(at)) || this.at(at)?.labels.some(replaces),
     );
     const above = new Set(users.flatMap((at) => [...this.above(this.at(at) ? at : path)]));
     return this.topsOf(path).flatMap((top) => (above.has(top) ? dirname(top) : []));

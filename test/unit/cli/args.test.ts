@@ -134,10 +134,7 @@ describe('get', () => {
       'demo --kubeconfig x',
       'unknown flag --kubeconfig: it belongs to overview, get, resources, usage, ',
     ],
-    [
-      'demo --context x',
-      'unknown flag --context: it belongs to overview, get, resources, usage, ',
-    ],
+    ['demo --context x', 'unknown flag --context: it belongs to overview, get, resources, usage, '],
     ['get pods -l app in nginx', "put the selector in quotes: -l 'app in (nginx)'"],
     ['get pods -l app notin (a,b)', "-l 'app notin (a,b)'"],
     ['get pods -l app = nginx', '-l app=nginx'],

@@ -43,18 +43,23 @@ it('adds up repeated --endpoints, and refuses them only if all are empty', async
 });
 
 describe('--from-manifest', () => {
-  it.each(['get pods', 'probe', 'resources', 'compare pods --limit=1', 'explain pods', 'run x', 'lint'])(
-    'connects etcd-list %s',
-    async (command) => {
-      const plan = await connection(`${command} --from-manifest kube-apiserver.yaml`);
-      expect(plan).toMatchObject({
-        endpoints: ['https://127.0.0.1:2379'],
-        cacert: '/etc/kubernetes/pki/etcd/ca.crt',
-        root: '/prod',
-        manifest: undefined,
-      });
-    },
-  );
+  it.each([
+    'get pods',
+    'probe',
+    'resources',
+    'compare pods --limit=1',
+    'explain pods',
+    'run x',
+    'lint',
+  ])('connects etcd-list %s', async (command) => {
+    const plan = await connection(`${command} --from-manifest kube-apiserver.yaml`);
+    expect(plan).toMatchObject({
+      endpoints: ['https://127.0.0.1:2379'],
+      cacert: '/etc/kubernetes/pki/etcd/ca.crt',
+      root: '/prod',
+      manifest: undefined,
+    });
+  });
 
   it('ranks below other flags and above environment variables', async () => {
     const env = { ETCDCTL_ENDPOINTS: 'http://other:1', ETCDCTL_CACERT: 'other.crt' };

@@ -122,12 +122,15 @@ describe('the stored objects', () => {
   it.each([
     ['Suspended', ['selects-extra-pods']],
     ['Complete', []],
-  ])('get a warning for a Service that selects a Job only until it ends: %s', async (type, codes) => {
-    const template = { metadata: { labels: CART }, spec: { containers: [{ name: 'seed' }] } };
-    const status = { conditions: [{ type, status: 'True' }] };
-    const job = { ...object('batch/v1 Job', 'seed', { template }), status };
-    expect((await lint([cart, job, service('cart', CART)])).codes).toEqual(codes);
-  });
+  ])(
+    'get a warning for a Service that selects a Job only until it ends: %s',
+    async (type, codes) => {
+      const template = { metadata: { labels: CART }, spec: { containers: [{ name: 'seed' }] } };
+      const status = { conditions: [{ type, status: 'True' }] };
+      const job = { ...object('batch/v1 Job', 'seed', { template }), status };
+      expect((await lint([cart, job, service('cart', CART)])).codes).toEqual(codes);
+    },
+  );
 
   it('get a warning for a monitor that looks only in its own namespace', async () => {
     const spec = { selector: { matchLabels: CART }, endpoints: [{ port: 'http' }] };
@@ -197,10 +200,7 @@ describe('the stored objects', () => {
   it.each([
     ['a refused login', { failures: { namespaces: 401 } }],
     ['a namespace that does not exist', { args: ['-n', 'shpo'] }],
-    [
-      'a user who may list nothing',
-      { failures: new Proxy({}, { get: () => 403 }) },
-    ],
+    ['a user who may list nothing', { failures: new Proxy({}, { get: () => 403 }) }],
   ])('are never reported as free of errors after %s', async (_, options) => {
     const { code, stderr } = await lint([cart], options);
     expect(code).toBe(1);
