@@ -45,7 +45,7 @@ function hasFixedName(
   const text = [chart.text('values.yaml'), ...templates.map((each) => each.text)]
     .join('\n')
     .replace(/\{\{[^{}]*\}\}/g, (action) => (isFixed(action) ? chart.name : ''));
-  return [...text.matchAll(/^[ -]*(?:"?([\w./-]+)"?:|- )(.*)/gm)].some(
+  return [...text.matchAll(/^[ -]{0,200}(?:"?([\w./-]+)"?:|- )(.*)/gm)].some(
     ([, key, value = '']) =>
       value.includes(chart.name) && (key === undefined || key === 'values' || keys.has(key)),
   );

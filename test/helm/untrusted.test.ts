@@ -194,6 +194,11 @@ spec:
       labels: { a: b, d: e }
 `,
     ],
+    [
+      'a line of dashes',
+      'templates/_a.tpl',
+      `{{/* .Values.nameOverride\n${'-'.repeat(900_000)} */}}`,
+    ],
     ['values with a placeholder', 'values.yaml', `tag: %TAG%\na:${' '.repeat(900_000)}b\n`],
   ])('comes to an end with %s that could make a pattern backtrack', async (_, name, text) => {
     const { charts } = await lintHelm(helm, [ovenWith({ [name]: text })]);
