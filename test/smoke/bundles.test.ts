@@ -40,8 +40,15 @@ it('--version, errors, token and metrics load only a few small packages', () => 
   expect(command('metrics')).toEqual(few);
 });
 
-it('lint loads YAML as well', () => {
-  expect(command('lint')).toEqual(['commander', 'get-east-asian-width', 'yaml']);
+it('lint loads YAML and globs as well', () => {
+  expect(command('lint')).toEqual([
+    '@isaacs/nonrecursive-glob-match',
+    'balanced-match',
+    'brace-expansion',
+    'commander',
+    'get-east-asian-width',
+    'yaml',
+  ]);
 });
 
 it.each(['get', 'probe', 'resources', 'explain', 'compare', 'run'])(
@@ -80,6 +87,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/kube/resources/pluralKind.ts',
     'server/kube/resources/resources.ts',
     'server/kube/selectors/types.ts',
+    'server/language/manifest/changeSelector.ts',
     'server/language/selectors/fieldAdvice.ts',
     'server/reports/audit/log/forms/answer.ts',
     'server/reports/audit/log/forms/auditEvent.ts',
@@ -105,6 +113,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/reports/reasons/findReason.ts',
     'server/reports/reasons/listReasons.ts',
     'server/reports/reasons/reasons.ts',
+    'server/reports/reasons/selectorReasons.ts',
     'server/reports/reasons/serverReasons.ts',
     'server/reports/reasons/storageReasons.ts',
     'server/reports/reasons/webhookReasons.ts',

@@ -146,5 +146,6 @@ it('the extension shows messages only through the notices module', () => {
     'connections/fieldPrompts.ts',
     'connections/importPrompts.ts',
     'metrics/choice.ts',
+    'objects/clusterProblems.ts',
   ]);
 });

@@ -79,7 +79,10 @@ describe('hovers of the extension host', () => {
     const { server, hover } = setup();
     for (const languageId of ['yaml', 'log']) {
       expect(await hover(languageId, 5)).toMatchObject({
-        contents: { value: 'facts', isTrusted: { enabledCommands: ['etcdList.inspectToken'] } },
+        contents: {
+          value: 'facts',
+          isTrusted: { enabledCommands: ['etcdList.inspectToken', 'etcdList.openStoredObject'] },
+        },
         range: { numbers: [4, 3, 4, 3 + token.length] },
       });
     }
