@@ -55,8 +55,7 @@ export interface RenderedTemplate extends Pick<
   readonly analysis: DocumentAnalysis;
 }
 
-/** Errors that do not depend on the place where their word is printed. */
-const ABOUT_ONE_WORD = /^(?:label-key|label-value|not-a-string|operator)$/;
+
 
 /** Such output gets a note in place of an error: our own changes may be the cause. */
 export const isUnread = ({ code }: Diagnostic): boolean => ruleOf(code).isUnread === true;
@@ -146,7 +145,7 @@ export class RenderChecker {
       const [wanted, present] = this.spellings(found, output, alone) ?? ['', ''];
       return isSlip(wanted, present) ? origins.ofTypo(wanted, present) : undefined;
     }
-    if (!ABOUT_ONE_WORD.test(code) || output.literal(span)) return undefined;
+    if (!ruleOf(code).isAboutOneWord || output.literal(span)) return undefined;
     const word = output.text.slice(span.start, span.end).replace(/^["']|["']$/g, '');
     // A number needs its quotes where it is printed, and not where it is set.
     const ofWord = code === 'not-a-string' ? undefined : origins.ofWord(word);

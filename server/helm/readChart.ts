@@ -20,7 +20,7 @@ import { decodeText, markedEncodingOf } from '../common/decodedText';
  * Helm loads whatever a schema's `$ref` names, also from the network. It would apply a .helmignore to
  * the files that we add. The rest only costs time.
  */
-const LEFT_OUT = /(?:^|\/)(?:values\.schema\.json|NOTES\.txt|README\.md|\.helmignore)$|^crds\//i;
+const LEFT_OUT = /(?:^|\/)(?:values\.schema\.json|templates\/NOTES\.txt|\.helmignore)$|^crds\//i;
 const LEAVES_FOLDER = /(?:^|\/)\.\.(?:\/|$)|[\\:]/;
 const LIBRARY = /^type:\s*["']?library\b/m;
 

@@ -79,9 +79,13 @@ export class Renderer {
   };
 
   copy(templates: readonly Template[]): void {
+    const { values = [], set = [], release } = this.request;
+    const valueTexts = [this.chart.text('values.yaml'), ...values.map(({ text }) => text)];
     templates.forEach((template, id) => {
-      this.setTemplate(template.name, rewrite(template, id));
-      if (!isNeeded(template) && !isRead(template, templates)) this.empty(template.name);
+      // Through `tpl`, a value may include a template, and would see our marks in it.
+      const isInValue = valueTexts.some((text) => includesFile(text, template));
+      this.setTemplate(template.name, rewrite(isInValue ? { ...template, keys: [] } : template, id));
+      if (!isNeeded(template) && !isInValue && !isRead(template, templates)) this.empty(template.name);
     });
     for (const [name, bytes] of this.chart.files) {
       // Helm 4 cannot read values in UTF-16.
@@ -93,7 +97,6 @@ export class Renderer {
     this.defineFail('');
     // A missing subchart would have brought values.
     if (this.chart.missing.length > 0) this.allowMissing();
-    const { values = [], set = [], release } = this.request;
     // Helm would download a values file whose name is a URL.
     values.forEach(({ text }, i) => this.write(`values-${i}.yaml`, text));
     this.args.push(
@@ -269,6 +272,12 @@ function isRead({ name }: Template, templates: readonly Template[]): boolean {
   const quoted = `${basename(name)}"`;
   const reads = ({ code }: Action): boolean => code.includes(quoted) && !/sum\b/.test(code);
   return templates.some(({ actions }) => actions.some(reads));
+}
+
+function includesFile(values: string, { name }: Template): boolean {
+  const reads = (line: string): boolean =>
+    line.includes(`/${basename(name)}`) && /^[^#]*\binclude\b/.test(line) && !/sum\b/.test(line);
+  return values.includes('BasePath') && values.split('\n').some(reads);
 }
 
 /** The APIs that the chart asks `.Capabilities` for. */

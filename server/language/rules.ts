@@ -18,6 +18,8 @@ export interface Rule {
   readonly misses?: 'pods' | 'services' | 'namespaces';
   /** It says why its selector matches nothing, so no other rule has to. */
   readonly explainsNoMatch?: true;
+  /** One word is wrong, wherever it is printed. */
+  readonly isAboutOneWord?: true;
   /** The text at its place was not understood. */
   readonly isUnread?: true;
   /** How an editor draws the marked text. */
@@ -28,13 +30,14 @@ export const DIAGNOSTICS = {
   syntax: { severity: 'error', about: 'YAML or JSON that cannot be parsed', isUnread: true },
   'label-selector': { severity: 'error', about: 'a label selector that cannot be parsed' },
   'field-selector': { severity: 'error', about: 'a field selector that cannot be parsed' },
-  'label-key': { severity: 'error', about: 'an invalid label key' },
-  'label-value': { severity: 'error', about: 'an invalid label value' },
-  operator: { severity: 'error', about: 'an unknown operator' },
+  'label-key': { severity: 'error', about: 'an invalid label key', isAboutOneWord: true },
+  'label-value': { severity: 'error', about: 'an invalid label value', isAboutOneWord: true },
+  operator: { severity: 'error', about: 'an unknown operator', isAboutOneWord: true },
   values: { severity: 'error', about: 'values that the operator does not allow' },
   'not-a-string': {
     severity: 'error',
     about: 'a label or value that YAML reads as a number, a boolean or null',
+    isAboutOneWord: true,
   },
   'read-as-other': {
     severity: 'warning',

@@ -161,6 +161,29 @@ describe.skipIf(isMissing).concurrent('advice on an installed workload', () => {
     });
   });
 
+  it('removes a version from the claims of a StatefulSet, which keeps its volumes', async () => {
+    const size = 'accessModes: [ReadWriteOnce]';
+    const claims = (labels: string): string =>
+      `volumeClaimTemplates: [{ metadata: { name: data, labels: { ${labels} } }, spec: { ${size}, resources: { requests: { storage: 1Mi } } } }]`;
+    const volume = `${size}, capacity: { storage: 1Mi }, hostPath: { path: /unused }`;
+    const others = Array.from({ length: REPLICAS }, (_, i) =>
+      object('v1', 'PersistentVolume', `data-${i}`, volume),
+    ).join('');
+    const spec = claims('helm.sh/chart: shop-1.0.0');
+    const app = await install([APP], { kind: 'StatefulSet', spec, others });
+    const claimIds = () => app.kubectl('get', 'pvc', '-ojsonpath={.items[*].metadata.uid}');
+    const before = await claimIds();
+    const [advice] = await app.messages('version-in-claim');
+    const [first, last] = partsOf(sectionOf(advice), /volumeClaimTemplates.* steps (\d) to (\d)/);
+    const [remove, ...rest] = stepsOf(advice).slice(Number(first) - 1, Number(last));
+    await follow(app, [remove!], {});
+    app.edit({ spec: claims('') });
+    await app.deploy();
+    await follow(app, rest, {});
+    await expectUnharmed(app, 'version-in-claim');
+    expect(await claimIds()).toBe(before);
+  });
+
   it('takes podLabels out of the selectors', async () => {
     const podLabels = '{{- toYaml .Values.podLabels | nindent 8 }}';
     const app = await install([APP, RELEASE, podLabels], { values: 'podLabels: { team: a }' });

@@ -26,6 +26,8 @@ export interface Manifests {
   readonly service: readonly string[];
   /** More text for the workload's selector. */
   readonly expressions?: string;
+  /** More text for the workload's `spec`. */
+  readonly spec?: string;
   readonly others?: string;
   /** The text of values.yaml. With it, Helm installs the objects. */
   readonly values?: string;
@@ -58,6 +60,7 @@ metadata:
   name: ${name}
 spec:
   ${kind === 'DaemonSet' || app.isAutoscaled ? '' : `replicas: ${REPLICAS}`}
+  ${app.spec ?? ''}
   selector:
     ${app.expressions ?? ''}
     matchLabels:${block(app.selector)}

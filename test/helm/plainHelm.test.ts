@@ -94,6 +94,20 @@ describeHelm('compared with plain Helm', (helm) => {
     expect(found).toEqual([]);
   });
 
+  it.each([
+    ['a template that a value includes', 'tpl .Values.name .'],
+    ['the README', '.Files.Get "README.md" | default "a b"'],
+  ])('prints the same for %s', async (_, action) => {
+    const name = 'include (print $.Template.BasePath "/b.yaml") . | fromYaml';
+    const { found } = await lint({
+      'README.md': 'oven',
+      'values.yaml': `name: '{{ ${name} | dig "metadata" "name" "a b" }}'`,
+      'templates/a.yaml': `${MAP}  labels:\n    of: {{ ${action} }}\n`,
+      'templates/b.yaml': MAP,
+    });
+    expect(found).toEqual([]);
+  });
+
   it('keeps the error of a Secret that shares its template with another object', async () => {
     const secret = `${MAP.replace('ConfigMap', 'Secret')}  labels:\n    team: a b\n`;
     const { found } = await lint({ 'templates/a.yaml': `${secret}---\n${MAP}` });
