@@ -130,9 +130,6 @@ describeVSCode(
       await page.locator('.view-line', { hasText: /selector:/ }).click();
       await page.keyboard.press('End');
       for (const key of ['ArrowLeft', 'ArrowLeft', 's']) await page.keyboard.press(key);
-      await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).waitFor();
-      await page.keyboard.press('Control+S');
-      await page.locator('.tab.active:not(.dirty)').waitFor();
       await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).click();
       await until('the text of the rule', async () => {
         for (const frame of page.frames()) {
@@ -144,6 +141,13 @@ describeVSCode(
         return false;
       });
       await code.screenshot('rule');
+
+      // The next suite closes all editors, and counts problems in the same folder.
+      await code.openFile('checkout-service.yaml');
+      await page.keyboard.press('Control+Z');
+      await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).waitFor({ state: 'hidden' });
+      await page.keyboard.press('Control+S');
+      await page.locator('.tab.active:not(.dirty)').waitFor();
     });
   },
 );
