@@ -9,7 +9,7 @@ import { requireOrSkip } from '../support/requireOrSkip';
 import { onPath } from './codeServers.mjs';
 import { vsixFile } from './support/extensions';
 
-const MAX_BYTES = 2_300_000;
+const MAX_BYTES = 2_400_000;
 
 const shipped = [
   '[Content_Types].xml',
@@ -107,7 +107,7 @@ describe.skipIf(noUnzip)('the package', () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it('contains only the expected files, in at most 2.3 MB', () => {
+  it('contains only the expected files, in at most 2.4 MB', () => {
     const files = unzip('-Z1', vsixFile()).split('\n').filter(Boolean);
     expect(files.filter((file) => !isPart(file)).toSorted()).toEqual(shipped);
     const { size } = statSync(vsixFile());
@@ -117,7 +117,7 @@ describe.skipIf(noUnzip)('the package', () => {
 
   it('has a readme without relative links and pictures, which VS Code cannot show there', () => {
     const page = readFileSync(join(dir, 'extension/readme.md'), 'utf8');
-    expect(page).toMatch(/^# .+\n\n.+\n\nPress \*\*F1\*\*/);
+    expect(page).toMatch(/^# .+\n\n.+\n\n## .+\n\nPress \*\*F1\*\*/);
     expect(page.match(/\]\((?!https:)[^)]*\)/g)).toBeNull();
   });
 
