@@ -55,8 +55,6 @@ export interface RenderedTemplate extends Pick<
   readonly analysis: DocumentAnalysis;
 }
 
-
-
 /** Such output gets a note in place of an error: our own changes may be the cause. */
 export const isUnread = ({ code }: Diagnostic): boolean => ruleOf(code).isUnread === true;
 

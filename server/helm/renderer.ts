@@ -84,8 +84,12 @@ export class Renderer {
     templates.forEach((template, id) => {
       // Through `tpl`, a value may include a template, and would see our marks in it.
       const isInValue = valueTexts.some((text) => includesFile(text, template));
-      this.setTemplate(template.name, rewrite(isInValue ? { ...template, keys: [] } : template, id));
-      if (!isNeeded(template) && !isInValue && !isRead(template, templates)) this.empty(template.name);
+      this.setTemplate(
+        template.name,
+        rewrite(isInValue ? { ...template, keys: [] } : template, id),
+      );
+      if (!isNeeded(template) && !isInValue && !isRead(template, templates))
+        this.empty(template.name);
     });
     for (const [name, bytes] of this.chart.files) {
       // Helm 4 cannot read values in UTF-16.

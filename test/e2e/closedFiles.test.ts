@@ -145,7 +145,9 @@ describeVSCode(
       // The next suite closes all editors, and counts problems in the same folder.
       await code.openFile('checkout-service.yaml');
       await page.keyboard.press('Control+Z');
-      await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).waitFor({ state: 'hidden' });
+      await page
+        .locator('.markers-panel a', { hasText: 'selects-no-pod' })
+        .waitFor({ state: 'hidden' });
       await page.keyboard.press('Control+S');
       await page.locator('.tab.active:not(.dirty)').waitFor();
     });
