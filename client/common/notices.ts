@@ -1,5 +1,6 @@
 /** Notifications and questions. Every one goes through here, so that none of its text is a link. */
-import { commands, ProgressLocation, ThemeIcon, window, type CancellationToken } from 'vscode';
+import { commands, ProgressLocation, ThemeIcon, window } from 'vscode';
+import type { CancellationToken, InputBoxOptions } from 'vscode';
 import { settingIn, settingsSection } from '../../server/protocol/names';
 
 const OPEN_SETTING = 'Open setting';
@@ -80,29 +81,52 @@ export async function askText({
     const found = problem?.(text);
     return found === undefined ? undefined : notificationText(found);
   };
-  const answer = window.showInputBox({
-    ...rest,
-    prompt: notificationText(prompt),
-    ignoreFocusOut: true,
-    validateInput,
-  });
-  if (rest.password) await holdFocus(answer);
-  return answer;
+  const options = { ...rest, prompt: notificationText(prompt), ignoreFocusOut: true };
+  return rest.password
+    ? askPassword(options, validateInput)
+    : window.showInputBox({ ...options, validateInput });
 }
 
-const FOCUS_ROUNDS = 40;
+const HOLD_FOCUS_MS = 2000;
 const FOCUS_PAUSE_MS = 50;
+/** VS Code moves a selection past the end of the text to its end. */
+const PAST_THE_END = 1_000_000;
 
 /**
  * VS Code focuses a page some time after it shows it, and reports neither that nor a prompt's loss
  * of the focus. So a new prompt takes it back for a while. Later, the user may leave to copy a text.
  */
-async function holdFocus(answer: PromiseLike<unknown>): Promise<void> {
-  for (let round = 0; round < FOCUS_ROUNDS; round++) {
-    const pause = new Promise((resolve) => setTimeout(resolve, FOCUS_PAUSE_MS, 'open'));
-    if ((await Promise.race([answer.then(() => 'closed'), pause])) === 'closed') return;
-    await commands.executeCommand('workbench.action.focusQuickOpen');
-  }
+function askPassword(
+  { title, prompt, placeHolder }: InputBoxOptions,
+  problem: (text: string) => string | undefined,
+): Promise<string | undefined> {
+  const box = window.createInputBox();
+  box.title = title;
+  box.prompt = prompt;
+  box.placeholder = placeHolder;
+  box.password = true;
+  box.ignoreFocusOut = true;
+  // Setting the selection focuses the box. The command `focusQuickOpen` does not.
+  const holding = setInterval(() => {
+    box.valueSelection = [PAST_THE_END, PAST_THE_END];
+  }, FOCUS_PAUSE_MS);
+  setTimeout(() => clearInterval(holding), HOLD_FOCUS_MS);
+  return new Promise((resolve) => {
+    const end = (value: string | undefined): void => {
+      clearInterval(holding);
+      resolve(value);
+      box.dispose();
+    };
+    box.onDidChangeValue((value) => {
+      box.validationMessage = problem(value);
+    });
+    box.onDidAccept(() => {
+      box.validationMessage = problem(box.value);
+      if (box.validationMessage === undefined) end(box.value);
+    });
+    box.onDidHide(() => end(undefined));
+    box.show();
+  });
 }
 
 export interface PathQuestion extends Pick<NoticeQuestion, 'title' | 'prompt' | 'placeHolder'> {

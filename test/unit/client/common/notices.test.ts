@@ -18,6 +18,7 @@ const window = vi.hoisted(() => ({
   showWarningMessage: vi.fn<(text: string, ...more: unknown[]) => Promise<unknown>>(),
   showErrorMessage: vi.fn<(text: string, ...more: unknown[]) => Promise<unknown>>(),
   showInputBox: vi.fn<(box: Box) => Promise<string | undefined>>(),
+  createInputBox: vi.fn<() => unknown>(),
   withProgress: vi.fn<(how: unknown, work: Work) => Promise<void>>(),
 }));
 const commands = vi.hoisted(() => ({ executeCommand: vi.fn() }));
@@ -32,34 +33,57 @@ beforeEach(() => {
   vi.clearAllMocks();
 });
 
-describe('a prompt', () => {
-  /** How often it took the focus back while it was open, and after that. */
-  async function focusCalls(password: boolean, openMs: number): Promise<number[]> {
-    vi.useFakeTimers();
-    window.showInputBox.mockReturnValueOnce(
-      new Promise((resolve) => setTimeout(resolve, openMs, 'typed')),
-    );
-    const answer = notices.askText({ title: '', prompt: '', password });
-    const counts: number[] = [];
-    for (const ms of [openMs, 60_000]) {
-      await vi.advanceTimersByTimeAsync(ms);
-      counts.push(commands.executeCommand.mock.calls.splice(0).length);
-    }
-    vi.useRealTimers();
-    expect(await answer).toBe('typed');
-    return counts;
+describe('a password prompt', () => {
+  function ask(problem?: (text: string) => string | undefined) {
+    const on = () => vi.fn<(listener: () => void) => void>();
+    const box = {
+      value: 'typed',
+      focused: 0,
+      validationMessage: undefined,
+      set valueSelection(_: unknown) {
+        this.focused++;
+      },
+      onDidAccept: on(),
+      onDidHide: on(),
+      onDidChangeValue: on(),
+      show: vi.fn(),
+      dispose: vi.fn(),
+    };
+    window.createInputBox.mockReturnValueOnce(box);
+    const answer = notices.askText({
+      title: '',
+      prompt: evil,
+      password: true,
+      ...(problem && { problem }),
+    });
+    return { box, answer, accept: box.onDidAccept.mock.calls[0]![0] };
   }
 
-  it('for a password takes the focus back until it is answered', async () => {
-    expect(await focusCalls(true, 170)).toEqual([3, 0]);
+  beforeEach(() => {
+    vi.useFakeTimers();
+    return () => vi.useRealTimers();
   });
 
-  it('for a password lets the user leave after a while', async () => {
-    expect(await focusCalls(true, 60_000)).toEqual([40, 0]);
+  it('takes the focus back until it is answered', async () => {
+    const { box, answer, accept } = ask();
+    vi.advanceTimersByTime(170);
+    accept();
+    vi.advanceTimersByTime(60_000);
+    expect(await answer).toBe('typed');
+    expect(box).toMatchObject({ focused: 3, password: true, prompt: harmless });
   });
 
-  it('for another text leaves the focus alone', async () => {
-    expect(await focusCalls(false, 170)).toEqual([0, 0]);
+  it('lets the user leave after a while', () => {
+    const { box } = ask();
+    vi.advanceTimersByTime(60_000);
+    expect(box.focused).toBe(40);
+  });
+
+  it('stays open on a text that is not valid', () => {
+    const { box, accept } = ask(() => 'Paste a command.');
+    accept();
+    expect(box.validationMessage).toBe('Paste a command.');
+    expect(box.dispose).not.toHaveBeenCalled();
   });
 });
 
