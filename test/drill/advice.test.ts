@@ -324,7 +324,11 @@ describe.skipIf(isMissing).concurrent('advice on an installed workload', () => {
 
     it('deletes the second one', async () => {
       const first = budget('first', 'minAvailable: 1');
-      const app = await install([APP], { others: first + budget('second', 'minAvailable: 2') });
+      // The controller updates the status of only one of two budgets that share a Pod.
+      const app = await install([APP], { others: first });
+      await expectEviction(app, 'Success');
+      app.edit({ others: first + budget('second', 'minAvailable: 2') });
+      await app.deploy();
       const [message] = await app.messages('overlapping-budgets');
       const [refusal] = partsOf(message, /^Keep one budget for each Pod: .*\. (This pod .*)\.$/);
       await expectEviction(app, refusal!);

@@ -450,7 +450,6 @@ export class FieldChecker {
 const COMMON_LABELS =
   "'commonLabels' is deprecated. Please use 'labels' instead. Run 'kustomize edit fix' to update your Kustomization automatically. Set includeSelectors: true there, or running workloads must be recreated.";
 
-
 /** The Go type of labels. */
 const LABELS_TYPE = 'map[string]string';
 
