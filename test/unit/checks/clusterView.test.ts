@@ -34,7 +34,7 @@ function viewOf(objects: ObjectSummary[], written: ObjectSummary[] = []): Cluste
   stored.namespaces.add('shop');
   stored.podNamespaces.add('shop');
   const index = new ObjectIndex();
-  index.set(FILE, { objects: written.map((it) => ({ ...it, stored: undefined })), editedKeys: [] });
+  index.set(FILE, { objects: written.map(({ stored: _, ...it }) => it), editedKeys: [] });
   return new ClusterView(stored, appliedFiles(index, { namespace: 'shop' }));
 }
 
