@@ -44,7 +44,9 @@ function hasFixedName(
     action.includes('.Chart.Name') && !action.includes(RENAME.path);
   const text = [chart.text('values.yaml'), ...templates.map((each) => each.text)]
     .join('\n')
-    .replace(/\{\{[^{}]*\}\}/g, (action) => (isFixed(action) ? chart.name : ''));
+    .replace(/\{\{[^{}]*\}\}/g, (action) => (isFixed(action) ? chart.name : ''))
+    // Each entry of a flow mapping gets its own line.
+    .replace(/[{,](?= {0,9}"?[\w./-]{1,320}"?:)/g, '\n');
   return [...text.matchAll(/^[ -]{0,200}(?:"?([\w./-]+)"?:|- )(.*)/gm)].some(
     ([, key, value = '']) =>
       value.includes(chart.name) && (key === undefined || key === 'values' || keys.has(key)),

@@ -402,7 +402,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       TEMPLATE,
       ' {{- if .Values.service.enabled }}',
       SERVICE,
-      selector('{app: "{{ include "no.such.helper" . }}"}', '{app: web}'),
+      selector('{app: "{{ .Values.labels.app }}"}', '{app: web}'),
       ' {{- end }}',
     ),
   },

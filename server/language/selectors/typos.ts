@@ -40,7 +40,10 @@ export function misspelledLabel(
   if (operator !== '=' && operator !== '==' && operator !== 'in') return undefined;
   const own = labels.get(key);
   if (own !== undefined) return values.some((each) => isSlip(each, own)) ? [key, own] : undefined;
-  return [...labels].find(([other, value]) => values.includes(value) && isSameKey(key, other));
+  const alike = [...labels].filter(
+    ([other, value]) => values.includes(value) && isSameKey(key, other),
+  );
+  return alike.find(([other]) => isSlip(key, other)) ?? alike[0];
 }
 
 export const NAME_KEYS = /^(?:app|name|k8s-app|app\.kubernetes\.io\/name)$/;
