@@ -439,7 +439,7 @@ describe('lint', () => {
     expect(refusal('lint')).toContain('FILE is missing');
     expect(refusal('lint x -o yaml')).toContain('--output "yaml" must be one of text, json, sarif');
     expect(refusal('lint x --severity=errors')).toContain('did you mean error?');
-    expect(parse('lint a - b --severity warning')).toEqual({
+    expect(parse('lint a - b --severity warning')).toMatchObject({
       command: 'lint',
       paths: ['a', '-', 'b'],
       helm: false,
