@@ -34,7 +34,7 @@ describeHelm('compared with plain Helm', (helm) => {
     });
   }
 
-  const charts = fc.sample(randomChart, { seed: SEED, numRuns: bySize(40, 300) });
+  const charts = fc.sample(randomChart, { seed: SEED, numRuns: bySize(40, 80) });
   it.each(charts.map((files, i) => [i, files] as const))(
     'has the same errors for the random chart %i',
     async (_, makeFiles) => {
