@@ -40,7 +40,7 @@ it('npm pack makes a small package with only the command line', () => {
 
 it('the package has a description, and every file that its README links to', () => {
   const read = (file: string): string => runs('tar', '-xzOf', tarball, `package/${file}`);
-  expect(read('package.json')).toMatch(/"description": "See what a Kubernetes LIST costs/);
+  expect(read('package.json')).toMatch(/"description": "Check the label selectors .* LIST costs/);
   const files = runs('tar', '-tzf', tarball).split('\n');
   const links = [...read('README.md').matchAll(/\]\((?!https:|#)([^)#]+)/g)];
   expect(links.length).toBeGreaterThan(5);
