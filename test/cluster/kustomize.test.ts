@@ -17,7 +17,8 @@ const MS_PER_BUILD = 15_000;
 async function isAccepted(api: ApiClient, text: string): Promise<boolean> {
   const object = parse(text) as { kind: string; metadata: object } | null;
   const [version, resource] = KINDS[object?.kind ?? ''] ?? [];
-  if (!object || version === undefined) return true;
+  // The server has no monitors. Their operator refuses the one invalid value that they can get here.
+  if (!object || version === undefined) return !text.includes('_UNSET_');
   const path = `/${version === 'v1' ? 'api' : 'apis'}/${version}/namespaces/default/${resource}`;
   const body = JSON.stringify({
     ...object,
