@@ -187,7 +187,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       'Nothing in the connected cluster matches now, which may be fine. Only VS Code shows it.',
   },
   'probably-misspelled': {
-    effect: 'The selector finds nothing, and nobody is told.',
+    effect: 'The selector matches nothing, and Kubernetes reports no error.',
     example: lines(POD, query('pods -A -l app=weeb', 'pods -A -l app=web')),
   },
   'selects-no-pod': {
@@ -396,7 +396,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'template-fails': {
-    effect: 'Whoever turns this switch on cannot install the chart.',
+    effect: 'The chart cannot be installed with that switch on.',
     example: lines(
       ' # values.yaml\n service: {enabled: false}',
       TEMPLATE,

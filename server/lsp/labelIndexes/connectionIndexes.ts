@@ -146,7 +146,7 @@ export class ConnectionIndexes {
     return job !== undefined && this.requested.isNew(document, DEFINITIONS) ? job : undefined;
   }
 
-  /** Adds to the objects that were read, or reads anew if they are old. Undefined if that failed lately. */
+  /** Reads more stored objects, and starts over if they are stale. Undefined after a recent failure. */
   objectsJob(id: string, read: ReadObjects): Job | undefined {
     const job = this.job(OBJECTS, (signal) => this.readObjects(read, signal));
     return job && { ...job, id };
