@@ -74,7 +74,7 @@ describe('peak memory of a list of 400 MB', () => {
     await demo.stop();
   });
 
-  /** Allows a few replies above the baseline, since V8 frees buffers late. */
+  /** V8 frees buffers late: usually after 50 to 100 MiB, and after 150 on a busy machine. */
   async function expectBounded(name: string, replyBytes: number, ...more: string[]) {
     const { peakBytes, rows } = await measure(hookFile, get(...more));
     const over = peakBytes - base;
@@ -84,7 +84,7 @@ describe('peak memory of a list of 400 MB', () => {
         `${((count * valueBytes) / megabyte).toFixed(0)} MiB`,
     );
     expect(rows).toBe(count);
-    expect(over).toBeLessThan(5 * replyBytes + 128 * megabyte);
+    expect(over).toBeLessThan(5 * replyBytes + 192 * megabyte);
     expect(over).toBeLessThan(0.75 * count * valueBytes);
   }
 

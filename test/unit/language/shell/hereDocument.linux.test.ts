@@ -89,7 +89,8 @@ const plainLine = fc.constantFrom(
 const hereDocument = (line: fc.Arbitrary<string>) =>
   fc
     .tuple(fc.constantFrom('<<', '<< ', '<<-', '<<- '), delimiter, fc.array(line, { maxLength: 4 }))
-    .filter(([operator, [written]]) => !(operator === '<<' && written.startsWith('-')))
+    // In `$(…)`, bash 5.2 drops the space of `<< ---`, and then takes it for `<<- --`.
+    .filter(([operator, [written]]) => operator.includes('-') || !written.startsWith('-'))
     .map(([operator, [written, end], lines]) => ({
       operator: operator + written,
       text: [...lines, operator.includes('-') ? `\t\t${end}` : end].join('\n'),
@@ -146,6 +147,7 @@ it.each([
   ['a continued line before the delimiter', `cat <<END\na\\\nEND\n${CALL}\nEND\n${CALL}`],
   ['a backslash before a quoted delimiter', `cat <<'END'\na\\\nEND\n${CALL}`],
   ['a tab before the delimiter of <<', `cat <<END\n\tEND\n${CALL}\nEND\n${CALL}`],
+  ['a delimiter of dashes', `cat << ---\n--\n${CALL}\n---\n${CALL}`],
   ['an empty delimiter', `cat <<''\n${CALL}\n\n${CALL}`],
   ['a missing delimiter', `${CALL}\ncat <<END\n${CALL}\n END\n${CALL}`],
   ['a delimiter before a backtick', `x=\`cat <<END\n${CALL}\nEND\`\n${CALL}`],
