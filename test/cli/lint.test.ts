@@ -52,6 +52,12 @@ describe('exit codes', () => {
     expect(results.map(({ code }) => code)).toEqual([0, 0, 1, 2, 2, 2]);
   });
 
+  it("prints only JSON if the YAML library's debug variables are set", async () => {
+    const env = { LOG_TOKENS: '1', LOG_STREAM: '1' };
+    const { stdout } = await cli(['lint', '-ojson', 'good.yaml'], { cwd: dir, env });
+    expect(JSON.parse(stdout)).toMatchObject({ files: 1, findings: [] });
+  });
+
   it('uses the same exit codes for standard input', async () => {
     const [good, bad, empty] = await Promise.all([
       lint(['-'], GOOD),

@@ -21,7 +21,7 @@ import { interruptible } from '../interruptible';
 import { STDIN, UnreadableFileError } from '../readText';
 import type { LintedCharts } from './charts';
 import type { LintedCluster } from './cluster';
-import { findFiles, readManifest, type FoundFile } from './files';
+import { readManifest, type FoundFile } from './files';
 import { hiddenSelectors, partlyReadBuild } from './hiddenSelectors';
 import { levelsFor, projectFilesOf, withSeverities } from './projectSetup';
 import { readProject, type Project } from './readProject';
@@ -54,7 +54,7 @@ export async function lintFiles(plan: LintPlan, context: Context): Promise<LintR
   const files = plan.paths.length === 0 ? await lintStored(plan, context, state) : [];
   const unread: UnreadFile[] = [];
   let excluded = 0;
-  for await (const found of findFiles(plan.paths)) {
+  for (const found of project.files) {
     context.signal.throwIfAborted();
     if (found.path !== STDIN && setups.of(resolve(found.path)) === 'excluded') {
       excluded += 1;
@@ -108,7 +108,7 @@ async function readCluster(
 ): Promise<LintedCluster> {
   const { index } = project;
   const { paths } = plan;
-  for await (const found of findFiles(paths)) {
+  for (const found of project.files) {
     if (found instanceof UnreadableFileError || !found.isNamed) continue;
     // An unreadable file is reported where it is checked.
     const text = await readManifest(found.path, context).catch(() => undefined);

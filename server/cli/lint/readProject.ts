@@ -18,6 +18,7 @@ import { findFiles, readManifest, type FoundFile } from './files';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 
 export interface Project {
+  readonly files: readonly (FoundFile | UnreadableFileError)[];
   /** The custom resources that the files define. */
   readonly customResources: readonly KnownCustomResource[];
   readonly index: ObjectIndex;
@@ -34,11 +35,13 @@ export async function readProject(
   context: Context,
   setups: ProjectFiles,
 ): Promise<Project> {
+  const files: (FoundFile | UnreadableFileError)[] = [];
   const definitions: KnownCustomResource[][] = [];
   const index = new ObjectIndex();
   const analyses = new Map<string, DocumentAnalysis>();
   for await (const file of findFiles(paths)) {
     context.signal.throwIfAborted();
+    files.push(file);
     // A wrong project file ends the run before any output. Excluded files still count for others.
     setups.of(resolve(file.path));
     if (file instanceof UnreadableFileError || file.path === STDIN) continue;
@@ -58,12 +61,8 @@ export async function readProject(
     const isKept = analysis.isFinal && kept.diagnostics.length <= MAX_KEPT_DIAGNOSTICS;
     if (isKept && !index.isLeftOut(resolve(file.path))) analyses.set(file.path, kept);
   }
-  return {
-    customResources: mergeDefinitions(definitions.flat()),
-    index,
-    builds: new Builds(index),
-    analyses,
-  };
+  const customResources = mergeDefinitions(definitions.flat());
+  return { files, customResources, index, builds: new Builds(index), analyses };
 }
 
 /** The analysis is final unless it asked for the definitions, or a later check needs its selectors. */
