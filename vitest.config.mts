@@ -64,10 +64,12 @@ const slow = [
   'test/unit/sources/usage/sampling.test.ts',
   'test/vectors/language.test.ts',
 ];
-const leftOut = process.env['TEST_SIZE'] === 'quick' ? slow : [];
+const isQuick = process.env['TEST_SIZE'] === 'quick';
+const leftOut = isQuick ? slow : [];
 
-/** The slow files, and those that have a small input in `npm test` and a large one in the `large` stage. */
-const large = [...slow, ...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
+/** These have a small input in `npm test`, and a large one in the `large` stage of `--all`. */
+const sized = [...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
+const large = isQuick ? slow : [...slow, ...sized];
 
 /** A mocked module stays mocked as long as its process lives. */
 const isolated: Options = { isolate: true };
@@ -87,6 +89,9 @@ const onCluster = (release: string): Options => ({
 
 /** What the API server's release does not change: kubeconfigs, kustomize, and a second front end. */
 const sameOnEveryRelease = ['test/cluster/{contexts,kustomize,sourcesInEditor}.test.ts'];
+
+/** Needs the newest API server, for RangeStream. */
+const receipts = 'test/drill/receipts.test.ts';
 
 /** Vitest empties it when the packages change, so each clone has its own. */
 // A cached module has the paths of its imports, so it is wrong once one of them is renamed to .tsx.
@@ -123,14 +128,15 @@ export default defineConfig({
       project('fault', ['test/fault/**/*.test.ts'], 160, programsWithEtcd),
       project('cli', ['test/cli/**/*.test.ts'], 160, programsWithEtcd),
       project('lsp', ['test/lsp/**/*.test.ts'], 160, programsWithEtcd),
-      project('cluster', ['test/cluster/**/*.test.ts'], 160, onCluster(newestRelease)),
-      project('cluster-older', ['test/cluster/**/*.test.ts'], 160, {
-        ...onCluster(kubernetesRelease),
+      project('cluster', ['test/cluster/**/*.test.ts'], 160, onCluster(kubernetesRelease)),
+      project('cluster-newest', ['test/cluster/**/*.test.ts'], 160, {
+        ...onCluster(newestRelease),
         exclude: sameOnEveryRelease,
       }),
       project('duckdb', ['test/duckdb/**/*.test.ts'], 160),
       project('helm', ['test/helm/**/*.test.ts'], 160, programs),
-      project('drill', ['test/drill/**/*.test.ts'], 900),
+      project('drill', ['test/drill/**/*.test.ts'], 900, { exclude: [receipts] }),
+      project('drill-others', ['test/drill/drill.test.ts', receipts], 900),
       project('incidents', ['test/incidents/record.test.ts'], 900),
       project('referee', ['test/referee/**/*.test.ts'], 160, {
         globalSetup: ['test/programs/oracle/setup.mjs', sharedEtcd],

@@ -15,7 +15,7 @@ import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
 const USAGE = `npm run check -- [STAGE…] [--all] [--shard=I/N]
 
   STAGE…        only these, with what they need
-  --all         also other systems and older releases, and all with fresh seeds;
+  --all         also other systems and releases, large inputs, all tests in VS Code, and fresh seeds;
                 a test that passes only at its second try fails the run
   --shard=I/N   the Ith of N parts, for N machines`;
 
@@ -32,7 +32,7 @@ async function startEtcds() {
 let stopEtcds;
 
 /** Runs one stage to its end; resolves with its time, its unexpected skips and whether it passed. */
-async function run({ name, command: [program, ...args], env, report, skips }) {
+async function run({ name, command: [program, ...args], env, shortened, report, skips }) {
   console.log(`${name}: started`);
   const log = join(logs, `${name}.log`);
   const output = openSync(log, 'w');
@@ -44,8 +44,9 @@ async function run({ name, command: [program, ...args], env, report, skips }) {
       ...process.env,
       ETCD_LIST_VSIX: vsix,
       TEST_SIZE: 'full',
-      TEST_RELEASES: 'newest',
+      TEST_RELEASES: 'main',
       ...env,
+      ...(!values.all && shortened),
     },
   });
   const [code] = await once(child, 'exit');

@@ -1,6 +1,6 @@
 // The stages of `npm run check`, and so of `.ci/run` and the workflow. Each list is in start order:
 // first what others need, then the longest. A stage starts when its `needs` have passed, and when the stages
-// in `after` have ended, if they are in the run.
+// in `after` have ended, if they are in the run. Without `--all`, a stage also gets the variables of `shortened`.
 import { join } from 'node:path';
 import { root } from '../setup.mjs';
 import { reportTo } from './support/reports.mjs';
@@ -39,7 +39,8 @@ function vitest(name, needs, args, options) {
 const projects = (...names) => ['--maxWorkers=1', ...names.map((name) => `--project=${name}`)];
 
 const onKubernetes = ['package', 'get-etcd', 'get-kubernetes'];
-const older = { env: { TEST_RELEASES: 'older' } };
+const onOtherKubernetes = [...onKubernetes, 'get-other-kubernetes'];
+const others = { env: { TEST_RELEASES: 'others' } };
 const quick = { TEST_SIZE: 'quick' };
 
 /** What each commit must pass. */
@@ -48,13 +49,14 @@ export const EACH_COMMIT = [
   get('etcd'),
   get('vscode'),
   get('oracle'),
-  // After the oracle, Go's build cache has half of the API server.
-  get('kubernetes', ['get-oracle']),
+  get('kubernetes'),
   get('duckdb'),
   get('helm'),
-  tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs')),
+  tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
+    shortened: quick,
+  }),
   vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
-  vitest('large', [], projects('large', 'large-mocked')),
+  vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
@@ -71,12 +73,13 @@ export const EACH_COMMIT = [
   stage('unused', ['generated'], node('test/unused.mjs')),
 ];
 
-/** What `--all` adds: other systems, older releases, and other projects' manifests. */
+/** What `--all` adds: other systems, other releases, and other projects' manifests. */
 export const BREADTH = [
   get('nodes'),
   get('older-vscode', ['get-vscode']),
   get('older-helm'),
-  get('older-kubernetes', ['get-kubernetes']),
+  // After the oracle, Go's build cache has half of the newest API server.
+  get('other-kubernetes', ['get-kubernetes', 'get-oracle']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
     // Windows forbids a file name in the first. The others are in test/wine/leftOut.ts.
@@ -87,19 +90,14 @@ export const BREADTH = [
     // There is no Go on this PATH.
     skips: ['test/unit/language/manifest/selectorFields.test.ts'],
   }),
-  vitest(
-    'drill-older',
-    [...onKubernetes, 'get-older-kubernetes'],
-    [...projects('drill'), 'drill.test.ts'],
-    older,
-  ),
-  vitest('cluster-older', onKubernetes, projects('cluster-older')),
+  vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
+  vitest('cluster-newest', onOtherKubernetes, projects('cluster-newest')),
   tests('e2e-older', ['package', 'get-etcd', 'get-older-vscode'], node('test/e2e/run.mjs'), {
-    ...older,
+    ...others,
     // Both keep their logs in one folder.
     after: ['e2e'],
   }),
   vitest('windows', ['get-nodes'], projects('windows'), { after: ['install'] }),
-  vitest('helm-older', ['package', 'get-older-helm'], projects('helm'), older),
+  vitest('helm-older', ['package', 'get-older-helm'], projects('helm'), others),
   stage('corpus', [], node('test/corpus/run.mjs')),
 ];

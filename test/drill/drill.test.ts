@@ -10,7 +10,7 @@ import {
   findControlPlane,
   findKubernetes,
   minorOf,
-  newestRelease,
+  kubernetesRelease,
 } from '../cluster/programs.mjs';
 import { chosenReleases } from '../support/releases.mjs';
 import { etcdMissing } from '../support/etcdServer';
@@ -59,7 +59,7 @@ async function inContext<T>(plane: ControlPlane, command: string, argument: stri
 /** One list each, whose figures follow from the counts alone. */
 const UNFILTERED = ['inventory', 'team-reader', 'event-exporter', 'secret-scanner'];
 
-for (const release of chosenReleases(drillReleases, newestRelease)) {
+for (const release of chosenReleases(drillReleases, kubernetesRelease)) {
   describe.skipIf(isMissing(release))(`the drill on Kubernetes ${release}`, () => {
     let plane: ControlPlane;
     let drill: Drill;

@@ -6,7 +6,15 @@ import type { TestSpecification } from 'vitest/node';
 import { v8Flags } from '../support/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
-const isOlderOnly = process.env['TEST_RELEASES'] === 'older';
+
+/** What each commit runs: the main jobs, and the guards. */
+const MAIN_FILES =
+  '{smoke,package,tokens,status,queryFiles,manifests,closedFiles,helm,secrets,workspaceTrust}.test.ts';
+
+function chosenFiles(): string {
+  if (process.env['TEST_RELEASES'] === 'others') return 'smoke.test.ts';
+  return process.env['TEST_SIZE'] === 'quick' ? MAIN_FILES : '**/*.test.ts';
+}
 
 /**
  * `tokens` needs a fresh window, `recovery` closes the window, and `workspaceTrust` needs its own.
@@ -28,7 +36,7 @@ class ByWindow extends BaseSequencer {
 export default defineConfig({
   test: {
     dir: import.meta.dirname,
-    include: [isOlderOnly ? 'smoke.test.ts' : '**/*.test.ts'],
+    include: [chosenFiles()],
     exclude: [...configDefaults.exclude, ...(withPictures ? [] : ['**/pictures.test.ts'])],
     globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },

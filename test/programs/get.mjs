@@ -1,11 +1,6 @@
 // Gets the programs that the stages need, into a cache outside the clone: those that the arguments name,
 // or all. Prints which are missing, and fails for them under REQUIRE_ALL=1.
-import {
-  controlPlaneReleases,
-  installKubernetes,
-  kubernetesRelease,
-  newestRelease,
-} from '../cluster/programs.mjs';
+import { drillReleases, installKubernetes, kubernetesRelease } from '../cluster/programs.mjs';
 import { installDuckdb } from '../duckdb/duckdb.mjs';
 import { newestVSCode, oldestVSCode } from '../e2e/codeServers.mjs';
 import { getCodeServers } from '../e2e/get.mjs';
@@ -22,8 +17,8 @@ const getters = {
     ...(getKine() ? [] : ['kine']),
   ],
   oracle: () => (getOracle() ? [] : ['the oracle']),
-  kubernetes: () => installKubernetes([kubernetesRelease, newestRelease]),
-  'older-kubernetes': () => installKubernetes(controlPlaneReleases),
+  kubernetes: () => installKubernetes([kubernetesRelease]),
+  'other-kubernetes': () => installKubernetes(drillReleases),
   vscode: () => getCodeServers([newestVSCode]),
   'older-vscode': () => getCodeServers([oldestVSCode]),
   nodes: installNodes,

@@ -1,1 +1,1 @@
-export function chosenReleases<T>(releases: readonly T[], newest: T): T[];
+export function chosenReleases<T>(releases: readonly T[], main: T): T[];

@@ -1,5 +1,5 @@
-/** The releases that `TEST_RELEASES` chooses for this run: `newest`, `older`, or all without it. */
-export function chosenReleases(releases, newest) {
+/** The releases that `TEST_RELEASES` chooses for this run: `main`, `others`, or all without it. */
+export function chosenReleases(releases, main) {
   const choice = process.env.TEST_RELEASES;
-  return releases.filter((release) => !choice || (release === newest) === (choice === 'newest'));
+  return releases.filter((release) => !choice || (release === main) === (choice === 'main'));
 }
