@@ -3,13 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { pluralOf } from '../../server/common/groupResource';
 import { BUILT_IN } from '../../server/kube/resources/resources';
 import type { KubeJson } from './kubeObjects';
 import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
 
 export * from './kubeObjects';
-
-const pluralOf = (kind: string) => `${kind.toLowerCase().replace(/y$/, 'ie').replace(/s$/, 'se')}s`;
 
 /** `failures` has the status with which the lists of a plural fail. */
 export async function startFakeCluster(objects: KubeJson[], failures: Record<string, number> = {}) {

@@ -1,4 +1,5 @@
 /** The kinds that are read from a cluster. SECURITY.md lists them, with a role that may read them. */
+import { pluralOf } from '../../common/groupResource';
 import { comparedKinds } from '../../language/manifest/selectorFields';
 import type { Target } from '../../language/manifest/summary';
 
@@ -62,7 +63,7 @@ const CUSTOM: readonly StoredKind[] = [
 /** `definitions` are the cluster's custom resources, as `PLURAL.GROUP`. */
 export function storedKinds(definitions: readonly string[]): StoredKind[] {
   const ofTable = comparedKinds().map(({ group, kind }) => ({
-    resource: `${kind.toLowerCase().replace(/y$/, 'ie').replace(/s$/, 'se')}s.${group}`,
+    resource: `${pluralOf(kind)}.${group}`,
   }));
   const custom = definitions.flatMap(
     (name) => [...CUSTOM, ...ofTable].find(({ resource }) => resource === name) ?? [],

@@ -2,7 +2,7 @@
  * Up to Kubernetes 1.25, requests to etcd are labelled by the Go type of what they read, such as
  * `*core.PodList`. Upstream: `getTypeName` in `pkg/storage/etcd3/store.go`.
  */
-import type { GroupResource } from '../../common/groupResource';
+import { pluralOf, type GroupResource } from '../../common/groupResource';
 
 /** API groups by the Go package of the API server's own types. */
 const GROUPS: ReadonlyMap<string, string> = new Map([
@@ -31,11 +31,4 @@ export function resourceOfGoType(type: string): GroupResource | undefined {
   const [, name = '', kind = ''] = /^\*([a-z0-9]+)\.([A-Z]\w*?)(?:List)?$/.exec(type) ?? [];
   const group = GROUPS.get(name);
   return group === undefined ? undefined : { group, resource: pluralOf(kind) };
-}
-
-/** Guesses the resource of a kind. An irregular plural matches no other counter. */
-export function pluralOf(kind: string): string {
-  const name = kind.toLowerCase();
-  if (name === 'endpoints') return name;
-  return `${name.replace(/(?<=[^aeiou])y$/, 'ie').replace(/(?<=[sxz]|[cs]h)$/, 'e')}s`;
 }

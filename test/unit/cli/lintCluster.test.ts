@@ -171,6 +171,21 @@ describe('the stored objects', () => {
     expect((await lint(stored, { failures: { thanosrulers: 403 } })).codes).toEqual([]);
   });
 
+  it('include Gateways of Istio, whose Pods may be in another namespace', async () => {
+    const selector = { istio: 'ingressgateway' };
+    const stored = [
+      namespace('istio-system'),
+      deployment('ingress', selector, {}, { namespace: 'istio-system' }),
+      object('networking.istio.io/v1 Gateway', 'cart', { selector }),
+      cart,
+    ];
+    const { codes, lists } = await lint(stored);
+    expect(lists).toContain('shop/gateways');
+    expect(codes).toEqual([]);
+    const all = await lint(stored, { args: ['-A'] });
+    expect([all.codes, all.report.undecided]).toEqual([[], 0]);
+  });
+
   it('cause a list of Nodes only if one of them asks for a Node', async () => {
     const node = { ...namespace('hand', { pool: 'worker' }), kind: 'Node' };
     const spec = { template: { spec: { nodeSelector: { pool: 'wroker' }, containers: [] } } };
