@@ -55,13 +55,19 @@ function isSameKey(a: string, b: string): boolean {
 
 /** Texts that differ in a number or a last single letter name different things: `db-1`, `zone-a`. */
 export function isSlip(a: string, b: string): boolean {
-  const plain = (text: string): string => text.toLowerCase().replace(/[-_.]/g, '');
-  if (plain(a) === plain(b)) return true;
+  if (withoutStyle(a) === withoutStyle(b)) return true;
   const series = (text: string): string => text.replace(/\d+|-[a-z]$/g, '');
   const reach = Math.min(2, Math.floor(Math.max(a.length, b.length) / 4));
   if (Math.abs(a.length - b.length) > reach || series(a) === series(b)) return false;
   return editDistance(a, b) <= (Math.min(a.length, b.length) < 12 ? Math.min(1, reach) : reach);
 }
+
+/** Drops case and separators, but keeps numbers apart: `1.1.10` is not `1.11.0`. */
+const withoutStyle = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/(?<=\d)[-_.](?=\d)/g, ' ')
+    .replace(/[-_.]/g, '');
 
 export function replaceFix(place: TextLocation | undefined, wanted: string): CodeAction[] {
   const text = place && encodeText(wanted, place.encoding);
