@@ -1,4 +1,4 @@
-/** Hover, lens, inlay hints and diagnostic of a selector, with the counts of stored objects. */
+/** Hover, lens and inlay hints of a selector, with the counts of stored objects. */
 import { dirname, relative } from 'node:path';
 import { thousands } from '../../common/text/numbers';
 import { upperFirst } from '../../common/text/sentences';
@@ -10,7 +10,7 @@ import {
   type LabelRequirement,
 } from '../../kube/selectors';
 import { MAX_SELECTED } from '../across/checkAcross';
-import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
+import type { RelatedPlace } from '../diagnostics';
 import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
 import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
@@ -68,20 +68,6 @@ export function countMatches(
     })),
   );
   return selections === undefined ? undefined : index.countMatches(selections);
-}
-
-/** A hint if every stored object is known and the selector selects none of them. */
-export function matchesNothingDiagnostic(
-  selector: SelectorInfo,
-  index: LabelIndex,
-  count: number | undefined,
-): Diagnostic | undefined {
-  if (!index.isExact || selector.requirements.length === 0 || count !== 0) return undefined;
-  return diagnostic(
-    'selects-nothing',
-    `This selector matches ${matchText(0, index)}.`,
-    selector.anchor,
-  );
 }
 
 /** Requirements shown; more are generated. */

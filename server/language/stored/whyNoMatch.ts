@@ -4,9 +4,9 @@ import { thousands } from '../../common/text/numbers';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { isSlip } from '../selectors/typos';
-import { placeText } from './countText';
+import { matchText, placeText } from './countText';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
-import { countMatches, countRequirement, matchesNothingDiagnostic } from './selectorHover';
+import { countMatches, countRequirement } from './selectorHover';
 import { findMisspellings, misspellingFixes, type Misspelling } from './similarLabels';
 import type { WorkspaceVerdicts } from '../documentAnalysis';
 
@@ -42,7 +42,9 @@ export function whyNoMatch(
     const isClose = stored.some(({ code }) => code === 'probably-misspelled');
     return isClose || local.length === 0 ? stored : local;
   });
-  return typos.length > 0 ? typos : [matchesNothingDiagnostic(selector, index, 0) ?? []].flat();
+  if (typos.length > 0 || !index.isExact || selector.requirements.length === 0) return typos;
+  const message = `This selector matches ${matchText(0, index)}.`;
+  return [diagnostic('selects-nothing', message, selector.anchor)];
 }
 
 /** A sample that has `node-16` and lacks `node-17` is no sign of a typo. */

@@ -6,7 +6,6 @@ import {
   countMatches,
   requirementInlayHint,
   selectorHover,
-  matchesNothingDiagnostic,
 } from '../../../../server/language/stored/selectorHover';
 import type { SelectorInfo } from '../../../../server/language/model';
 import { indexOf, requirement, site, times } from './support';
@@ -291,20 +290,8 @@ describe('a key or value that no object has', () => {
     ]);
   });
 
-  it('is a hint when every object is known and none matches', () => {
-    expect(matchesNothingDiagnostic(nginx, index, countMatches(nginx, index))).toBeUndefined();
+  it('offers the similar key for a selector with one requirement', () => {
     const none = site('apq=nginx', selector.requirements.slice(0, 1));
-    expect(matchesNothingDiagnostic(none, index, countMatches(none, index))).toEqual({
-      code: 'selects-nothing',
-      message: 'This selector matches none of 20 Pods in web.',
-      span: none.anchor,
-      fixes: [],
-    });
     expect(similarLabelFixes(none, index)).toMatchObject([{ title: 'Change to app (15 Pods)' }]);
-    expect(matchesNothingDiagnostic(none, indexOf(objects, { total: 21 }), 0)).toBeUndefined();
-    expect(matchesNothingDiagnostic(none, index, undefined)).toBeUndefined();
-    expect(
-      matchesNothingDiagnostic(site('', [], { emptyMeaning: 'none' }), index, 0),
-    ).toBeUndefined();
   });
 });

@@ -43,3 +43,15 @@ it.each(['app=postgres', 'rack=rack-17'])(
 it.each(['app=nginx', 'app!=ngnix', '!teir'])('reports nothing for %s, which matches', (text) => {
   expect(messages(text, exact)).toEqual([]);
 });
+
+it('marks the anchor of a selector that matches nothing', () => {
+  const { requirements } = checkSelectorText('label', verbatimText('app=postgres', 0));
+  const selector = site('app=postgres', requirements);
+  expect(whyNoMatch(selector, exact)).toMatchObject([
+    { code: 'selects-nothing', span: selector.anchor, fixes: [] },
+  ]);
+});
+
+it('reports nothing for an empty selector', () => {
+  expect(whyNoMatch(site('', [], { emptyMeaning: 'none' }), exact, undefined, 0)).toEqual([]);
+});
