@@ -1,4 +1,5 @@
 /** Finds continue tokens in a document or in pasted text. */
+import { parseJson } from '../common/parseJson';
 import { readCutToken, type CutToken } from './cutTokens';
 import { CACHE_PLACEHOLDER, percentDecoded, repairToken } from './query/repairToken';
 
@@ -207,12 +208,7 @@ function decodeJsonObject(written: string): string | undefined {
 
 /** A version as Kubernetes writes it, or two of a token's three fields. */
 function isTokenJson(json: string): boolean {
-  let value: unknown;
-  try {
-    value = JSON.parse(json);
-  } catch {
-    return false;
-  }
+  const value = parseJson(json);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const fields = new Map(Object.entries(value).map(([name, each]) => [name.toLowerCase(), each]));
   const version: unknown = fields.get('v');

@@ -1,4 +1,5 @@
 /** Puts a sentence that people can act on in front of Kubernetes' own error text. */
+import { parseJson } from '../common/parseJson';
 import { truncate } from '../common/text/escape';
 import { typographic } from '../common/typography';
 import { withoutWebTokens } from '../common/webTokens';
@@ -112,11 +113,8 @@ function variableSentence({ span: { start } }: Diagnostic, document: string): st
 
 /** A Go-quoted text, as far as JSON reads it. */
 function unquoted(text: string): string {
-  try {
-    return String(JSON.parse(`"${text}"`));
-  } catch {
-    return text;
-  }
+  const value = parseJson(`"${text}"`);
+  return typeof value === 'string' ? value : text;
 }
 
 function quoted(text: string): string {

@@ -1,4 +1,5 @@
 /** Summarizes a stored object with the code for files, from the few fields that the rules read. */
+import { parseJson } from '../../common/parseJson';
 import { isObject } from '../../kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
 import { compactJson } from '../../kube/print/json';
@@ -121,7 +122,8 @@ function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
   const isReplaced =
     annotations.has('meta.helm.sh/release-name') ||
     writers.some((each) => textAt(each, 'operation') === 'Apply');
-  const lastApplied = isReplaced ? whole : parseJson(annotations.get(LAST_APPLIED));
+  const annotated = annotations.get(LAST_APPLIED) ?? '';
+  const lastApplied = isReplaced ? whole : (parseJson(annotated) as JsonValue | undefined);
   const applied = isGitOps ? undefined : lastApplied;
   // We do not read who wrote which field. Others seldom change the labels of a template.
   const isShared = isReplaced && new Set(writers.map((each) => textAt(each, 'manager'))).size > 1;
@@ -135,12 +137,4 @@ function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
     matchLabels: keptAt('spec.selector.matchLabels'),
     matchExpressions: listAt(applied, 'spec', 'selector', 'matchExpressions').length === 0,
   };
-}
-
-function parseJson(text = ''): JsonValue | undefined {
-  try {
-    return JSON.parse(text) as JsonValue;
-  } catch {
-    return undefined;
-  }
 }

@@ -2,9 +2,9 @@
  * Reads one JSON value of any size from its tokens. It holds only small objects: the elements of an
  * array are searched as they end, and the objects that a request sent or got are passed over.
  */
+import { parseJson } from '../../../common/parseJson';
 import { AFTER_KEY, isBucket } from './forms/aggregations';
 import { jsonColumns, rowFields } from './forms/columns';
-import { parseJson } from './forms/fields';
 import { JsonTokens } from './jsonTokens';
 import { MAX_DEPTH, MAX_TEXT_LENGTH } from './limits';
 import { mayBeKey, type RequestFinder } from './requestFinder';

@@ -1,5 +1,6 @@
 /** Finds the requests in a JSON value, at any depth and also inside its strings. */
 import { isTotalLabel } from '../../../common/countColumn';
+import { parseJson } from '../../../common/parseJson';
 import { readKnownNumber } from '../../../common/readNumber';
 import { CellRows } from './cellRows';
 import type { FileTally } from './fileTally';
@@ -8,7 +9,7 @@ import { fromAksRow, fromAuditEvent } from './forms/auditEvent';
 import { jsonColumns, rowFields } from './forms/columns';
 import { fromCountedRow } from './forms/countedRow';
 import { fromEtcdJson } from './forms/etcdLines';
-import { isFields, nestFields, parseJson, textOf, type Fields } from './forms/fields';
+import { isFields, nestFields, textOf, type Fields } from './forms/fields';
 import { fromGkeEntry, isGkePayload } from './forms/gkeEntry';
 import { fromServerJson } from './forms/logLines';
 import { RowReader, type RowCells } from './forms/rowCells';

@@ -2,12 +2,12 @@
  * Finds the requests in text that arrives in pieces. A line is JSON, a line of the server's log, or
  * any text with JSON in it, which may go on over many lines.
  */
+import { parseJson } from '../../../common/parseJson';
 import { withPlainSpaces } from '../../../common/typography';
 import type { FileTally } from './fileTally';
 import { countedLine, mayBeOneNumber } from './forms/countedLine';
 import { fromEtcdLine } from './forms/etcdLines';
 import { fromEventLine } from './forms/eventLine';
-import { parseJson } from './forms/fields';
 import { fromLegacyLine, fromServerLine, LEGACY_MARK, SERVER_MARK } from './forms/logLines';
 import { fromLineWithBodies } from './forms/skipBodies';
 import { JsonDocument } from './jsonDocument';

@@ -1,4 +1,5 @@
 /** Reads the fields of a log's entry, in which anything may be. */
+import { parseJson } from '../../../../common/parseJson';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -6,14 +7,6 @@ export const textOf = (value: unknown): string => (typeof value === 'string' ? v
 
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null;
-
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Takes what is between the quotes. Go has a few escapes that JSON lacks; a text with one stays as it is. */
 export const unescapeText = (quoted: string): string =>

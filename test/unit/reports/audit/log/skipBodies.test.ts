@@ -1,6 +1,6 @@
+import { parseJson } from '../../../../../server/common/parseJson';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../../../../../server/reports/audit/log/forms/fields';
 import { fromLineWithBodies } from '../../../../../server/reports/audit/log/forms/skipBodies';
 import { someOf } from '../../../../support/testSize';
 import { event, line, read, request } from './support';
