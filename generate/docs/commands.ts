@@ -24,14 +24,19 @@ export const flagsOf = (command: Command): Option[] =>
 const nameOf = (command: Command): string => commandPath(command).replace('etcd-list ', '');
 
 function itemOf(option: Option): string {
-  const { flags, long, description, negate } = option;
+  const { flags, description, negate } = option;
+  // The page says that the first format is the default.
+  const formats = /^Output format: ((\w+)\|[\w|]+) \(default: "\2"\)$/.exec(description)?.[1];
+  if (formats !== undefined) return `- \`${flags.replace('<format>', formats)}\``;
   const otherwise: unknown = option.defaultValue;
-  const variable = isConnection(option) ? variableOf(long ?? '') : undefined;
-  const also = variable === undefined ? '' : ` (\`${variable}\`)`;
-  const shown = typeof otherwise === 'string' ? otherwise : JSON.stringify(otherwise);
-  const value = otherwise === undefined || negate ? '' : ` (default: ${shown})`;
-  return `- \`${flags}\`${also}: ${description}${value}`;
+  const value = otherwise === undefined || negate ? '' : ` (default: ${JSON.stringify(otherwise)})`;
+  const text = (description + value)
+    .replace(/\(default: "([^"]*)"\)/, '(default: $1)')
+    .replace(/\b(1\.\d\d)(?:, 1\.\d\d)+, (1\.\d\d)/, '$1 to $2');
+  return `- \`${flags}\`: ${text}`;
 }
+
+const quoted = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
 /** The page describes these once, for all commands. */
 const isContext = ({ long }: Option): boolean => long === '--context' || long === '--kubeconfig';
@@ -46,7 +51,7 @@ function usageOf(command: Command): string {
     MAIN.find(({ options }) => options.some((each) => itemOf(each) === itemOf(option)));
   const shared = MAIN.filter((main) => main !== command).flatMap((main) => {
     const flags = own.filter((option) => describedIn(option) === main);
-    const names = flags.map(({ long }) => `\`${long ?? ''}\``).join(', ');
+    const names = quoted(flags.map(({ long }) => long ?? ''));
     return flags.length > 0 ? [`- As in [\`${main.name()}\`](#${main.name()}): ${names}`] : [];
   });
   return [
@@ -70,6 +75,9 @@ export const commands: Readonly<Record<string, () => string>> = {
   otherCommands: partOf(program.commands.filter(isOther)),
   connection: () => {
     const flags = leaves(program).flatMap((command) => flagsOf(command).filter(isConnection));
-    return [...new Set(flags.map(itemOf))].join('\n');
+    const variables = new Set(flags.flatMap(({ long }) => variableOf(long ?? '') ?? []));
+    const names = quoted([...variables].map((name) => name.replace('ETCDCTL_', '')));
+    const items = [...new Set(flags.map(itemOf))].join('\n');
+    return `${items}\n\nAs in etcdctl, a variable \`ETCDCTL_NAME\` sets the flag of that name: ${names}.`;
   },
 };

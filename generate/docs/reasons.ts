@@ -1,29 +1,31 @@
-/** The table of reasons, for docs/diagnosis.md. */
+/** The reasons, for docs/diagnosis.md. */
 import type { Reason } from '../../server/reports/reasons/model';
 import { REASONS } from '../../server/reports/reasons/reasons';
-import { table } from './markdown';
+import { list } from './markdown';
 
-/** The page explains these letters above the table. */
 function sourcesOf(reason: Reason): string {
-  if (reason.fault === 'unknown') return 'E';
-  const { message, status, annotation, latencies, line, step, counters, check } = reason;
+  if (reason.fault === 'unknown') return 'only in `explain`, since they name no cause';
+  const { message, status, annotation, latencies, line, invalidValue, step } = reason;
   const sources = {
-    A: message ?? status ?? annotation ?? latencies,
-    L: message ?? line ?? step,
-    M: counters,
-    R: check,
+    'audit logs': message ?? status ?? annotation ?? latencies,
+    'other logs': message ?? line ?? invalidValue ?? step,
+    metrics: reason.counters,
+    '`/readyz`': reason.check,
   };
-  return Object.entries(sources)
-    .flatMap(([name, recognizer]) => (recognizer === undefined ? [] : name))
-    .join(' ');
+  const found = Object.entries(sources).filter(([, recognizer]) => recognizer !== undefined);
+  return `in ${found.map(([name]) => name).join(', ')}`;
 }
 
-export const reasons = (): string =>
-  table(
-    ['`reason`', 'means', 'found in'],
-    REASONS.map((each) => [
-      `\`${each.id}\``,
-      each.title('') + (each.isHarmless ? ' (harmless)' : ''),
-      sourcesOf(each),
-    ]),
-  );
+const itemOf = (reason: Reason): string =>
+  `\`${reason.id}\`: ${reason.title('')}${reason.isHarmless ? ' (harmless)' : ''}`;
+
+/** One list for each set of inputs. */
+export function reasons(): string {
+  const groups = [...new Set(REASONS.map(sourcesOf))];
+  return groups
+    .map((sources) => {
+      const items = REASONS.filter((each) => sourcesOf(each) === sources).map(itemOf);
+      return `**Found ${sources}:**\n\n${list(items)}`;
+    })
+    .join('\n\n');
+}

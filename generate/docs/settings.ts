@@ -1,7 +1,4 @@
 /** What docs/settings.md says of the settings, from package.json and its texts. */
-import { SEVERITIES, severityOf } from '../../server/language/diagnostics';
-import { DIAGNOSTICS, type DiagnosticCode } from '../../server/language/rules';
-import { ruleMarkdown } from '../../server/language/ruleTexts';
 import type { FeatureGate } from '../../server/protocol/kubernetes';
 import { settingsOf, withTexts } from '../../test/support/manifest';
 import { manifest, texts } from './manifest';
@@ -29,8 +26,10 @@ function valuesOf(setting: Setting): string {
   if (minimum !== undefined && maximum !== undefined) {
     return `${count(minimum)} to ${count(maximum)}, default ${shown}`;
   }
-  const range = choices === undefined ? '' : `${choices.map(code).join(', ')}; `;
-  return `${range}default ${shown}`;
+  if (choices === undefined) return `default ${shown}`;
+  const isVersions = choices.every((choice) => /^1\.\d+$/.test(choice));
+  const range = isVersions ? `${choices[0]} to ${choices.at(-1)}` : choices.map(code).join(', ');
+  return `${range}; default ${shown}`;
 }
 
 const aboutOf = ({ description, markdownDescription = description ?? '' }: Setting): string =>
@@ -44,7 +43,8 @@ const summaryOf = (setting: Setting): string => sentencesOf(setting)[0] ?? '';
 export const settings = (): string =>
   list(
     Object.entries<Setting>(properties).map(
-      ([name, setting]) => `${code(name)} (${valuesOf(setting)}): ${summaryOf(setting)}`,
+      ([name, setting]) =>
+        `${code(name.replace('etcdList.', ''))} (${valuesOf(setting)}): ${summaryOf(setting)}`,
     ),
   );
 
@@ -65,12 +65,4 @@ export function gateMeaning(name: FeatureGate): string {
   return sentencesOf(properties['etcdList.featureGates'].properties[name])
     .filter((text) => !/\b1\.\d\d/.test(text))
     .join(' ');
-}
-
-/** The text of each rule, the most severe first. */
-export function checks(): string {
-  const codes = Object.keys(DIAGNOSTICS) as DiagnosticCode[];
-  return SEVERITIES.flatMap((level) => codes.filter((each) => severityOf(each) === level))
-    .map((each) => `## ${each}\n\n${ruleMarkdown(each)}`)
-    .join('\n\n');
 }
