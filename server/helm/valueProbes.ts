@@ -99,7 +99,9 @@ export function digestInLabel(
       /^.*sha256.000/.test(output.text.slice(lineStart(output.text, start))),
   )?.span;
   if (tag === undefined || span === undefined) return undefined;
-  const [key] = /[\w./][\w./-]*/.exec(output.text.slice(lineStart(output.text, span.start))) ?? [];
+  const colon = output.text.lastIndexOf(':', span.start);
+  const [, key] =
+    /([\w./-]{1,317})["']? *$/.exec(output.text.slice(lineStart(output.text, colon), colon)) ?? [];
   const message = `The label ${key} is invalid once ${tag.path} holds a digest, as in 1.0@sha256:… Cut it off in the label with: toString | splitList "@" | first | quote`;
   return diagnostic('digest-in-label', message, output.nearestKey(span.start));
 }

@@ -124,6 +124,15 @@ describeHelm('values that are set later', (helm) => {
     expect([(await lint(advised)).found, plainErrors(advised, set)]).toEqual([[], []]);
   });
 
+  it('names the label with the digest among others in one line', async () => {
+    const labels = '{ team: shop, "version": {{ .Values.image.tag | quote }} }';
+    const { message } = await lint({
+      'values.yaml': 'image:\n  tag: v2',
+      'templates/map.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: ${labels}\n`,
+    });
+    expect(message).toContain('The label version is invalid');
+  });
+
   it('says nothing about a template that only the digest makes fail', async () => {
     const check = '{{ if semverCompare ">1" .Values.image.tag }}{{ end }}';
     const files = { ...withVersion('quote'), 'templates/service.yaml': check + service() };
