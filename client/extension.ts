@@ -35,6 +35,7 @@ import { Explorer } from './explorer/explorer';
 import { RecentTree } from './explorer/recentTree';
 import { TokenHovers } from './hover/hoverProvider';
 import { followManifests } from './language/manifestContext';
+import { registerRuleTexts } from './language/ruleLink';
 import { completesBySchema, schemaSetting } from './language/schemaCompletion';
 import { startForSelectors } from './language/starter';
 import type { ServerSetup } from './lsp/languageServer';
@@ -164,6 +165,7 @@ export function activate(context: ExtensionContext): void {
     ...registerPages(services, comparison),
     startForSelectors(lsp),
     followManifests(),
+    registerRuleTexts(extension),
     ...registerMcpServer(services),
     ...followWalkthroughSteps(services),
     ...followVSCode(services, [hovers, metrics], trace),

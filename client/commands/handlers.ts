@@ -46,7 +46,7 @@ export function commandHandlers(services: Services): CommandHandlers {
       void showInformation(`Cleared ${what} from the secret storage of VS Code.`);
     },
     [commands.showLog]: () => log.show(),
-    [commands.openDocumentation]: (code?: unknown) => openDocumentation(context.extensionUri, code),
+    [commands.openDocumentation]: () => openDocumentation(context.extensionUri),
     [commands.openTerminal]: () => openTerminal(context, lsp, status.status),
     [commands.openStoredObject]: (argument) => objects.openNamed(argument),
     [commands.revealValues]: (argument) => objects.reveal(argument),

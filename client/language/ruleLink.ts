@@ -1,12 +1,23 @@
-import { Uri, type Diagnostic } from 'vscode';
-import { commands } from '../../server/protocol/names';
+/** Links a code to its text. The link is to a document, since a hover runs no command. */
+import { posix } from 'node:path';
+import { Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
 
-/** Makes the code a link to its text in the manual, in the Problems view and in hovers. */
+const scheme = 'etcd-list-rule';
+
 export function withRuleLink(diagnostic: Diagnostic): Diagnostic {
   const { code } = diagnostic;
-  if (typeof code !== 'string') return diagnostic;
-  const query = JSON.stringify([code]);
-  const target = Uri.from({ scheme: 'command', path: commands.openDocumentation, query });
-  diagnostic.code = { value: code, target };
+  if (typeof code === 'string')
+    diagnostic.code = { value: code, target: Uri.from({ scheme, path: `/${code}.md` }) };
   return diagnostic;
+}
+
+/** Each document is one section of the manual that ships in the package. */
+export function registerRuleTexts(extension: Uri): Disposable {
+  return workspace.registerTextDocumentContentProvider(scheme, {
+    async provideTextDocumentContent({ path }): Promise<string | undefined> {
+      const manual = await workspace.fs.readFile(Uri.joinPath(extension, 'docs', 'checks.md'));
+      const sections = new TextDecoder().decode(manual).split(/^(?=## |<!--)/m);
+      return sections.find((text) => text.startsWith(`## ${posix.basename(path, '.md')}\n`));
+    },
+  });
 }

@@ -15,6 +15,7 @@ import { counted, thousands } from '../../server/common/text/numbers';
 import { asSentence } from '../../server/common/text/sentences';
 import type { CheckedCluster, StoredProblem } from '../../server/protocol/check';
 import { confirmed, showInformation } from '../common/notices';
+import { withRuleLink } from '../language/ruleLink';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 
@@ -89,5 +90,5 @@ function diagnosticOf({ level, code, message, related }: StoredProblem): Diagnos
     location: new Location(Uri.parse(each.uri), top),
     message: each.message,
   }));
-  return Object.assign(found, { code, source: 'etcd LIST', relatedInformation });
+  return withRuleLink(Object.assign(found, { code, source: 'etcd LIST', relatedInformation }));
 }

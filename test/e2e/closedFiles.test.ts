@@ -1,7 +1,6 @@
 /** A changed label shows the selectors that it breaks in files that are closed. */
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { until } from './support/waiting';
 
 const DEPLOYMENT = `apiVersion: apps/v1
 kind: Deployment
@@ -122,7 +121,7 @@ describeVSCode(
       await page.locator('.tab.active:not(.dirty)').waitFor();
     });
 
-    it('opens the text of a rule from its code in the Problems view', async () => {
+    it('opens the text of a rule from its code in the Problems view and in a hover', async () => {
       const code = workbench();
       const { page } = code;
       await code.openFile('checkout-service.yaml');
@@ -131,15 +130,15 @@ describeVSCode(
       await page.keyboard.press('End');
       for (const key of ['ArrowLeft', 'ArrowLeft', 's']) await page.keyboard.press(key);
       await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).click();
-      await until('the text of the rule', async () => {
-        for (const frame of page.frames()) {
-          const top = await frame
-            .locator('h2#selects-no-pod')
-            .evaluateAll(([heading]) => heading?.getBoundingClientRect().top);
-          if (top !== undefined && Math.abs(top) < 100) return true;
-        }
-        return false;
+      const text = page.locator('.view-line', {
+        hasText: /A.Service.has.no.endpoints|misses.its.Pods/,
       });
+      await text.first().waitFor();
+      await code.openFile('checkout-service.yaml');
+      await text.first().waitFor({ state: 'hidden' });
+      const hover = await code.hoverOver('backends', /selects no Pod/);
+      await hover.locator('a.code-link').click();
+      await text.first().waitFor();
       await code.screenshot('rule');
 
       // The next suite closes all editors, and counts problems in the same folder.

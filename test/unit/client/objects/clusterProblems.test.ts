@@ -17,7 +17,7 @@ vi.mock('vscode', () => ({
   DiagnosticSeverity: {},
   Location: Object,
   Range: Object,
-  Uri: { parse: String },
+  Uri: { parse: String, from: Object },
   languages: { createDiagnosticCollection: () => vscode.shown },
   window: vscode,
 }));
@@ -52,6 +52,7 @@ it('ends with one line, and keeps the problems until another cluster is connecte
   expect(vscode.showInformationMessage.mock.calls.flat()).toEqual([
     'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
   ]);
+  expect(vscode.shown.get('etcd-list:/a')).toMatchObject([{ code: { target: { path: '/x.md' } } }]);
   changed.fire();
   expect([...vscode.shown.keys()]).toEqual(['etcd-list:/a']);
   status.connectionNumber = 2;
