@@ -7,6 +7,7 @@ import { judge, type Explained, type Judged, type ModuleReport } from './explain
 import { lintModule, type ModuleFigures } from './lintModule';
 import leftOut from './leftOut.json';
 import type { Module } from './modules.mjs';
+import { isTrueOverlap } from './overlaps';
 import { isLeftOut, missingPlaces } from './schemas';
 
 type Present = Module & { readonly folder: string };
@@ -20,8 +21,12 @@ export function runCorpus(
   const figures = present.map((module) => ({ module, ...lintModule(module.folder) }));
   print(alignTable(tableOf(figures), { isRight: (column) => column > 0 }).join('\n'));
   const reports = figures.flatMap(({ module, reports }) =>
-    reports.map((report): ModuleReport => ({ module: module.path, report })),
+    reports
+      .filter((report) => !isTrueOverlap(module.folder, report))
+      .map((report): ModuleReport => ({ module: module.path, report })),
   );
+  const overlaps = figures.flatMap((each) => each.reports).length - reports.length;
+  print(`\n${overlaps} overlaps of workloads confirmed`);
   const judged = judge(
     reports,
     explained,
