@@ -54,7 +54,7 @@ describe('exit codes', () => {
 
   it("prints only JSON if the YAML library's debug variables are set", async () => {
     const env = { LOG_TOKENS: '1', LOG_STREAM: '1' };
-    const { stdout } = await cli(['lint', '-ojson', 'good.yaml'], { cwd: dir, env });
+    const { stdout } = await cli.run(['lint', '-ojson', 'good.yaml'], { cwd: dir, env });
     expect(JSON.parse(stdout)).toMatchObject({ files: 1, findings: [] });
   });
 
