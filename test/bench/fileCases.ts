@@ -1,6 +1,6 @@
 /** The cases that need no server. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { version } from '../../package.json';
 import { bytesText, thousands } from '../../server/common/text/numbers';
@@ -110,7 +110,11 @@ function kubeLinterOn(folder: string): Side {
 function lintRepository(dir: string): Case {
   const [module] = getModules(pinnedModules().filter(({ path }) => path === REPOSITORY));
   if (module?.folder === undefined) throw new Error(`${REPOSITORY} is missing: ${module?.why}`);
-  const lintedFiles = fromJson((json) => `${(json as { files: number }).files} files`);
+  // kubeconform skips files without an extension.
+  const skipped = readdirSync(module.folder, { recursive: true, withFileTypes: true }).filter(
+    (entry) => entry.isFile() && entry.name === 'Kustomization',
+  ).length;
+  const lintedFiles = fromJson((json) => `${(json as { files: number }).files - skipped} files`);
   // A local folder without schemas replaces the default location, which is on the internet.
   const noSchemas = ['-schema-location', join(dir, 'no-schemas'), '-ignore-missing-schemas'];
   return {
