@@ -8,7 +8,7 @@ import {
 } from '../../../../server/language/query/options';
 import type * as counted from './support';
 import { stepCounter } from '../../../support/countSteps';
-import { bySize, isFull } from '../../../support/testSize';
+import { bySize } from '../../../support/testSize';
 import { open } from './support';
 
 /** Calls every method of the document; none may throw. */
@@ -157,23 +157,20 @@ describe('a file of many blocks', () => {
     expect(codes(text)).toHaveLength(Math.min(blocks, MAX_QUERY_DIAGNOSTICS));
   });
 
-  it.runIf(isFull)(
-    'stops at the block limit and reports it, even among very many diagnostics',
-    () => {
-      const text = "list pods -l 'a b'\n###\n".repeat(2 * MAX_BLOCKS);
-      const file = open(text);
-      const { diagnostics, omitted } = file.analyze();
-      expect(file.queries()).toHaveLength(MAX_BLOCKS);
-      expect(diagnostics).toHaveLength(MAX_QUERY_DIAGNOSTICS);
-      expect(omitted).toEqual({ 'label-selector': MAX_BLOCKS - MAX_QUERY_DIAGNOSTICS + 1 });
-      const { code, message, span } = diagnostics.at(-1)!;
-      expect([code, message, text.slice(span.start, span.end)]).toEqual([
-        'not-checked',
-        'Only the first 10,000 blocks are checked.',
-        '###',
-      ]);
-    },
-  );
+  it('stops at the block limit and reports it, even among very many diagnostics', () => {
+    const text = "list pods -l 'a b'\n###\n".repeat(2 * MAX_BLOCKS);
+    const file = open(text);
+    const { diagnostics, omitted } = file.analyze();
+    expect(file.queries()).toHaveLength(MAX_BLOCKS);
+    expect(diagnostics).toHaveLength(MAX_QUERY_DIAGNOSTICS);
+    expect(omitted).toEqual({ 'label-selector': MAX_BLOCKS - MAX_QUERY_DIAGNOSTICS + 1 });
+    const { code, message, span } = diagnostics.at(-1)!;
+    expect([code, message, text.slice(span.start, span.end)]).toEqual([
+      'not-checked',
+      'Only the first 10,000 blocks are checked.',
+      '###',
+    ]);
+  });
 
   it('is checked when every block has a misspelled reference', () => {
     const block = (i: number) => `# @name na${i}\nlist po --continue {{nb${i}.continue}}\n###\n`;
@@ -252,7 +249,7 @@ describe('YAML', () => {
     expect(stepsFor(textOf(most), true)).toBeLessThan(2.5 * stepsFor(textOf(most / 2), true));
   });
 
-  it.runIf(isFull)('with too many documents reports the limit', () => {
+  it('with too many documents reports the limit', () => {
     const { diagnostics } = all('---\nresource: pods\n'.repeat(MAX_BLOCKS + 1), true);
     const others = diagnostics.filter(({ message }) => !/^Missing resource/.test(message));
     expect(others.map(({ message }) => message)).toEqual([
@@ -260,7 +257,7 @@ describe('YAML', () => {
     ]);
   });
 
-  it.runIf(isFull)('with very many diagnostics still reports the limit', () => {
+  it('with very many diagnostics still reports the limit', () => {
     const text = '---\nx: a\n'.repeat(MAX_BLOCKS + 1);
     const { diagnostics, omitted } = open(text, {}, true).analyze();
     expect(diagnostics).toHaveLength(MAX_QUERY_DIAGNOSTICS);
