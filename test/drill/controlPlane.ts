@@ -118,7 +118,9 @@ async function startParts(
       `--flex-volume-plugin-dir=${join(dir, 'flex')}`,
     ];
     stops.push(await startController(programs, 'kube-controller-manager', server, managerFlags));
-    stops.push(await startController(programs, 'kube-scheduler', server, []));
+    // The scheduler can miss that a Pod's claim is bound, and by default tries again after 5 minutes.
+    const schedulerFlags = ['--pod-max-in-unschedulable-pods-duration=10s'];
+    stops.push(await startController(programs, 'kube-scheduler', server, schedulerFlags));
   };
   return {
     address: server,
