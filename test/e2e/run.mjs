@@ -17,12 +17,13 @@ const report = process.env.ETCD_LIST_REPORT ?? join(out, 'report.json');
 
 /** Processes from this run that are still alive. They all inherit `mark` in their environment. */
 function leftBehind(mark) {
-  return readdirSync('/proc').filter((pid) => {
-    if (!/^\d+$/.test(pid) || Number(pid) === process.pid) return false;
+  return readdirSync('/proc').flatMap((pid) => {
+    if (!/^\d+$/.test(pid) || Number(pid) === process.pid) return [];
+    const read = (name) => readFileSync(`/proc/${pid}/${name}`, 'utf8').split('\0');
     try {
-      return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(mark);
+      return read('environ').includes(mark) ? [{ pid, command: read('cmdline').join(' ') }] : [];
     } catch {
-      return false;
+      return [];
     }
   });
 }
@@ -81,8 +82,8 @@ const args = process.argv.slice(2);
 process.exitCode = await (args.length === 0 ? runAllTests() : runTests(report, args));
 console.log(`Logs and screenshots of this run are in ${out}`);
 const left = process.platform === 'linux' ? leftBehind(`ETCD_LIST_E2E_RUN=${id}`) : [];
-for (const pid of left) {
-  console.error(`process ${pid} was left behind and is ended now`);
+for (const { pid, command } of left) {
+  console.error(`process ${pid} was left behind and is ended now: ${command}`);
   process.kill(Number(pid), 'SIGKILL');
   process.exitCode ||= 1;
 }

@@ -241,7 +241,9 @@ export class CodeServer {
   }
 
   async stop(): Promise<void> {
-    await killAll(processesMarked(this.address.mark));
+    // VS Code may start a process just before it is killed, such as cpuUsage.sh for a terminal.
+    const own = (): Process[] => processesMarked(this.address.mark);
+    for (let left = own(); left.length > 0; left = own()) await killAll(left);
     rmSync(this.address.home, { recursive: true, force: true });
   }
 }
