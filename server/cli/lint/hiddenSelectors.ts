@@ -1,7 +1,8 @@
 /** Counts the selectors of a file that only the rendered manifests show, and finds the commands for them. */
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { programWord } from '../../common/shellWord';
-import { findChart } from '../../helm/find';
+import { chartToRender } from '../../helm/find';
 import type { KustomizeContext } from '../../language/across/kustomizeContext';
 import type { FileSummary } from '../../language/manifest/summary';
 import { STDIN } from '../readText';
@@ -12,17 +13,24 @@ export async function hiddenSelectors(
   selectorCount: number,
   summary: FileSummary | undefined,
   buildFolders: readonly string[] | undefined,
-  kustomize: KustomizeContext,
+  { kustomize, setups }: { readonly kustomize: KustomizeContext; readonly setups: ProjectFiles },
 ): Promise<LintedFile['hidden']> {
   const templated = summary?.templatedSelectors ?? 0;
   const selectors = buildFolders === undefined ? templated : selectorCount;
-  const chart = templated > 0 && path !== STDIN ? findChart(resolve(path)) : undefined;
-  const command = (program: string, folder: string): string =>
-    `${program} ${programWord(isAbsolute(path) ? folder : localPath(folder))} | etcd-list lint -`;
-  const commands = chart === undefined ? [] : [command('helm template', chart)];
+  const chart = templated > 0 && path !== STDIN ? chartToRender(resolve(path)) : undefined;
+  const shown = (file: string): string => (isAbsolute(path) ? file : localPath(file));
+  const commands: string[] = [];
+  const suggest = (...words: string[]): number =>
+    commands.push(`${words.map((word) => programWord(word)).join(' ')} | etcd-list lint -`);
+  if (chart !== undefined) {
+    const { release, values = [] } = setups.chart(chart) ?? {};
+    const flags = values.flatMap((file) => ['--values', shown(file)]);
+    if (release?.namespace) flags.push('--namespace', release.namespace);
+    suggest('helm', 'template', ...(release?.name ? [release.name] : []), shown(chart), ...flags);
+  }
   for (const folder of buildFolders ?? []) {
-    const flag = (await kustomize.hasCharts(folder)) ? ' --enable-helm' : '';
-    commands.push(command(`kubectl kustomize${flag}`, folder));
+    const flags = (await kustomize.hasCharts(folder)) ? ['--enable-helm'] : [];
+    suggest('kubectl', 'kustomize', ...flags, shown(folder));
   }
   return { selectors, commands, ...(chart !== undefined && { chart: 'unrendered' }) };
 }

@@ -176,7 +176,7 @@ async function lintFile(
     hidden:
       helm?.isRendered(resolve(path)) === true
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
-        : await hiddenSelectors(path, selectorCount, summary, builds, kustomize),
+        : await hiddenSelectors(path, selectorCount, summary, builds, state),
     isFullyChecked: isText(text) && !built.diagnostics.some(isUnchecked),
   };
 }

@@ -3,6 +3,7 @@ import { existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { programWord } from '../../../server/common/shellWord';
 import { runCommand, useFolder } from '../../cli/inProcess';
 import { sarifFaults } from '../../support/sarif';
 
@@ -21,6 +22,13 @@ const root = mkdtempSync(join(tmpdir(), 'hidden-'));
 for (const [name, text] of Object.entries({
   'my chart/Chart.yaml': 'name: oven',
   'my chart/templates/oven.yaml': TEMPLATED,
+  'team/.etcd-list.yaml': 'charts: {oven: {values: [my prod.yaml], release: hot, namespace: town}}',
+  'team/my prod.yaml': '',
+  'team/oven/Chart.yaml': 'name: oven',
+  'team/oven/templates/oven.yaml': TEMPLATED,
+  'parent/Chart.yaml': 'name: parent',
+  'parent/charts/oven/Chart.yaml': 'name: oven',
+  'parent/charts/oven/templates/oven.yaml': TEMPLATED,
   'loose/oven.yaml': TEMPLATED,
   'plain/kustomization.yaml': 'resources: [oven.yaml]\nnamePrefix: a-',
   'plain/oven.yaml': workload('{matchLabels: {app: a/b}}'),
@@ -54,6 +62,7 @@ describe('lint', () => {
 
   it.each([
     [['my chart'], 1, ["helm template './my chart' | etcd-list lint -"]],
+    [['parent'], 1, ['helm template ./parent | etcd-list lint -']],
     [['base', 'prod'], 1, ['kubectl kustomize ./prod | etcd-list lint -']],
     [['prod'], 0, ['kubectl kustomize ./prod | etcd-list lint -']],
     [['loose'], 1, []],
@@ -61,6 +70,14 @@ describe('lint', () => {
   ])('counts the hidden selectors of %j', async (paths, selectors, commands) => {
     const { stdout } = await runCommand(['lint', '-o', 'json', ...paths]);
     expect(JSON.parse(stdout)).toMatchObject({ hidden: { selectors, commands } });
+  });
+
+  it("suggests a helm command with the project file's release, values and namespace", async () => {
+    const { stdout } = await runCommand(['lint', '-o', 'json', 'team']);
+    const chart = programWord(`./${join('team', 'oven')}`);
+    const values = programWord(`./${join('team', 'my prod.yaml')}`);
+    const command = `helm template hot ${chart} --values ${values} --namespace town | etcd-list lint -`;
+    expect(JSON.parse(stdout)).toMatchObject({ hidden: { commands: [command] } });
   });
 
   it.each([
