@@ -9,6 +9,8 @@ import type { Template } from './template';
 
 export const RENAME: Switch = { path: 'nameOverride', value: 'other', isChange: true };
 const DIGEST = `sha256:${'0'.repeat(64)}`;
+/** How far before its value a label's key is looked for, in characters. */
+const MAX_KEY_DISTANCE = 1000;
 const IMAGE_TAG = /\.Values\.((?:\w+\.){0,9}\w{0,20}[iI]mage\.?[tT]ag)\b/;
 const RENAMED = `This selector matches nothing once ${RENAME.path} is set, since only one side follows that value. Write the name here exactly as the selected labels do, and leave those as they are.`;
 
@@ -94,14 +96,13 @@ export function digestInLabel(
 ): Finding | undefined {
   const tag = probes.find((each) => each !== RENAME);
   const span = analysis.diagnostics.find(
-    ({ code, span: { start } }) =>
-      code === 'label-value' &&
-      /^.*sha256.000/.test(output.text.slice(lineStart(output.text, start))),
+    ({ code, span: { start, end } }) =>
+      code === 'label-value' && /sha256.000/.test(output.text.slice(start, end)),
   )?.span;
   if (tag === undefined || span === undefined) return undefined;
-  const colon = output.text.lastIndexOf(':', span.start);
-  const [, key] =
-    /([\w./-]{1,317})["']? *$/.exec(output.text.slice(lineStart(output.text, colon), colon)) ?? [];
-  const message = `The label ${key} is invalid once ${tag.path} holds a digest, as in 1.0@sha256:… Cut it off in the label with: toString | splitList "@" | first | quote`;
+  const before = output.text.slice(Math.max(0, span.start - MAX_KEY_DISTANCE), span.start);
+  const [, key] = /([\w./-]+)["']? *:(?:\s|#.*\n)*$/.exec(before) ?? [];
+  const label = key === undefined ? 'A label' : `The label ${key}`;
+  const message = `${label} is invalid once ${tag.path} holds a digest, as in 1.0@sha256:… Cut it off in the label with: toString | splitList "@" | first | quote`;
   return diagnostic('digest-in-label', message, output.nearestKey(span.start));
 }

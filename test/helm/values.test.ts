@@ -124,13 +124,18 @@ describeHelm('values that are set later', (helm) => {
     expect([(await lint(advised)).found, plainErrors(advised, set)]).toEqual([[], []]);
   });
 
-  it('names the label with the digest among others in one line', async () => {
-    const labels = '{ team: shop, "version": {{ .Values.image.tag | quote }} }';
-    const { message } = await lint({
+  const TAG = '{{ .Values.image.tag | quote }}';
+  it.each([
+    ['among others in one line', `{ team: shop, "version": ${TAG} }`],
+    ['beside another invalid one', `{ team: "a b", version: ${TAG} }`],
+    ['above a comment', `\n    version: # note: pinned\n      ${TAG}\n    tag: ${TAG}`],
+  ])('names the label with the digest %s', async (_, labels) => {
+    const { findings } = await lint({
       'values.yaml': 'image:\n  tag: v2',
       'templates/map.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: ${labels}\n`,
     });
-    expect(message).toContain('The label version is invalid');
+    const remark = findings.find(({ code }) => code === 'digest-in-label');
+    expect(remark?.message).toContain('The label version is invalid');
   });
 
   it('says nothing about a template that only the digest makes fail', async () => {
