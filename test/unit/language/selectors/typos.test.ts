@@ -13,6 +13,8 @@ it.each([
 it.each([
   ['db-1', 'db-2'],
   ['1.1.10', '1.11.0'],
+  ['1.2.3', '1.23'],
+  ['v1.2.1', 'v1.21'],
   ['shard-1-12', 'shard-11-2'],
 ])('does not report %s as a typo of %s, which has other numbers', (a, b) => {
   expect(isSlip(a, b)).toBe(false);
