@@ -1,4 +1,4 @@
-/** Links a code to its text. The link is to a document, since a hover runs no command. */
+/** Links a code to its text. VS Code does not run a `command:` link of a code in a hover. */
 import { posix } from 'node:path';
 import { Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
 
@@ -16,8 +16,10 @@ export function registerRuleTexts(extension: Uri): Disposable {
   return workspace.registerTextDocumentContentProvider(scheme, {
     async provideTextDocumentContent({ path }): Promise<string | undefined> {
       const manual = await workspace.fs.readFile(Uri.joinPath(extension, 'docs', 'checks.md'));
-      const sections = new TextDecoder().decode(manual).split(/^(?=## |<!--)/m);
-      return sections.find((text) => text.startsWith(`## ${posix.basename(path, '.md')}\n`));
+      const [intro = '', ...sections] = new TextDecoder().decode(manual).split(/^(?=## |<!--)/m);
+      const rule = sections.find((text) => text.startsWith(`## ${posix.basename(path, '.md')}\n`));
+      // The last paragraph of the introduction says how to read an example.
+      return rule?.includes('```') ? `${rule}${intro.trim().split('\n\n').at(-1)}` : rule;
     },
   });
 }

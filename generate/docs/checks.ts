@@ -1,7 +1,7 @@
 /** The text and example of each rule, for docs/checks.md. */
 import { SEVERITIES, severityOf } from '../../server/language/diagnostics';
 import { DIAGNOSTICS, type DiagnosticCode } from '../../server/language/rules';
-import { describeRule, RULE_TEXTS } from '../../server/language/ruleTexts';
+import { ruleMarkdown } from '../../server/language/ruleTexts';
 
 /** The unchanged lines that start an object: its kind, its name and namespace, and `spec:`. */
 const HEAD =
@@ -41,9 +41,7 @@ function shorten(example: string): string {
 }
 
 function section(code: DiagnosticCode): string {
-  const { example } = RULE_TEXTS[code];
-  const diff = example === undefined ? '' : `\n\n\`\`\`diff\n${shorten(example)}\n\`\`\``;
-  return `## ${code}\n\n${describeRule(code)}${diff}`;
+  return `## ${code}\n\n${ruleMarkdown(code, shorten)}`;
 }
 
 /** The most severe rules come first. */

@@ -493,7 +493,7 @@ export function describeRule(code: DiagnosticCode): string {
   return `${level.replace(/^./, (first) => first.toUpperCase())}: ${about}. ${RULE_TEXTS[code].effect}`;
 }
 
-export function ruleMarkdown(code: DiagnosticCode): string {
+export function ruleMarkdown(code: DiagnosticCode, show = (yaml: string): string => yaml): string {
   const { example } = RULE_TEXTS[code];
-  return describeRule(code) + (example === undefined ? '' : `\n\n\`\`\`diff\n${example}\n\`\`\``);
+  return describeRule(code) + (example ? `\n\n\`\`\`diff\n${show(example)}\n\`\`\`` : '');
 }

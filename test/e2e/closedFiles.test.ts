@@ -139,6 +139,7 @@ describeVSCode(
       const hover = await code.hoverOver('backends', /selects no Pod/);
       await hover.locator('a.code-link').click();
       await text.first().waitFor();
+      await page.locator('.view-line', { hasText: /marks.the.wrong.line/ }).waitFor();
       await code.screenshot('rule');
 
       // The next suite closes all editors, and counts problems in the same folder.
