@@ -34,7 +34,11 @@ export function runCorpus(
   );
   tell(judged);
   const isComplete = checkSchemas(present.map(({ folder }) => folder));
-  return isComplete && judged.unexplained.length === 0 && judged.missing.length === 0;
+  // The modules have overlaps, so finding none means that the rule is broken.
+  const lostOverlaps = overlaps === 0 && present.length === modules.length;
+  return (
+    isComplete && !lostOverlaps && judged.unexplained.length === 0 && judged.missing.length === 0
+  );
 }
 
 function tableOf(figures: readonly (ModuleFigures & { readonly module: Module })[]) {

@@ -9,9 +9,9 @@ type Labels = Readonly<Record<string, unknown>>;
 interface Workload {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly spec: {
-    readonly selector: Labels & { readonly matchLabels?: Labels };
-    readonly template: { readonly metadata: { readonly labels: Labels } };
+  readonly spec?: {
+    readonly selector?: Labels & { readonly matchLabels?: Labels };
+    readonly template?: { readonly metadata: { readonly labels: Labels } };
   };
 }
 
@@ -28,13 +28,13 @@ export function isTrueOverlap(folder: string, report: PlacedDiagnostic): boolean
   if (report.code !== 'overlapping-workloads' || related === undefined) return false;
   const one = workloadAt(join(folder, report.file), report.start);
   const other = workloadAt(related.file, related.start);
-  const { selector } = one.spec;
+  const selector = one.spec?.selector;
+  const labels = other.spec?.template?.metadata.labels;
+  if (!selector || !labels || selector['matchExpressions'] !== undefined) return false;
   const namespaces = [one, other].flatMap(({ metadata }) => metadata.namespace ?? []);
   return (
     (one.kind !== other.kind || one.metadata.name !== other.metadata.name) &&
     new Set(namespaces).size <= 1 &&
-    Object.entries(selector.matchLabels ?? selector).every(
-      ([key, value]) => other.spec.template.metadata.labels[key] === value,
-    )
+    Object.entries(selector.matchLabels ?? selector).every(([key, value]) => labels[key] === value)
   );
 }

@@ -1,8 +1,8 @@
 // `npm run test:corpus`: checks for false positives in third-party manifests. Downloads the modules
 // in `go.mod` into Go's module cache, lints their YAML files as `etcd-list lint` does, and prints a
-// table. It fails when a report is not in `explained.json` or a confirmed overlap, when an explained report is missing, or
-// when the CRD of a kind in the table of kinds has a selector that the table lacks. A module that
-// cannot be downloaded is named and skipped; with REQUIRE_ALL=1 that is an error.
+// table. It fails when a report is neither in `explained.json` nor a confirmed overlap, when an
+// explained report is missing, or when the CRD of a kind in the table of kinds has a selector that
+// the table lacks. A module that cannot be downloaded is skipped; with REQUIRE_ALL=1 that is an error.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ensureInstalled, root } from '../../setup.mjs';
