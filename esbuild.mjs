@@ -26,7 +26,7 @@ const node = {
     '@grpc/proto-loader': './server/etcd/protoLoader.ts',
     // Its main file loads the others in a way that a bundler cannot follow.
     'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
-    // Its build for Node.js reads LOG_TOKENS for each token, which is slow, and prints it if that is set.
+    // Its build for Node.js reads LOG_TOKENS for each token, which is slow, and prints tokens if it is set.
     yaml: './node_modules/yaml/browser/index.js',
   },
 };

@@ -118,7 +118,7 @@ function chooseSeeds() {
     process.env[name] ||= String(randomInt(2 ** 31));
     return `${name}=${process.env[name]}`;
   });
-  return `To repeat a stage with these seeds: ${settings.join(' ')} npm run check -- STAGE`;
+  return `To repeat a stage with these seeds: ${settings.join(' ')} npm run check -- STAGE --all`;
 }
 
 const stopwatch = startStopwatch();

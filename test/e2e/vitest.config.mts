@@ -7,7 +7,7 @@ import { v8Flags } from '../support/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
 
-/** What each commit runs: the main jobs, and the guards. */
+/** What each commit runs: the main features, Secrets and workspace trust. */
 const MAIN_FILES =
   '{smoke,package,tokens,status,queryFiles,manifests,closedFiles,helm,secrets,workspaceTrust}.test.ts';
 

@@ -1,16 +1,16 @@
-/** True in the full suite, false in `npm test`, which uses smaller inputs and fewer random runs. */
+/** False at the quick size, that of `npm test` and of each commit: smaller inputs, fewer random runs. */
 export const isFull = process.env.TEST_SIZE === 'full';
 
 export function bySize<T>(quick: T, full: T): T {
   return isFull ? full : quick;
 }
 
-/** Every `step`th case in `npm test`, and all of them in the full suite. */
+/** Every `step`th case at the quick size, and all of them at the full size. */
 export function someOf<T>(cases: readonly T[], step: number): T[] {
   return cases.filter((_, i) => isFull || i % step === 0);
 }
 
-/** How often fast-check runs a property. In `npm test` the inputs are the same each time. */
+/** How often fast-check runs a property. At the quick size the inputs are the same each time. */
 export function runs(quick: number, full: number): { numRuns: number; seed?: number } {
   return isFull ? { numRuns: full } : { numRuns: quick, seed: 1 };
 }

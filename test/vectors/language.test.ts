@@ -12,13 +12,13 @@ const topics = LANGUAGE_TOPICS.filter(
   ({ topic }) => isOwnDir(dir) || files.some((file) => file.topic === topic),
 );
 
-/** In `npm test`, each form runs half of a long file's cases. The halves alternate. */
+/** At the quick size, each form runs half of a long file's cases. The halves alternate. */
 function casesFor(file: VectorFile, form: number): VectorFile {
   if (isFull || !isOwnDir(dir) || file.cases.length < 100) return file;
   return { ...file, cases: file.cases.filter((_, index) => index % 2 === form % 2) };
 }
 
-/** In `npm test`, each topic runs a quarter of the forms. The quarters rotate. */
+/** At the quick size, each topic runs a quarter of the forms. The quarters rotate. */
 function formsOf({ topic, forms }: (typeof topics)[number]) {
   if (isFull || !isOwnDir(dir) || forms.length < 8) return forms;
   const place = topics.findIndex((each) => each.topic === topic);
