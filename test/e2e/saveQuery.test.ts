@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
-import { editorShows } from './support/parts';
+import { editorShows, fileShows } from './support/parts';
 import { until } from './support/waiting';
 import { Workbench } from './support/workbench';
 
@@ -42,7 +42,7 @@ describeVSCode([newestVSCode], { name: 'saved queries', files, settings }, (work
     await save(panel);
     await code.choose('team.etcdlist');
     await until('the saved file', () => onDisk() === `kubectl get nodes\n\n${saved}`);
-    await editorShows(code, '--limit=7');
+    await fileShows(code, 'team.etcdlist', '--limit=7');
     await code.screenshot('saved');
     expect(await code.page.locator('.tab[data-resource-name="team.etcdlist"]').count()).toBe(1);
     await panel.untilEnded(() => runAtCursor(code));
@@ -58,7 +58,7 @@ describeVSCode([newestVSCode], { name: 'saved queries', files, settings }, (work
     await editorShows(code, '# not saved yet');
     await save(await ListPanel.find(code));
     await code.choose('team.etcdlist');
-    await editorShows(code, '# not saved yet\n\n### pods');
+    await fileShows(code, 'team.etcdlist', '# not saved yet\n\n### pods');
     await code.page.locator('.tab.dirty[data-resource-name="team.etcdlist"]').waitFor();
     expect(onDisk()).toBe(before);
     await code.palette('File: Revert File');

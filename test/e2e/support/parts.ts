@@ -77,6 +77,18 @@ export async function editorShows(code: Workbench, text: string): Promise<string
   });
 }
 
+/**
+ * Waits until the editor of a file shows `text`, and makes it active. When a quick pick closes,
+ * VS Code may give the focus back to a webview after the file has been shown.
+ */
+export async function fileShows(code: Workbench, name: string, text: string): Promise<void> {
+  await until(`${name} with “${text}”`, async () =>
+    (await drawnText(code.editor(name))).includes(text),
+  );
+  await code.page.locator(`.tab.active[data-resource-name="${name}"]`).click();
+  await editorShows(code, text);
+}
+
 /** Applies the quick fix for the next problem, starting at the line with `text`. */
 export async function applyFix(code: Workbench, text: string, title: string): Promise<void> {
   await code.page.locator('.view-line', { hasText: text }).click();
