@@ -103,6 +103,10 @@ const LABELLED_FIELDS: readonly (readonly [kind: RegExp, map: RegExp])[] = [
   [/^NetworkPolicy$/, /\.podSelector\.matchLabels$/],
 ];
 
+/** False for the kinds whose selectors get no label by default, such as a ServiceMonitor. */
+export const hasLabelledFields = (kind: string): boolean =>
+  LABELLED_FIELDS.some(([kinds]) => kinds.test(kind));
+
 /** Whether Kustomize writes the label to this field. */
 export function sets(label: AddedLabel, kind: string, path: FieldPath): boolean {
   if (path.at(-1) !== label.key && path.at(-1) !== '*') return false;

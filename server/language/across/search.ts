@@ -4,6 +4,7 @@ import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../manifest/kustomization';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, type Labelled } from '../selectors/typos';
+import { hasLabelledFields } from './buildSteps';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
 import { movesFile } from './repository';
 import { templatePath, CONTROLLER_LABEL } from '../manifest/roles';
@@ -263,11 +264,18 @@ export class Search {
     const { overlays } = this.index;
     const { key } = requirement;
     const isInMetadata = templatePath(selected.object.kind) === '';
+    // A caller that does not know the selector's owner passes `selected`.
+    const mayLabelSelector = (): boolean =>
+      owner === selected ||
+      hasLabelledFields(owner.object.kind) ||
+      [...overlays.above(owner.path)]
+        .flatMap((each) => overlays.withComponents(each))
+        .some(([, overlay]) => overlay?.hasUnknownSelectors !== false);
     const addsLabel = (label: AddedLabel, path: string): boolean => {
       const { key: added, value, isInSelectors, isInTemplates } = label;
       if (added !== key || !(isInTemplates || isInMetadata)) return false;
       return (
-        (isInSelectors && path === this.path) ||
+        (isInSelectors && path === this.path && mayLabelSelector()) ||
         value === undefined ||
         requirementMatcher(requirement)(new Map([[key, value]]))
       );

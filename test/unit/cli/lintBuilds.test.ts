@@ -238,3 +238,20 @@ describe('a Service with a typo in a base', () => {
     expect(await codes(withOverlay(TYPO, overlay, other))).toEqual(['selects-no-pod']);
   });
 });
+
+describe('a typo in a selector that Kustomize does not label', () => {
+  const base = BASE.replace(MONITOR, MONITOR.replace('bakery', 'bakerry'));
+  const labels = 'labels: [{pairs: {app: bakery}, includeSelectors: true}]';
+
+  it.each([
+    ['is reported although the overlay sets that key', labels, true],
+    [
+      'is not reported if a configuration may label it',
+      `${labels}\nconfigurations: [c.yaml]`,
+      false,
+    ],
+  ])('%s', async (_, overlay, isReported) => {
+    const found = await codes(withOverlay(base, overlay));
+    expect(found.join().includes('selects-no-service')).toBe(isReported);
+  });
+});
