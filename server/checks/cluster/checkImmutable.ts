@@ -3,7 +3,6 @@ import { labelSelectorOf, sortRequirements } from '../../kube/selectors';
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { relatedTo, titleOf } from '../../language/across/places';
 import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { CHANGE_SELECTOR } from '../../language/manifest/changeSelector';
 import type { ObjectSummary } from '../../language/manifest/summary';
 import type { SelectorRequirement } from '../../language/model';
 
@@ -42,7 +41,7 @@ export function checkImmutable(entry: IndexedObject, twin: ObjectSummary): Diagn
   if (fieldsOf(stored.requirements) === fieldsOf(applied)) return [];
   const storedTexts = stored.requirements.map((each) => textOf([each]));
   const changed = written.requirements.find((each) => !storedTexts.includes(textOf([each])));
-  const message = `The server will refuse this selector: it cannot change, and the stored ${titleOf(twin)} has ${textOf(stored.requirements)}. Keep that selector, and add new labels only to the Pod template. ${CHANGE_SELECTOR}`;
+  const message = `The server will refuse this selector: it cannot change, and the stored ${titleOf(twin)} has ${textOf(stored.requirements)}.`;
   const { anchor } = written;
   const related = [relatedTo({ ...entry, object: twin }, 'Selector')];
   return [

@@ -59,7 +59,16 @@ function storedFacts(whole: JsonObject, resource: string): StoredFacts {
     (each) => valueAt(each, 'controller') === true && textAt(each, 'kind') !== 'Node',
   );
   const controller = owner && { kind: textAt(owner, 'kind'), name: textAt(owner, 'name') };
-  return { resource, controller: controller || undefined };
+  const release = owners.length === 0 ? releaseOf(whole) : undefined;
+  return { resource, controller: controller || undefined, ...(release && { release }) };
+}
+
+function releaseOf(whole: JsonObject): StoredFacts['release'] {
+  const annotation = (key: string): string => textAt(whole, 'metadata', 'annotations', key);
+  const name = annotation('meta.helm.sh/release-name');
+  const namespace = annotation('meta.helm.sh/release-namespace');
+  const stays = annotation('helm.sh/hook') || annotation('helm.sh/resource-policy') === 'keep';
+  return name && namespace && !stays ? { name, namespace } : undefined;
 }
 
 function mapAt(value: JsonValue | undefined, path: string): Map<string, string> {

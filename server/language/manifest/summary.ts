@@ -81,6 +81,8 @@ export interface StoredFacts {
   readonly resource?: string;
   /** For an owner that was not read, the name of the Pod that stands for it. */
   readonly firstPod?: string | undefined;
+  /** The Helm release whose upgrade deletes it, if the chart no longer has it. */
+  readonly release?: { readonly name: string; readonly namespace: string };
   /** What the object shows without any other. */
   readonly findings?: readonly Diagnostic[];
   /** What stays after a file without it is applied: keys of labels, and the selector's expressions. */
