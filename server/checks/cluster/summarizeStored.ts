@@ -26,7 +26,10 @@ export function summarizeStored(whole: JsonObject, resource: string): ObjectSumm
   const findings = diagnostics.filter(
     ({ code, doubtedCode }) => ruleOf(code).explainsNoMatch && doubtedCode === undefined,
   );
-  const stored = { ...storedFacts(whole, resource), findings, kept: keptByApply(whole) };
+  const tool = toolOf(whole);
+  const kept = keptByApply(whole, tool);
+  const isSuspended = valueAt(whole, 'spec', 'suspend') === true;
+  const stored = { ...storedFacts(whole, resource), findings, tool, kept, isSuspended };
   return { ...summary, ...NOWHERE, stored, ...(hasEnded(whole) && { isIdleHook: true }) };
 }
 
@@ -108,37 +111,67 @@ function slimWorkload(workload: JsonValue | undefined): JsonObject {
     initContainers: containers('initContainers'),
   };
   const metadata = pick(valueAt(workload, 'template', 'metadata'), 'labels');
-  return { ...pick(workload, 'selector', 'strategy'), template: { metadata, spec } };
+  const claims = listAt(workload, 'volumeClaimTemplates').map((each) => ({
+    metadata: pick(valueAt(each, 'metadata'), 'name', 'labels'),
+  }));
+  return {
+    ...pick(workload, 'selector', 'strategy'),
+    template: { metadata, spec },
+    ...(claims.length > 0 && { volumeClaimTemplates: claims }),
+  };
 }
 
-const GITOPS_MARK = /^(?:(?:kustomize|helm)\.toolkit\.fluxcd\.io|argocd\.argoproj\.io)\//;
-const GITOPS_MANAGER = /^(?:argocd|kustomize-controller|helm-controller)/;
+/** Each matches the tool's labels, annotations and field managers. */
+const FLUX = /^(?:kustomize|helm)(?:\.toolkit\.fluxcd\.io\/|-controller)/;
+const ARGO_CD = /^argocd(?:\.argoproj\.io\/|-|$)/;
+
+function toolOf(whole: JsonObject): StoredFacts['tool'] {
+  const marks = [
+    ...mapAt(whole, 'metadata.annotations').keys(),
+    ...mapAt(whole, 'metadata.labels').keys(),
+    ...listAt(whole, 'metadata', 'managedFields').map((each) => textAt(each, 'manager')),
+  ];
+  if (marks.some((each) => FLUX.test(each))) return 'Flux';
+  return marks.some((each) => ARGO_CD.test(each)) ? 'Argo CD' : undefined;
+}
+
+/** The API server adds these labels to the template of a Job. */
+const JOB_LABEL = /^(?:batch\.kubernetes\.io\/)?(?:controller-uid|job-name)$/;
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
  * `kubectl apply` removes only what it has applied before. Helm and a server-side apply remove what
- * the file lacks, unless somebody else wrote it. Flux and Argo CD add labels that no file has, so
- * all may come back.
+ * the file lacks, unless somebody else wrote it. Flux and Argo CD apply in one of these ways.
  */
-function keptByApply(whole: JsonObject): NonNullable<StoredFacts['kept']> {
+function keptByApply(
+  whole: JsonObject,
+  tool: StoredFacts['tool'],
+): NonNullable<StoredFacts['kept']> {
   const annotations = mapAt(whole, 'metadata.annotations');
   const managers = listAt(whole, 'metadata', 'managedFields');
-  const marks = [...annotations.keys(), ...mapAt(whole, 'metadata.labels').keys()];
-  const isGitOps =
-    marks.some((key) => GITOPS_MARK.test(key)) ||
-    managers.some((each) => GITOPS_MANAGER.test(textAt(each, 'manager')));
   const writers = managers.filter((each) => !textAt(each, 'subresource'));
-  const isReplaced =
-    annotations.has('meta.helm.sh/release-name') ||
-    writers.some((each) => textAt(each, 'operation') === 'Apply');
+  const isHelm = annotations.has('meta.helm.sh/release-name');
   const annotated = annotations.get(LAST_APPLIED) ?? '';
-  const lastApplied = isReplaced ? whole : (parseJson(annotated) as JsonValue | undefined);
-  const applied = isGitOps ? undefined : lastApplied;
+  const isReplaced =
+    isHelm ||
+    (tool !== undefined && annotated === '') ||
+    writers.some((each) => textAt(each, 'operation') === 'Apply');
+  const applied = isReplaced ? whole : (parseJson(annotated) as JsonValue | undefined);
+  const isToolLabel = (key: string): boolean =>
+    FLUX.test(key) ||
+    ARGO_CD.test(key) ||
+    (tool === 'Argo CD' && key === 'app.kubernetes.io/instance') ||
+    (isHelm && key === 'app.kubernetes.io/managed-by');
+  const isServerLabel = (key: string): boolean =>
+    textAt(whole, 'kind') === 'Job' &&
+    !valueAt(whole, 'spec', 'manualSelector') &&
+    JOB_LABEL.test(key);
   // We do not read who wrote which field. Others seldom change the labels of a template.
   const isShared = isReplaced && new Set(writers.map((each) => textAt(each, 'manager'))).size > 1;
   const keptAt = (path: string): string[] => {
     const removed = mapAt(isShared && path === 'metadata.labels' ? undefined : applied, path);
-    return [...mapAt(whole, path).keys()].filter((key) => !removed.has(key));
+    const isAdded = path === 'metadata.labels' ? isToolLabel : isServerLabel;
+    return [...mapAt(whole, path).keys()].filter((key) => !removed.has(key) || isAdded(key));
   };
   return {
     labels: keptAt(`${templatePath(textAt(whole, 'kind'))}metadata.labels`),

@@ -13,19 +13,24 @@ export function foldersAbove(file: string): { tops: string[]; isRepository: bool
   return { tops, isRepository: false };
 }
 
-/**
- * Whether a Flux or Argo CD object replaces the namespaces in a file. Its path starts at the root of
- * the file's repository, or at a folder that holds the object.
- */
+/** Whether a Flux or Argo CD object replaces the namespaces in a file. */
 export function movesFile(applier: IndexedObject, file: string, index: ObjectIndex): boolean {
-  return (applier.object.movedFolders ?? []).some((folder) => {
-    if (folder === sep) return true;
-    if (!file.includes(folder)) return false;
-    const [own, { tops, isRepository }] = [foldersAbove(file), foldersAbove(applier.path)];
-    const roots = own.isRepository ? [...tops, ...own.tops.slice(-1)] : tops;
-    // Without a known root, a folder that holds every file may be above the checkout.
-    return roots
-      .map((root) => join(root, folder))
-      .some((moved) => file.startsWith(moved) && (isRepository || index.hasFileOutside(moved)));
-  });
+  return (applier.object.movedFolders ?? []).some((at) => appliesFile(applier, at, file, index));
+}
+
+/** The applier's `folder` starts at the root of the file's repository, or at a folder that holds the applier. */
+export function appliesFile(
+  applier: IndexedObject,
+  folder: string,
+  file: string,
+  index: ObjectIndex,
+): boolean {
+  if (folder === sep) return true;
+  if (!file.includes(folder)) return false;
+  const [own, { tops, isRepository }] = [foldersAbove(file), foldersAbove(applier.path)];
+  const roots = own.isRepository ? [...tops, ...own.tops.slice(-1)] : tops;
+  // Without a known root, a folder that holds every file may be above the checkout.
+  return roots
+    .map((root) => join(root, folder))
+    .some((at) => file.startsWith(at) && (isRepository || index.hasFileOutside(at)));
 }

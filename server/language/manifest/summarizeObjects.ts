@@ -1,28 +1,21 @@
 /** Summarizes the objects of a parsed YAML document: their labels and what they select. */
-import { join } from 'node:path';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
 import { untemplatedText, type KubeObject } from './kubeObject';
 import type { SelectorInfo } from '../model';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
 import { readSelections } from './readSelections';
+import { summarizeGitOps } from './summarizeGitOps';
 import { summarizeMetadata } from './summarizeMetadata';
 import { requiredNodes } from './requiredNodes';
 import { summarizeMonitoring } from './summarizeMonitoring';
 import { summarizePorts } from './summarizePorts';
-import { isTarget, type DocumentObject } from './summary';
+import { isTarget, type ClaimTemplate, type DocumentObject } from './summary';
 
 /** No valid name, key or value is longer. */
 const MAX_TEXT_LENGTH = 317;
 
 const MAX_PORTS = 20;
-
-/** Fields in which Flux and Argo CD's Applications and ApplicationSets add labels. */
-const ADDED_LABELS = ['spec.', 'spec.template.spec.'].flatMap((spec) => [
-  `${spec}commonMetadata.labels`,
-  `${spec}syncPolicy.managedNamespaceMetadata.labels`,
-  `${spec}source.kustomize.commonLabels`,
-]);
 
 /** Undefined if missing or templated. */
 export function untemplatedTextAt(
@@ -45,12 +38,9 @@ export function summarizeObject(
   const kind = untemplatedTextAt(tree, value, 'kind') ?? '';
   const role = roleOf(tree, object, kind);
   const { selections, outerPeers } = readSelections(tree, object, selectors, { kind, role });
-  const addedKeys = (object.isBuiltIn ? [] : ADDED_LABELS)
-    .flatMap((path) => tree.fieldAt(value, path) ?? [])
-    .flatMap((map) => tree.entries(map).map(({ key }) => String(key.value)));
-  const moved = object.isBuiltIn ? [] : readMovedFolders(tree, value, kind);
+  const gitOps = object.isBuiltIn ? undefined : summarizeGitOps(tree, value, kind);
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
-  const isNeeded = role !== 'other' || scales || [...selections, ...addedKeys, ...moved].length > 0;
+  const isNeeded = role !== 'other' || scales || gitOps || selections.length > 0;
   const monitoring = summarizeMonitoring(tree, value, kind, selectors);
   const isNode = object.resource === 'nodes';
   const nodes = role === 'pods' ? requiredNodes(tree, value, kind, selectors) : [];
@@ -77,8 +67,8 @@ export function summarizeObject(
     ...(monitoring && { monitoring }),
     ...(isNode && { isNode }),
     ...(nodes.length > 0 && { requiredNodes: nodes }),
-    ...(addedKeys.length > 0 && { addedKeys }),
-    ...(moved.length > 0 && { movedFolders: moved }),
+    ...gitOps,
+    ...(kind === 'StatefulSet' && { claims: readClaims(tree, value) }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
     ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
   };
@@ -131,15 +121,13 @@ function readSelectorKeys(
   };
 }
 
-/** A HelmRelease's `targetNamespace` and Argo CD's `destination` only fill in a missing namespace. */
-function readMovedFolders(tree: YamlTree, value: YamlValue, kind: string): string[] {
-  const isFlux = kind === 'Kustomization';
-  const argo = ['spec', 'spec.template.spec'].flatMap((at) => [`${at}.source`, `${at}.sources`]);
-  return (isFlux ? ['spec'] : argo)
-    .flatMap((path) => tree.fieldAt(value, path) ?? [])
-    .flatMap((source) => [source, ...tree.items(source)])
-    .filter((source) => tree.fieldAt(source, isFlux ? 'targetNamespace' : 'kustomize.namespace'))
-    .map((source) => join('/', untemplatedTextAt(tree, source, 'path') ?? '', '/'));
+function readClaims(tree: YamlTree, value: YamlValue): ClaimTemplate[] {
+  return tree.itemsAt(value, 'spec.volumeClaimTemplates').flatMap((claim) => {
+    const name = untemplatedTextAt(tree, claim, 'metadata.name');
+    const span = tree.field(claim, 'metadata')?.keySpan;
+    const { unknownKeys, ...labels } = readLabels(tree, claim, '');
+    return name && span && unknownKeys?.length === 0 ? { name, span, ...labels } : [];
+  });
 }
 
 type Labels = Pick<DocumentObject, 'labels' | 'labelSpans' | 'unknownKeys'> &

@@ -49,7 +49,7 @@ export interface ObjectSelection {
   readonly traffic?: { readonly restricts: readonly string[]; readonly allows: readonly string[] };
   /** A peer that names its namespace, which no kustomization replaces. */
   readonly namesNamespace?: boolean;
-  /** For a peer with only a `podSelector`: the requirements of a `namespaceSelector` that is alone beside it. */
+  /** For a peer with only a `podSelector`: the requirements of a `namespaceSelector` that is alone beside it. In `outerPeers`, those of its own. */
   readonly namespacesBeside?: readonly SelectorRequirement[];
   /** A budget with a percentage or `maxUnavailable`, which asks each Pod's controller for its replicas. */
   readonly needsScale?: boolean;
@@ -74,6 +74,16 @@ export type ObjectName = Pick<DocumentObject, 'kind' | 'name'>;
 
 export type PodLabels = ReadonlyMap<string, string>;
 
+export type ClaimTemplate = Pick<DocumentObject, 'name' | 'labels' | 'labelSpans' | 'span'>;
+
+/** Labels that Flux or Argo CD adds to the objects in a folder such as `/apps/prod/`; `/` for any. */
+export interface AddedLabels {
+  readonly keys: readonly string[];
+  readonly folder: string;
+  /** Where they are written. Each place includes those before it. */
+  readonly reach: 'namespace' | 'metadata' | 'templates' | 'selectors';
+}
+
 /** What is known of an object that an API server has stored. A dump gives only `controller`. */
 export interface StoredFacts {
   readonly controller: ObjectName | undefined;
@@ -85,9 +95,13 @@ export interface StoredFacts {
   readonly release?: { readonly name: string; readonly namespace: string };
   /** What the object shows without any other. */
   readonly findings?: readonly Diagnostic[];
+  /** The tool that applies it, and may add labels that no file has. */
+  readonly tool?: 'Argo CD' | 'Flux' | undefined;
+  readonly isSuspended?: boolean;
   /** What stays after a file without it is applied: keys of labels, and the selector's expressions. */
   readonly kept?: Readonly<Record<'labels' | 'ownLabels' | 'matchLabels', readonly string[]>> & {
     readonly matchExpressions: boolean;
+    readonly claimLabels?: readonly string[];
   };
 }
 
@@ -125,7 +139,10 @@ export interface DocumentObject {
   readonly monitoring?: Monitoring;
   /** A Helm hook that runs only before the installation, or at its removal; or a stored Job that has ended. */
   readonly isIdleHook?: boolean;
-  /** Label keys that Flux or Argo CD adds to the Namespaces that this object applies. */
+  /** A StatefulSet's `volumeClaimTemplates`, if their labels are known. */
+  readonly claims?: readonly ClaimTemplate[];
+  readonly addedLabels?: readonly AddedLabels[];
+  /** All keys of `addedLabels`. */
   readonly addedKeys?: readonly string[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */
   readonly movedFolders?: readonly string[];

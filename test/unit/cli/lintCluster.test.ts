@@ -241,7 +241,7 @@ describe('a changed selector of a workload', () => {
     ['Helm', storedWith({ annotations: { 'meta.helm.sh/release-name': 'shop' } }), true],
     ['a server-side apply', storedWith({ managedFields: [{ operation: 'Apply' }] }), true],
     ['kubectl create', storedWith({}), false],
-    ['Flux', applied(storedWith({ labels: { 'kustomize.toolkit.fluxcd.io/name': 'a' } })), false],
+    ['Flux', applied(storedWith({ labels: { 'kustomize.toolkit.fluxcd.io/name': 'a' } })), true],
   ])(
     'is refused for a missing label only if the apply removes it: %s',
     async (_, stored, isRefused) => {
