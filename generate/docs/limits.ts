@@ -91,6 +91,14 @@ const OF_FILES: readonly Row[] = [
     `${count(CLUSTER_LIMITS.objects)} objects of a kind, ${count(CLUSTER_LIMITS.pods)} Pods in all; -A asks above ${count(CLUSTER_LIMITS.withoutAsking)} objects`,
   ],
   [
+    'monitors and policies of all namespaces, read if a label changes',
+    `${count(CLUSTER_LIMITS.withoutAsking)} of a kind`,
+  ],
+  [
+    'one list of a cluster',
+    `${CLUSTER_LIMITS.restarts} restarts after 410 Gone, ${CLUSTER_LIMITS.emptyPages} empty pages`,
+  ],
+  [
     '`.etcd-list.yaml`',
     `${binarySize(MAX_PROJECT_BYTES)}, ${MAX_ALTERNATIVES} alternatives in a pattern, no aliases`,
   ],

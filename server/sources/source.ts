@@ -66,7 +66,7 @@ export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 's
   /** The resources without counts, which is cheaper than `resources`. */
   resourceNames(signal: AbortSignal): Promise<ResourceNames>;
   /** `PLURAL.GROUP` of custom resources, at most `MAX_DEFINITIONS`. */
-  definitionNames(signal: AbortSignal): Promise<string[]>;
+  definitionNames(signal: AbortSignal, onFailedGroup?: (group: string) => void): Promise<string[]>;
   /** At most `MAX_NAMESPACES`. */
   namespaces(signal: AbortSignal): Promise<string[]>;
   close(): void;

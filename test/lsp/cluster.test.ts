@@ -360,7 +360,7 @@ describe('"Check selectors in cluster"', () => {
       objects: 3,
       problems: [{ level: 'warning', code: 'selects-no-pod' }],
       notes: [
-        'Not checked, since you may not list them: networkpolicies.networking.k8s.io',
+        'Not checked, since you may not list them: networkpolicies.networking.k8s.io (cluster-wide)',
         expect.stringContaining(`from prod in ${lists.length} lists`),
       ],
     });

@@ -10,8 +10,15 @@ import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
 
 export * from './kubeObjects';
 
+/** Replaces the status and body of a reply, unless it returns undefined. */
+export type Override = (url: URL) => [number, object] | undefined;
+
 /** `failures` has the status with which the lists of a plural fail. */
-export async function startFakeCluster(objects: KubeJson[], failures: Record<string, number> = {}) {
+export async function startFakeCluster(
+  objects: KubeJson[],
+  failures: Record<string, number> = {},
+  override?: Override,
+) {
   const builtIn = BUILT_IN.map(({ group, kind, resource, namespaced = true }) => {
     const version = group === 'autoscaling' ? 'v2' : 'v1';
     return { apiVersion: group ? `${group}/${version}` : 'v1', kind, name: resource, namespaced };
@@ -62,7 +69,8 @@ export async function startFakeCluster(objects: KubeJson[], failures: Record<str
     return [200, { kind: `${kind}List`, apiVersion, metadata, items: all.slice(start, end) }];
   };
   const server = await startFakeApiServer((request, response) => {
-    const [status, body] = reply(new URL(request.url ?? '', 'http://127.0.0.1'));
+    const url = new URL(request.url ?? '', 'http://127.0.0.1');
+    const [status, body] = override?.(url) ?? reply(url);
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
   const folder = mkdtempSync(join(tmpdir(), 'fake-cluster-'));

@@ -10,9 +10,9 @@ import { TargetError } from '../../lists/targets/errors';
 import type { StoredValue } from '../../lists/targets/target';
 import { StatusError } from '../../sources/apiServer/client/errors';
 import type { Source } from '../../sources/source';
-import { isUnreadable } from '../../store/errors';
+import { isStoreError, isUnreadable } from '../../store/errors';
 import { ListFailedError, type ListItem } from '../../store/interfaces';
-import { NAMESPACES, NODES, PODS, storedKinds, type StoredKind } from './storedKinds';
+import { kindsOfGroup, NAMESPACES, NODES, PODS, storedKinds, type StoredKind } from './storedKinds';
 import { ALL, StoredObjects, type Unread } from './storedObjects';
 import { summarizeStored } from './summarizeStored';
 
@@ -24,6 +24,10 @@ export const CLUSTER_LIMITS = {
   objects: 50_000,
   /** A check of all namespaces with more objects asks first. */
   withoutAsking: 10_000,
+  /** How often one list starts again after 410 Gone. */
+  restarts: 2,
+  /** Of one list. A server may send empty pages with new tokens forever. */
+  emptyPages: 20,
 } as const;
 
 export interface ReadCost {
@@ -34,6 +38,7 @@ export interface ReadCost {
 }
 
 type Page = ListPage<StoredValue>;
+type Listed = ObjectSummary[] | Unread['reason'];
 
 export interface ReaderOptions extends Pick<StoredObjects, 'cluster' | 'isTarget'> {
   readonly signal: AbortSignal;
@@ -87,11 +92,20 @@ export class ClusterReader {
     if (wanted.length === 0) return;
     const existing = await this.namespaceNames();
     const kinds = [...(await this.storedKinds()), ...more];
+    const absent = wanted.filter((each) => each !== ALL && existing?.has(each) === false);
+    for (const each of absent)
+      for (const { resource } of kinds) this.stored.addList(resource, each, []);
     const lists = wanted
-      .filter((each) => each === ALL || existing?.has(each) !== false)
+      .filter((each) => !absent.includes(each))
       .flatMap((each) => kinds.map((kind) => [kind, kind.isEverywhere ? ALL : each] as const));
     await this.inParallel(lists, ([kind, namespace]) => this.read(kind, namespace));
     for (const each of wanted) this.stored.namespaces.add(each);
+  }
+
+  /** Reads the monitors and policies of all namespaces: a changed label may break any of them. */
+  async readOuterSelectors(): Promise<void> {
+    const kinds = (await this.storedKinds()).filter((kind) => kind.crossesNamespaces);
+    await this.inParallel(kinds, (kind) => this.read(kind, ALL, CLUSTER_LIMITS.withoutAsking));
   }
 
   /** Reads the labels of Pods in this order, until the limit for all of them is reached. */
@@ -110,10 +124,10 @@ export class ClusterReader {
       if (namespace === ALL || started.has(whole) || started.has(few)) continue;
       started.add(few);
       const most = Math.min(CLUSTER_LIMITS.pageSize, CLUSTER_LIMITS.pods - cost.pods);
-      const found = await this.readAll(PODS, namespace, most).catch(whyUnread);
+      const found = await this.readWithRestarts(PODS, namespace, most);
       if (typeof found === 'string') continue;
       started.add(whole);
-      stored.objects.push(...found);
+      stored.addList(PODS.resource, namespace, found);
       stored.podNamespaces.add(namespace);
     }
   }
@@ -123,7 +137,12 @@ export class ClusterReader {
   }
 
   private storedKinds(): Promise<readonly StoredKind[]> {
-    return (this.kinds ??= this.source.definitionNames(this.options.signal).then(storedKinds));
+    const { source, stored, options } = this;
+    const onFailedGroup = (group: string): void => {
+      for (const { resource, target } of kindsOfGroup(group))
+        stored.unread.push({ resource, target, namespace: ALL, reason: 'failed' });
+    };
+    return (this.kinds ??= source.definitionNames(options.signal, onFailedGroup).then(storedKinds));
   }
 
   private async inParallel<T>(
@@ -148,21 +167,33 @@ export class ClusterReader {
     most: number = CLUSTER_LIMITS.objects,
   ): Promise<void> {
     const { resource, target } = kind;
+    if (this.stored.hasList(resource, namespace)) return;
     if (this.started.has(`${namespace}/${resource}`)) return;
     this.started.add(`${namespace}/${resource}`);
-    const found = await this.readAll(kind, namespace, most).catch(whyUnread);
+    const found = await this.readWithRestarts(kind, namespace, most);
     if (typeof found === 'string')
       this.stored.unread.push({ resource, target, namespace, reason: found });
-    else for (const each of found) this.stored.objects.push(each);
+    else this.stored.addList(resource, namespace, found);
   }
 
-  private async readAll(
+  /** Starts again after 410 Gone: the token that it offers would mix two revisions. */
+  private async readWithRestarts(
     kind: StoredKind,
     namespace: string,
     most: number,
-  ): Promise<ObjectSummary[] | 'tooMany'> {
+  ): Promise<Listed> {
+    for (let restarts = 0; ; restarts++) {
+      try {
+        return await this.readAll(kind, namespace, most);
+      } catch (error) {
+        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts) return whyUnread(error);
+      }
+    }
+  }
+
+  private async readAll(kind: StoredKind, namespace: string, most: number): Promise<Listed> {
     const found: ObjectSummary[] = [];
-    let [left, token] = [most, ''];
+    let [left, token, emptyPages] = [most, '', 0];
     while (left > 0) {
       const page = await this.list(kind, namespace, Math.min(left, CLUSTER_LIMITS.pageSize), token);
       for (const item of page.items) {
@@ -172,6 +203,7 @@ export class ClusterReader {
       left -= page.items.length;
       token = page.continueToken;
       if (token === '') return found;
+      if (page.items.length === 0 && ++emptyPages > CLUSTER_LIMITS.emptyPages) return 'failed';
       if (Number(page.remainingItemCount ?? 0) > left) break;
     }
     return 'tooMany';
@@ -220,9 +252,16 @@ function wholeObject(
   return onlyMetadata ? { ...onlyMetadata, metadata: value.metadata ?? {} } : value;
 }
 
+const causeOf = (error: unknown): unknown =>
+  error instanceof ListFailedError ? error.cause : error;
+
+const isExpired = (error: unknown): boolean =>
+  isStoreError(causeOf(error), 'expired') || isStoreError(causeOf(error), 'expiredWithContinue');
+
 /** Throws an error that concerns the whole source. */
 function whyUnread(error: unknown): Unread['reason'] {
-  const cause = error instanceof ListFailedError ? error.cause : error;
+  if (isExpired(error)) return 'failed';
+  const cause = causeOf(error);
   if (cause instanceof StatusError && cause.status === 403) return 'forbidden';
   // An aggregated API or a conversion webhook may be down, or a definition just deleted.
   if (cause instanceof StatusError && [404, 500, 503].includes(cause.status)) return 'failed';

@@ -3,11 +3,11 @@ import { groupBy } from '../../common/groupBy';
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted } from '../../common/text/numbers';
 import type { ReadCost } from './clusterReader';
-import type { Unread } from './storedObjects';
+import { ALL, type Unread } from './storedObjects';
 
 const MAX_NAMED = 4;
 
-const WHY_UNREAD = {
+export const WHY_UNREAD = {
   forbidden: 'you may not list them',
   unreadable: 'they are encrypted or damaged',
   failed: 'the server failed to list them',
@@ -21,10 +21,13 @@ function firstOf(names: readonly string[]): string {
 }
 
 export function unreadLines(unread: readonly Omit<Unread, 'target'>[]): string[] {
-  return [...groupBy(unread, (each) => each.reason)].map(([reason, all]) => {
+  const local = unread.filter(({ namespace }) => namespace !== ALL);
+  const clusterWide = unread.filter(({ namespace }) => namespace === ALL);
+  const groups = [local, clusterWide].flatMap((some) => [...groupBy(some, (it) => it.reason)]);
+  return groups.map(([reason, all]) => {
     const resources = [...new Set(all.map(({ resource }) => resource))].sort().join(', ');
     const namespaces = firstOf(all.flatMap(({ namespace }) => namespace || []));
-    const where = namespaces === '' ? '' : ` (in ${namespaces})`;
+    const where = namespaces === '' ? ' (cluster-wide)' : ` (in ${namespaces})`;
     return cellText(`Not checked, since ${WHY_UNREAD[reason]}: ${resources}${where}`);
   });
 }

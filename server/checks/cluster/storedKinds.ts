@@ -1,7 +1,8 @@
 /** The kinds that are read from a cluster. SECURITY.md lists them, with a role that may read them. */
 import { pluralOf } from '../../common/groupResource';
-import { comparedKinds } from '../../language/manifest/selectorFields';
+import { comparedKinds, type SelectorRule } from '../../language/manifest/selectorFields';
 import type { Target } from '../../language/manifest/summary';
+import { splitDefinitionName } from '../../lists/targets/matchDefinitions';
 
 export interface StoredKind {
   /** As kubectl names it. */
@@ -12,6 +13,8 @@ export interface StoredKind {
   readonly onlyMetadata?: { readonly apiVersion: string; readonly kind: string };
   /** Its objects select from other namespaces, so all are read. */
   readonly isEverywhere?: boolean;
+  /** Its objects may select from other namespaces, so all are read if a label changes. */
+  readonly crossesNamespaces?: boolean;
 }
 
 const labelsOf = (target: Target, kind: string): StoredKind => ({
@@ -40,7 +43,7 @@ const BUILT_IN: readonly StoredKind[] = [
   ...['jobs.batch', 'cronjobs.batch'].map(workload),
   { resource: 'services', target: 'services' },
   { resource: 'poddisruptionbudgets.policy' },
-  { resource: 'networkpolicies.networking.k8s.io' },
+  { resource: 'networkpolicies.networking.k8s.io', crossesNamespaces: true },
   { resource: 'horizontalpodautoscalers.autoscaling' },
 ];
 
@@ -58,15 +61,31 @@ const CUSTOM: readonly StoredKind[] = [
   ...MONITOR_READERS.map((resource) => ({ resource, isEverywhere: true })),
   ...['probes', 'scrapeconfigs', 'prometheusrules'].map((it) => ({ resource: ofMonitoring(it) })),
   ...['rollouts.argoproj.io', 'deploymentconfigs.apps.openshift.io'].map(workload),
+  // It has no target: an account that may not list these must still get the warnings about Pods.
+  { resource: 'workloadentries.networking.istio.io' },
 ];
+
+function crossesNamespaces({ isOwnNamespace, options }: SelectorRule): boolean {
+  const { purpose, namespaceFields, isMeshWide = false, isCilium = false } = options;
+  if (purpose === undefined) return false;
+  return !isOwnNamespace || namespaceFields !== undefined || isMeshWide || isCilium;
+}
+
+function customKinds(): StoredKind[] {
+  const ofTable = comparedKinds().map(({ group, kind, rules }) => ({
+    resource: `${pluralOf(kind)}.${group}`,
+    crossesNamespaces: rules.some(crossesNamespaces),
+  }));
+  return [...CUSTOM, ...ofTable];
+}
+
+/** The custom kinds that a cluster with this group may have. */
+export const kindsOfGroup = (group: string): StoredKind[] =>
+  customKinds().filter(({ resource }) => splitDefinitionName(resource)[1] === group);
 
 /** `definitions` are the cluster's custom resources, as `PLURAL.GROUP`. */
 export function storedKinds(definitions: readonly string[]): StoredKind[] {
-  const ofTable = comparedKinds().map(({ group, kind }) => ({
-    resource: `${pluralOf(kind)}.${group}`,
-  }));
-  const custom = definitions.flatMap(
-    (name) => [...CUSTOM, ...ofTable].find(({ resource }) => resource === name) ?? [],
-  );
+  const known = customKinds();
+  const custom = definitions.flatMap((name) => known.find((it) => it.resource === name) ?? []);
   return [...BUILT_IN, ...custom];
 }

@@ -19,6 +19,8 @@ export class StoredObjects {
   /** The namespaces whose workloads and Services were asked for. */
   readonly namespaces = new Set<string>();
   readonly podNamespaces = new Set<string>();
+  /** The lists that were read to their end, as `NAMESPACE/RESOURCE`. */
+  private readonly lists = new Set<string>();
 
   constructor(
     /** Names the context, the etcd or the snapshot. */
@@ -35,6 +37,16 @@ export class StoredObjects {
 
   has(namespace: string): boolean {
     return this.namespaces.has(ALL) || this.namespaces.has(namespace);
+  }
+
+  /** Adds a whole list, except for the namespaces in which its resource was read before. */
+  addList(resource: string, namespace: string, found: readonly ObjectSummary[]): void {
+    for (const each of found) if (!this.hasList(resource, each.namespace)) this.objects.push(each);
+    this.lists.add(`${namespace}/${resource}`);
+  }
+
+  hasList(resource: string, namespace = ALL): boolean {
+    return [ALL, namespace].some((each) => this.lists.has(`${each}/${resource}`));
   }
 
   /** Whether every object is known that a selector could select there. */

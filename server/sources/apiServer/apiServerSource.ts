@@ -288,8 +288,13 @@ export class ApiServerSource implements Source {
   }
 
   /** Includes the resources of Kubernetes' own groups that our table lacks, as they are not stored. */
-  async definitionNames(signal: AbortSignal): Promise<string[]> {
-    const served = await new Discovery(this.getter(signal)).listableResources();
+  async definitionNames(
+    signal: AbortSignal,
+    onFailedGroup?: (group: string) => void,
+  ): Promise<string[]> {
+    const discovery = new Discovery(this.getter(signal));
+    const served = await discovery.listableResources();
+    for (const group of discovery.failedGroups) onFailedGroup?.(group);
     return served
       .map(definitionName)
       .filter((name) => findResource(name)?.resource.custom !== false)

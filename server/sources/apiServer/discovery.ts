@@ -42,7 +42,8 @@ export class Discovery implements Catalog {
   /** The versions of each group, once `/apis` has been read. */
   private groups: ReadonlyMap<string, readonly GroupVersion[]> | undefined;
   private readonly resources = new Map<string, Promise<CustomDefinition[]>>();
-  private readonly failedGroups = new Set<string>();
+  /** The groups that were skipped, since their discovery failed. */
+  readonly failedGroups = new Set<string>();
   /** Resources that cannot be listed, such as `tokenreviews`. */
   private readonly unlistable = new Set<string>();
 

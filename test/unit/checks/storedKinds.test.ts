@@ -7,6 +7,7 @@ const resourcesWith = (definition: string): string[] =>
 it.each([
   'gateways.networking.istio.io',
   'authorizationpolicies.security.istio.io',
+  'workloadentries.networking.istio.io',
   'servicemonitors.monitoring.coreos.com',
 ])('reads %s if the cluster defines it', (definition) => {
   expect(resourcesWith(definition)).toContain(definition);
@@ -15,4 +16,17 @@ it.each([
 it('skips a kind of the same name in another group', () => {
   const definition = 'gateways.gateway.networking.k8s.io';
   expect(resourcesWith(definition)).not.toContain(definition);
+});
+
+it.each([
+  ['networkpolicies.networking.k8s.io', true],
+  ['podmonitors.monitoring.coreos.com', true],
+  ['authorizationpolicies.security.istio.io', true],
+  ['gateways.networking.istio.io', true],
+  ['ciliumnetworkpolicies.cilium.io', true],
+  ['sidecars.networking.istio.io', false],
+  ['podmonitorings.monitoring.googleapis.com', false],
+])('knows whether %s can select in other namespaces', (name, crosses) => {
+  const kind = storedKinds([name]).find(({ resource }) => resource === name);
+  expect(kind?.crossesNamespaces).toBe(crosses);
 });

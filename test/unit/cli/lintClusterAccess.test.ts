@@ -1,7 +1,16 @@
-/** `lint` with an account that may read little. */
+/** `lint` with an account that may read little, or a server that fails in part. */
 import { expect, it } from 'vitest';
+import { CLUSTER_LIMITS } from '../../../server/checks/cluster/clusterReader';
 import { runCommand } from '../../cli/inProcess';
-import { namespace, startFakeCluster } from '../../support/fakeCluster';
+import {
+  applied,
+  deployment,
+  namespace,
+  object,
+  service,
+  startFakeCluster,
+  type Override,
+} from '../../support/fakeCluster';
 
 it('fails if it may list Namespaces, but nothing in them', async () => {
   const failures = { services: 403, deployments: 403 };
@@ -10,4 +19,82 @@ it('fails if it may list Namespaces, but nothing in them', async () => {
   expect(code).toBe(1);
   expect(stderr).toContain('nothing could be read from prod');
   expect(stderr).not.toContain('0 errors');
+});
+
+const cart = applied(deployment('cart', { app: 'cart' }, { tier: 'web' }));
+const monitor = object('monitoring.coreos.com/v1 PodMonitor', 'cart', {
+  selector: { matchLabels: { app: 'cart' } },
+});
+const STORED = [
+  namespace('shop'),
+  cart,
+  monitor,
+  service('cart', { app: 'catr' }),
+  object('example.com/v1 Gadget', 'unrelated', {}),
+  object('networking.istio.io/v1 WorkloadEntry', 'vm', { labels: { app: 'ledger' } }),
+];
+
+async function lint(override: Override, args = ['-n', 'shop']) {
+  const { kubeconfig } = await startFakeCluster(STORED, {}, override);
+  const { code, stdout, stderr } = await runCommand(['lint', '--kubeconfig', kubeconfig, ...args]);
+  return { code, output: stdout + stderr };
+}
+
+const failing =
+  (pathEnd: string, code: number): Override =>
+  ({ pathname }) =>
+    pathname.endsWith(pathEnd) ? [code, { kind: 'Status', code }] : undefined;
+
+const page = (items: object[], token: string): [number, object] => [
+  200,
+  { kind: 'DeploymentList', apiVersion: 'apps/v1', metadata: { continue: token }, items },
+];
+
+const NO_DEPLOYMENTS = 'the server failed to list them: deployments.apps (in shop)';
+
+it('names the kinds of a group whose discovery fails, and checks the rest', async () => {
+  const { output } = await lint(failing('/monitoring.coreos.com/v1', 503));
+  expect(output).toContain('the server failed to list them: podmonitors.monitoring.coreos.com');
+  expect(output).toContain('selects-no-pod');
+});
+
+it('ignores a failing group that has no kind to check', async () => {
+  const { output } = await lint(failing('/example.com/v1', 503));
+  expect(output).toContain('selects-no-pod');
+  expect(output).not.toContain('Not checked');
+});
+
+it('still warns about a Service if it may not list WorkloadEntries', async () => {
+  const { output } = await lint(failing('/workloadentries', 403));
+  expect(output).toContain('you may not list them: workloadentries');
+  expect(output).toContain('selects-no-pod');
+});
+
+it.each([
+  [CLUSTER_LIMITS.restarts, '', 'selects-no-pod'],
+  [CLUSTER_LIMITS.restarts, 'offered', 'selects-no-pod'],
+  [Infinity, '', NO_DEPLOYMENTS],
+])('drops the pages of a list that expires %d times (token "%s")', async (times, token, text) => {
+  let expired = 0;
+  const { output } = await lint(({ pathname, searchParams }) => {
+    if (!pathname.endsWith('/deployments') || expired === times) return undefined;
+    if (!searchParams.has('continue')) return page([deployment('deleted', { app: 'catr' })], 'old');
+    expired++;
+    return [410, { kind: 'Status', code: 410, reason: 'Expired', metadata: { continue: token } }];
+  });
+  expect(output).toContain(text);
+  expect(expired).toBe(Math.min(times, CLUSTER_LIMITS.restarts + 1));
+});
+
+it.each([
+  [CLUSTER_LIMITS.emptyPages, 'selects-no-pod'],
+  [Infinity, NO_DEPLOYMENTS],
+])('ends a list that starts with %d empty pages', async (empty, text) => {
+  let pages = 0;
+  const { output } = await lint(({ pathname }) => {
+    if (!pathname.endsWith('/deployments')) return undefined;
+    return ++pages > empty ? page([cart], '') : page([], `page-${pages}`);
+  });
+  expect(output).toContain(text);
+  expect(pages).toBe(CLUSTER_LIMITS.emptyPages + 1);
 });
