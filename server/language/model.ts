@@ -48,8 +48,11 @@ export interface TextLocation {
   readonly encoding: TextEncoding;
 }
 
-/** What an empty or missing selector selects. `own` is the object's own namespace. */
-export type EmptyMeaning = 'all' | 'none' | 'own' | 'refused' | 'filled' | 'unknown';
+/**
+ * What an empty or missing selector selects. `own` is the object's own namespace. `spread` depends on
+ * the release: see `EMPTY_SPREAD`.
+ */
+export type EmptyMeaning = 'all' | 'none' | 'own' | 'refused' | 'filled' | 'spread' | 'unknown';
 
 export interface SelectorInfo {
   /** How it is written: as one text, as `matchLabels` and `matchExpressions`, as a plain map, or as terms for nodes. */

@@ -1,5 +1,5 @@
 /**
- * Reports budgets that block a drain: two that select the same Pods, or one that cannot count its Pods.
+ * Reports two budgets that select the same Pods, and a budget that miscounts its Pods.
  *
  * Upstream: `EvictionREST.Create` (`k8s.io/kubernetes/pkg/registry/core/pod/storage`).
  */
@@ -39,7 +39,7 @@ export function checkBudget(
           areAppliedTogether(search, [budget, entry, pods], [selection, its]),
       );
     if (other === undefined) continue;
-    const message = `Keep one budget for each Pod: ${describeEntry(other[0], budget.path)} also selects ${describeEntry(pods, budget.path)}, so a drain cannot evict it. This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.`;
+    const message = `This budget and ${describeEntry(other[0], budget.path)} both select ${describeEntry(pods, budget.path)}, so a drain cannot evict it. This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.`;
     const related = [relatedTo(other[0], 'Selector'), relatedTo(pods)];
     return [{ ...diagnostic('overlapping-budgets', message, selection.anchor), related }];
   }
@@ -62,7 +62,7 @@ const UNSCALABLE = /^(?:Job|CronJob|DaemonSet)$/;
 /**
  * A budget that selects nothing else may be meant to protect a Job.
  *
- * Upstream: `getExpectedScale` (`k8s.io/kubernetes/pkg/controller/disruption`).
+ * Upstream: `getExpectedScale` and `countHealthyPods` (`k8s.io/kubernetes/pkg/controller/disruption`).
  */
 export function checkScale(
   search: Search,
@@ -70,14 +70,21 @@ export function checkScale(
   selection: ObjectSelection,
 ): Diagnostic[] {
   // A selector may use a label that controllers add, such as `job-name` with DoesNotExist.
-  if (selection.needsScale !== true || !isFullyWritten(selection)) return [];
+  if (selection.budgetBasis === undefined || !isFullyWritten(selection)) return [];
   const matches = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS);
   const workloads = matches.filter(({ object }) => hasKnownLabels(object, selection));
   const scaled = workloads.filter(({ object }) => !UNSCALABLE.test(object.kind));
   for (const job of workloads.filter((each) => !scaled.includes(each))) {
+    // Only ready Pods count as available.
+    if (selection.budgetBasis === 'count' && job.object.isIdleHook) continue;
     const pods = scaled.find((each) => runSideBySide(search, [budget, each, job], selection));
     if (pods === undefined) continue;
-    const message = `This budget also selects the Pods of ${describeEntry(job, budget.path)}. While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${describeEntry(pods, budget.path)}. Select by a label that they lack, or give minAvailable as a number.`;
+    const own = describeEntry(pods, budget.path);
+    const effect =
+      selection.budgetBasis === 'scale'
+        ? `While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${own}.`
+        : `While ready, they count towards minAvailable, so a drain may leave ${own} with fewer Pods than that, or none.`;
+    const message = `This budget also selects the Pods of ${describeEntry(job, budget.path)}. ${effect}`;
     const related = [relatedTo(job)];
     return [{ ...diagnostic('budget-selects-job', message, selection.anchor), related }];
   }

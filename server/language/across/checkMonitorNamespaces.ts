@@ -1,20 +1,20 @@
 /** Reports a monitor whose `namespaceSelector` leaves out the namespace of what it would select. */
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { TARGETS, type ObjectSelection } from '../manifest/summary';
+import { checkSelection } from './checkSelection';
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEntry, relatedTo } from './places';
-import { Distance, some, take, type Search } from './search';
+import { Distance, some, take, TEMPLATED_NAME, type Search } from './search';
 
 const MAX_MATCHES = 100;
-/** The parser masks a template with these letters. */
-const TEMPLATED = /xxxx|[^a-z\d-]/;
 
 export function checkMonitorNamespaces(
   search: Search,
   monitor: IndexedObject,
   selection: ObjectSelection,
 ): Diagnostic[] {
-  const { matchNames, target, isComplete } = selection;
+  const { matchNames, ...anywhere } = selection;
+  const { target, isComplete } = selection;
   const { overlays } = search.index;
   if (matchNames === undefined || !isComplete) return [];
   if (matchNames.names.some((name) => search.index.get('operator', 'in', name).size > 0)) return [];
@@ -28,9 +28,9 @@ export function checkMonitorNamespaces(
   };
   const mayBeInside = (entry: IndexedObject): boolean =>
     namespacesOf(entry).some(
-      (each) => each === undefined || TEMPLATED.test(each) || matchNames.names.includes(each),
+      (each) => each === undefined || TEMPLATED_NAME.test(each) || matchNames.names.includes(each),
     );
-  const matches = take(search.matches(selection, Distance.far), MAX_MATCHES);
+  const matches = take(search.matches(anywhere, Distance.far), MAX_MATCHES);
   if (matches.length === MAX_MATCHES || matches.some(mayBeInside)) return [];
   if (some(search.uncertainMatches(selection), mayBeInside)) return [];
   // A chart or an operator may create others with these labels, so the object must look meant.
@@ -41,8 +41,10 @@ export function checkMonitorNamespaces(
         nameStem(each.object.name ?? '') === nameStem(monitor.object.name ?? '\n')),
   );
   if (meant === undefined || overlays.buildsOf(monitor.path).mayChangeAnything) return [];
+  // After a near miss in a watched namespace, this match is probably of another environment.
+  if (checkSelection(search, monitor, selection).length > 0) return [];
   const { kind, code } = TARGETS[target];
-  const message = `This ${monitor.object.kind} selects no ${kind}: ${describeEntry(meant, monitor.path)} has its labels, but is in namespace ${namespacesOf(meant).join(' or ')}. Add that to matchNames.`;
+  const message = `This ${monitor.object.kind} selects no ${kind}: ${describeEntry(meant, monitor.path)} has its labels, but is in namespace ${namespacesOf(meant).join(' or ')}, which matchNames leaves out.`;
   const found = diagnostic(code, message, matchNames.span);
   return search.unlessMoved({ ...found, related: [relatedTo(meant)] }, meant, true);
 }

@@ -1,11 +1,8 @@
 /** Reports a monitor or rule that no Prometheus selects, by the rules of prometheus-operator. */
-import { encodeText } from '../../common/sourceText/encodeText';
-import type { Edit } from '../../common/sourceText/span';
-import { diagnostic, optionalFix, type CodeAction, type Diagnostic } from '../diagnostics';
+import { diagnostic, type Diagnostic } from '../diagnostics';
 import { NAMESPACE_NAME_LABEL } from '../manifest/roles';
 import {
   MONITORED_KINDS,
-  NEW_LABEL,
   SERVER_KINDS,
   type ServerSelector,
 } from '../manifest/summarizeMonitoring';
@@ -39,14 +36,13 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   const [nearest] = misses.filter(counts).sort((a, b) => differences(a) - differences(b));
   if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object]))
     return [];
-  const { server, isOutside } = nearest;
+  const { server } = nearest;
   const message = `No ${server.object.kind} here selects this ${object.kind}. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
-  const fixes = isOutside ? [] : addLabelFix(nearest, object, monitored.addLabel);
   const omission = {
     isNamespace: misses.some((miss) => miss.isOutside),
     patchedKeys: misses.flatMap(({ unmet = [] }) => unmet.map(({ key }) => key)),
   };
-  const found = diagnostic('no-prometheus', message, monitored.span, fixes);
+  const found = diagnostic('no-prometheus', message, monitored.span);
   return [{ ...found, omission, related: [relatedTo(server, 'Selectors')] }];
 }
 
@@ -151,16 +147,4 @@ function describeUnmet(requirement: SelectorRequirement, { ownLabels }: ObjectSu
   return wanted.length > 0
     ? `${wanted.join(' or ')} instead of ${key}=${own}`
     : `objects without ${key}=${own}`;
-}
-
-/** Never replaces a label, which a server that we do not see may ask for. */
-function addLabelFix({ unmet }: Miss, object: ObjectSummary, edit?: Edit): CodeAction[] {
-  const [only, ...others] = unmet ?? [];
-  const [value, ...alternatives] = only ? wantedValues(only) : [];
-  if (!only || !value || !edit || others.length + alternatives.length > 0) return [];
-  const { key } = only;
-  const needsQuotes = [key, value].some((text) => encodeText(text, 'yaml') !== text);
-  if (needsQuotes || object.ownLabels?.has(key) === true) return [];
-  const text = edit.text.replace(NEW_LABEL.value, value).replace(NEW_LABEL.key, key);
-  return optionalFix(`Add the label ${key}=${value}`, [{ ...edit, text }]);
 }

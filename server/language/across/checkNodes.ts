@@ -1,6 +1,6 @@
 /**
- * Reports a node selector that misses the known Nodes by a slip. Any other may be meant for Nodes that
- * come later, such as those of a pool that is scaled to zero.
+ * Remarks on a node selector that nearly matches a known Node. It offers no fix: the selector may be
+ * meant for a pool that is scaled to zero.
  */
 import { editDistance } from '../../common/nearest';
 import { parseLabelSelector } from '../../kube/selectors';
@@ -8,7 +8,6 @@ import { diagnostic, type Diagnostic } from '../diagnostics';
 import { wantedValues } from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { unlessInvalid } from '../selectors/copySelector';
-import { replaceFix } from '../selectors/typos';
 import type { IndexedObject } from './objectIndex';
 import { touchesKey } from './overlays';
 import { describeEntry, relatedTo, storedName } from './places';
@@ -47,10 +46,9 @@ function checkRequirement(
     const node = nodes.find((each) => isMeant(wanted, labelsOf(each).get(key)));
     const value = node && labelsOf(node).get(key);
     if (node === undefined || value === undefined) return [];
-    const message = `No Node matches, so these Pods cannot run: ${describeEntry(node, search.path)} has ${key}="${value}" instead of "${wanted}".`;
-    const place = valueLocations?.[i];
-    const span = place?.span ?? requirement.span;
-    const found = diagnostic('selects-no-node', message, span, replaceFix(place, value));
+    const message = `No Node matches now, so these Pods cannot run until one does: ${describeEntry(node, search.path)} has ${key}="${value}" instead of "${wanted}". Their pool may be scaled to zero.`;
+    const span = valueLocations?.[i]?.span ?? requirement.span;
+    const found = diagnostic('selects-no-node', message, span);
     const omission = { patchedKeys: [] };
     return { ...found, anchor: requirement.span, related: [relatedTo(node)], omission };
   });

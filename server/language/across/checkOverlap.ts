@@ -2,10 +2,9 @@
  * Reports a workload whose selector also matches the Pods of another. Its controller goes by owner
  * references, but autoscalers and kubectl go by the selector.
  *
- * Upstream: `ReplicaCalculator` (`k8s.io/kubernetes/pkg/controller/podautoscaler`).
+ * Upstream: `ReplicaCalculator` and `validateAndParseSelector` (`k8s.io/kubernetes/pkg/controller/podautoscaler`).
  */
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import { CHANGE_SELECTOR } from '../manifest/changeSelector';
 import { isJob } from '../manifest/roles';
 import type { ObjectSelection } from '../manifest/summary';
 import { runSideBySide } from './appliedTogether';
@@ -34,16 +33,27 @@ export function checkOverlap(
   );
   if (others.length === 0) return [];
   const scaler = findAutoscaler(search, workload, selection);
-  const other = others
-    .filter(({ object }) => scaler !== undefined || !isJob(object.kind))
-    .find((each) => runSideBySide(search, [workload, workload, each], selection));
-  if (other === undefined) return [];
-  const effect = scaler
-    ? `${describeEntry(scaler, workload.path)} counts them in its average, and scales by the wrong load`
-    : 'kubectl logs and exec may pick them, and an autoscaler would count them';
-  const message = `This selector also matches the Pods of ${describeEntry(other, workload.path)}: ${effect}. Select a label that only this ${kind}'s Pods have. ${CHANGE_SELECTOR}`;
-  const code = scaler ? 'autoscaler-counts-others' : 'overlapping-workloads';
-  return [{ ...diagnostic(code, message, selection.anchor), related: [relatedTo(other)] }];
+  const beside = others.filter((each) =>
+    runSideBySide(search, [workload, workload, each], selection),
+  );
+  const describe = (entry: IndexedObject): string => describeEntry(entry, workload.path);
+  const report = (code: Diagnostic['code'], other: IndexedObject, effect: string): Diagnostic[] => {
+    const message = `This selector also matches the Pods of ${describe(other)}: ${effect}.`;
+    return [{ ...diagnostic(code, message, selection.anchor), related: [relatedTo(other)] }];
+  };
+  for (const other of beside) {
+    const second = scaler && findAutoscaler(search, other, selection);
+    if (!scaler || !second) continue;
+    const effect = `${describe(scaler)} and ${describe(second)} both stop with AmbiguousSelector, so neither workload scales`;
+    return report('autoscaler-counts-others', other, effect);
+  }
+  if (scaler?.object.scales?.isAverage && beside[0]) {
+    const effect = `${describe(scaler)} counts them in its average, and scales by the wrong load`;
+    return report('autoscaler-counts-others', beside[0], effect);
+  }
+  const lasting = beside.find(({ object }) => !isJob(object.kind));
+  const effect = 'kubectl logs and exec may pick them, and an autoscaler would count them';
+  return lasting ? report('overlapping-workloads', lasting, effect) : [];
 }
 
 function findAutoscaler(

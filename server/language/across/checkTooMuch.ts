@@ -15,8 +15,7 @@ import {
 import { canonicalRequirement } from '../selectors/contradictions';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
-import { touchesKey } from './overlays';
-import { describeEntry, forAnyRelease, relatedTo, titleInMessage } from './places';
+import { describeEntry, relatedTo } from './places';
 import {
   Distance,
   isSameObject,
@@ -69,8 +68,7 @@ export function checkExtraPods(
     // Many headless Services only give each Pod a name, and nobody asks for all addresses.
     const getsTraffic = !service.object.isHeadless && targets.some(isNumber);
     const code = getsTraffic ? 'selects-extra-pods' : 'lists-extra-pods';
-    const advice = narrowingAdvice(search, server, servers, extras);
-    const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effectOn(service, targets)} ${advice}`;
+    const message = `This Service also selects the Pods of ${describeEntry(extra, service.path)}. ${effectOn(service, targets)}`;
     const related = [relatedTo(extra), relatedTo(server)];
     return [{ ...diagnostic(code, message, selection.anchor), related }];
   }
@@ -84,34 +82,6 @@ function effectOn({ object }: IndexedObject, targets: readonly string[]): string
   return number === undefined
     ? `They have no port named ${targets.join(' or ')}, so kube-proxy skips them, but an ingress controller may answer 502, and kubectl logs and port-forward may pick them.`
     : `While ready, they get a share of its traffic, which fails unless they listen on port ${number}.`;
-}
-
-/** Labels whose values change with a release. */
-const CHANGING = /version|chart|revision|hash|checksum|commit|build|tag/i;
-
-/** Labels that the other Pods lack only by chance. */
-const GENERIC = /(?:^|\/)(?:managed-by|created-by|part-of|heritage)$/;
-
-/** Never a change to a workload's selector, and never one that leaves the Service without Pods. */
-function narrowingAdvice(
-  { index }: Search,
-  { object }: IndexedObject,
-  servers: readonly IndexedObject[],
-  extras: readonly IndexedObject[],
-): string {
-  const isSteady = (pods: { path: string; object: ChartObject }, key: string): boolean =>
-    pods.object.steadyKeys?.includes(key) !== false &&
-    !index.overlays.changesTo(pods.path).some((changes) => touchesKey(changes, key));
-  const label = [...object.labels].find(
-    ([key, value]) =>
-      !CHANGING.test(key) &&
-      !GENERIC.test(key) &&
-      extras.every((each) => each.object.labels.get(key) !== value) &&
-      servers.every((each) => each.object.labels.get(key) === value && isSteady(each, key)),
-  );
-  if (label) return `Add ${label[0]}=${forAnyRelease(label[1], object)} to this selector.`;
-  const names = servers.map((each) => titleInMessage(each.object)).join(' and ');
-  return `Add a label to the Pod template of ${names}, roll that out, and then add it to this selector.`;
 }
 
 export function checkScrapedTwice(
@@ -131,7 +101,7 @@ export function checkScrapedTwice(
       const port = sharedPort(search, monitor, first, second);
       if (port === undefined) continue;
       const both = [first, second].map((each) => describeEntry(each, monitor.path)).join(' and ');
-      const message = `This ServiceMonitor scrapes port ${port} of the same Pods twice, through ${both}. Prometheus stores each series twice, so sums double. Give one Service a label of its own, and add it to this selector.`;
+      const message = `This ServiceMonitor scrapes port ${port} of the same Pods twice, through ${both}. Prometheus stores each series twice, so sums double.`;
       const related = [relatedTo(first), relatedTo(second)];
       return [{ ...diagnostic('scraped-twice', message, selection.anchor), related }];
     }
@@ -199,7 +169,7 @@ export function checkScaffoldLabel(
     );
   if (mayBeNarrowed) return [];
   const effect = isService ? 'sends traffic to its Pods' : 'scrapes it';
-  const message = `Many operators have the label control-plane=controller-manager. If another one runs in the same namespace, this ${owner.object.kind} ${effect} too. Also select a label that only this operator's ${selection.target === 'pods' ? 'Pods have' : 'Service has'}, such as app.kubernetes.io/name.`;
+  const message = `Many operators have the label control-plane=controller-manager. If another one runs in the same namespace, this ${owner.object.kind} ${effect} too.`;
   const related = certainMatches(search, selection).map((each) => relatedTo(each));
   return [{ ...diagnostic('scaffold-selector', message, selection.anchor), related }];
 }

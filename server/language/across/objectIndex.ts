@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { addTo, Overlays } from './overlays';
+import { WORKLOAD_ENTRY } from '../manifest/roles';
 import {
   UNREAD_FILE,
   type FileSummary,
@@ -168,7 +169,8 @@ export class ObjectIndex {
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
     if (object.pods !== undefined) keys.push(`running ${namespace}`, 'running');
     if (object.movedFolders !== undefined) keys.push('moves');
-    if (role === 'operator' || object.monitoring) keys.push(`kind ${object.kind}`);
+    if (role === 'operator' || object.monitoring || object.kind === WORKLOAD_ENTRY)
+      keys.push(`kind ${object.kind}`);
     if (object.isNode === true) keys.push('nodes');
     for (const selection of selections) {
       const { purpose } = selection;

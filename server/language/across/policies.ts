@@ -51,7 +51,7 @@ export function checkOuterPeer(
         pods.some((entry) => isMet(added, search.withAddedLabels(entry, [added]))) ||
         overlays.changesTo(owner.path).some(({ keys }) => keys.has(key) || keys.has('*'));
       if (isMeant) continue;
-      const message = `${relative(dirname(owner.path), kustomization)} adds ${key}=${value} to this peer, so Pods of ${namespace ?? 'other namespaces'} without that label are not admitted. Write it with matchExpressions, which Kustomize leaves alone.`;
+      const message = `${relative(dirname(owner.path), kustomization)} adds ${key}=${value} to this peer, so Pods of ${namespace ?? 'other namespaces'} without that label are not admitted. Kustomize changes matchLabels, but not matchExpressions.`;
       return [diagnostic('selects-no-pod', message, anchor)];
     }
   }
@@ -83,7 +83,7 @@ export function checkSeparatePeers(
     matches.some((each) => search.mayBeBuiltIn(named, each)) ||
     values.some((value) => named.includes(value) || value === 'kube-dns');
   if (!isOfThere && !areAllPodsKnown(search, policy)) return [];
-  const message = `As a peer of its own, this podSelector looks only in the policy's namespace, where no known Pod matches, and the namespaceSelector beside it allows all Pods of its namespaces. If both must hold, make them one peer: remove the dash between them.`;
+  const message = `As a peer of its own, this podSelector looks only in the policy's namespace, where no known Pod matches, and the namespaceSelector beside it allows all Pods of its namespaces. The dash between them makes them two peers.`;
   return [diagnostic('separate-peers', message, anchor)];
 }
 

@@ -7,7 +7,7 @@ import { misspelledLabel, type Labelled } from '../selectors/typos';
 import { hasLabelledFields } from './buildSteps';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
 import { movesFile } from './repository';
-import { templatePath, CONTROLLER_LABEL } from '../manifest/roles';
+import { templatePath, CONTROLLER_LABEL, WORKLOAD_ENTRY } from '../manifest/roles';
 import type { ObjectSummary, ObjectSelection, PodLabels } from '../manifest/summary';
 
 /** Maximum comparisons for the selectors of one file. */
@@ -33,7 +33,13 @@ export const Distance = { file: 0, folder: 1, kustomization: 2, far: 3 } as cons
 /** Sets that together hold every wanted entry, and others too. */
 export type Superset = readonly IndexedObjects[];
 
-export type LabelQuery = Pick<ObjectSelection, 'target' | 'namespace' | 'requirements'>;
+export type LabelQuery = Pick<
+  ObjectSelection,
+  'target' | 'namespace' | 'requirements' | 'matchNames' | 'selectsEntries'
+>;
+
+/** A placeholder in place of a namespace. The parser masks a template with these letters. */
+export const TEMPLATED_NAME = /xxxx|[^a-z\d-]/;
 
 export function isMet(requirement: SelectorRequirement, { labels }: Labelled): boolean {
   return requirementMatcher(requirement)(labels);
@@ -111,18 +117,47 @@ export class Search {
       const { object } = entry;
       if (object.role !== target || !requirements.every((each) => isMet(each, object))) continue;
       if (reach !== Distance.far && this.distance(entry) > reach) continue;
-      if (this.mayShareNamespace(query.namespace, entry)) yield entry;
+      if (this.mayShareNamespace(query.namespace, entry) && this.mayWatch(query, entry))
+        yield entry;
     }
   }
 
+  /** False if a monitor's `matchNames` certainly leaves out the object's namespace. */
+  mayWatch({ matchNames }: LabelQuery, { path, object }: IndexedObject): boolean {
+    if (matchNames === undefined || object.namespace === undefined) return true;
+    const { index } = this;
+    return (
+      matchNames.names.some((name) => name === object.namespace || TEMPLATED_NAME.test(name)) ||
+      TEMPLATED_NAME.test(object.namespace) ||
+      index.overlays.isMoved(path) ||
+      index.overlays.buildsOf(this.path).mayChangeAnything ||
+      (!object.stored && index.get('moves').size > 0)
+    );
+  }
+
+  /** Whether a WorkloadEntry may match. It is no Pod, so budgets and NetworkPolicies do not see it. */
+  matchesEntry({ selectsEntries, namespace, requirements }: LabelQuery): boolean {
+    if (selectsEntries !== true) return false;
+    return some(
+      this.scan([[this.index.get('kind', WORKLOAD_ENTRY)]], costOf(requirements)),
+      (entry) =>
+        requirements.every((each) => mayBeMet(each, entry.object)) &&
+        this.mayShareNamespace(namespace, entry),
+    );
+  }
+
   /** Whether a stored Pod matches, with the labels that it got while it ran. */
-  matchesStoredPod({ target, namespace, requirements }: LabelQuery): boolean {
+  matchesStoredPod(query: LabelQuery): boolean {
+    const { target, namespace, requirements } = query;
     const owners = this.index.get('running', ...(namespace === undefined ? [] : [namespace]));
     const isMatch = (labels: PodLabels): boolean =>
       requirements.every((each) => isMet(each, { labels }));
     return (
       target === 'pods' &&
-      some(this.scan([[owners]]), ({ object }) => object.pods?.some(isMatch) === true)
+      some(
+        this.scan([[owners]]),
+        (each) => this.mayWatch(query, each) && each.object.pods?.some(isMatch) === true,
+      )
     );
   }
 

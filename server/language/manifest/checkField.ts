@@ -27,7 +27,7 @@ import { ciliumSelector } from './ciliumSelector';
 import { checkIndentation } from './checkIndentation';
 import { checkType, type ValueType, checkString } from './checkType';
 import { checkMatchLabelKeys } from './checkMatchLabelKeys';
-import { checkSpreadSelector, checkSpread } from './checkSpread';
+import { checkSpreadSelector, checkSpread, EMPTY_SPREAD } from './checkSpread';
 import { checkGeneratedSelector, checkTemplateLabels } from './checkTemplateLabels';
 import { deprecatedKey, deprecatedExpressions, deprecatedLabels } from './deprecatedLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
@@ -392,6 +392,8 @@ export class FieldChecker {
   private reportEmptySelector(field: ManifestSelectorField): void {
     const { rule, value, path } = field;
     if (!isMap(value.node)) return;
+    // The server adds the Pod's own values for these keys to the selector.
+    if (this.tree.itemsAt(field.parent, 'matchLabelKeys').length > 0) return;
     const { kindInError, isSurprising } = rule.options;
     const span = selectorSpan(field);
     if (kindInError !== undefined) {
@@ -509,6 +511,7 @@ function isCompleteList(
 function emptySelectorText({ rule }: ManifestSelectorField): string {
   const { resource = 'objects', isOwnNamespace, emptyMeaning } = rule;
   const name = resource.split('.')[0] ?? resource;
+  if (emptyMeaning === 'spread') return EMPTY_SPREAD;
   if (emptyMeaning === 'none') return `An empty selector selects no ${name} here.`;
   const where = isOwnNamespace ? ' in its namespace' : '';
   return `An empty selector selects all ${name}${where} here.`;

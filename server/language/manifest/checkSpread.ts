@@ -7,6 +7,10 @@ import type { KubeObject } from './kubeObject';
 import type { ManifestSelectorField } from './selectorFields';
 import type { ParsedSelector } from './selectorInfo';
 
+/** Upstream: `countPodsMatchSelector` (`k8s.io/kubernetes/pkg/scheduler`). */
+export const EMPTY_SPREAD =
+  'Up to Kubernetes 1.37, an empty selector without matchLabelKeys counts no Pod, so the constraint spreads nothing. From 1.38, it counts all Pods in its namespace.';
+
 export function checkSpread(
   collector: DiagnosticCollector,
   { value, resource }: KubeObject,
@@ -31,7 +35,7 @@ export function checkSpread(
     (it) => it.key === (typo?.part === 'key' ? typo.meant : key),
   );
   const has = own ? ` The Pod has ${own.key}=${own.value}.` : '';
-  const message = `Select this Pod's own labels: the constraint counts other Pods, so it does not spread this one.${has}`;
+  const message = `This constraint counts only other Pods, so it does not spread this one.${has}`;
   const found = diagnostic('selects-no-pod', message, typo?.span ?? anchor, typo?.fixes);
   collector.push({ ...found, anchor, ...(isOmission && { omission: { label: key } }) });
 }
@@ -46,6 +50,6 @@ export function checkSpreadSelector(
 ): void {
   if (!path.endsWith('.topologyKey') || !collector.tree.lacks(parent, 'labelSelector')) return;
   const at = path.replace(/topologyKey$/, 'labelSelector');
-  const message = `Add a labelSelector. ${at}: a null labelSelector results in matching no pod`;
+  const message = `The selector is missing. ${at}: a null labelSelector results in matching no pod`;
   collector.addOmission({}, anchor, 'selects-no-pod', message);
 }

@@ -1,4 +1,5 @@
 /** Reads the selectors of an object that are compared with other objects. */
+import { isScalar } from 'yaml';
 import type { SelectorInfo } from '../model';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, labelRequirement, parseLabels } from './checkLabels';
@@ -68,7 +69,7 @@ class SelectionReader {
       case 'service':
         return this.textAt('spec.type') === 'ExternalName' ? undefined : selection;
       case 'budget':
-        return { ...selection, needsScale: this.needsScale() };
+        return { ...selection, budgetBasis: this.budgetBasis() };
       case 'monitor':
         return { ...selection, ...this.monitoredNamespaces() };
       case 'policy':
@@ -80,14 +81,16 @@ class SelectionReader {
     }
   }
 
-  private needsScale(): boolean {
+  private budgetBasis(): ObjectSelection['budgetBasis'] {
     const { tree } = this;
     const spec = tree.field(this.object.value, 'spec');
-    if (spec === undefined) return false;
+    if (spec === undefined) return undefined;
     // A template may write either field.
-    if (tree.lacks(spec, 'maxUnavailable'))
-      return this.textAt('spec.minAvailable')?.endsWith('%') === true;
-    return tree.lacks(spec, 'minAvailable');
+    if (!tree.lacks(spec, 'maxUnavailable'))
+      return tree.lacks(spec, 'minAvailable') ? 'scale' : undefined;
+    if (this.textAt('spec.minAvailable')?.endsWith('%')) return 'scale';
+    const minimum = tree.field(spec, 'minAvailable')?.node;
+    return isScalar(minimum) && Number(minimum.value) > 0 ? 'count' : undefined;
   }
 
   private monitoredNamespaces(): Pick<ObjectSelection, 'matchNames' | 'hasNamespaceSelector'> {
@@ -181,7 +184,10 @@ class SelectionReader {
     if (!isTarget(target.resource) || (requirements.length === 0 && !selectsAll)) return undefined;
     const { resource, namespace, usesContextNamespace } = target;
     const place = { namespace, ...(usesContextNamespace && { usesContextNamespace }) };
-    return { purpose, target: resource, ...place, requirements, isComplete, anchor };
+    const selection = { purpose, target: resource, ...place, requirements, isComplete, anchor };
+    const selectsEntries =
+      purpose === 'service' || this.textAt('apiVersion')?.includes('.istio.io/');
+    return selectsEntries ? { ...selection, selectsEntries } : selection;
   }
 
   /** The labels without templates, unless a template decides which labels there are. */

@@ -19,7 +19,7 @@ const CUSTOM_WORKLOADS = /^(?:argoproj\.io|apps\.openshift\.io)\/|^v1$/;
 
 /** Custom kinds that configure something that already runs. Any other may create Pods. */
 const CREATES_NO_PODS =
-  /(?:Route(?:TCP|UDP)?|Policy|Monitor(?:ing)?|Scrape|Probe|Rule|Secret|SecretStore|Issuer|Certificate|Binding|Class|Grant|Repository|Authentication|Dashboard|Constraints|Autoscaler|(?:Backend|Frontend|Scrape|Alertmanager)Config)$|^(?:VirtualService|ServiceEntry|Sidecar|EnvoyFilter|Middleware|HTTPProxy|Mapping|ScaledObject|ImageStream|BuildConfig|DNSEndpoint|Kustomization|Component)$/;
+  /(?:Route(?:TCP|UDP)?|Policy|Monitor(?:ing)?|Scrape|Probe|Rule|Secret|SecretStore|Issuer|Certificate|Binding|Class|Grant|Repository|Authentication|Dashboard|Constraints|Autoscaler|(?:Backend|Frontend|Scrape|Alertmanager)Config)$|^(?:VirtualService|ServiceEntry|WorkloadEntry|Sidecar|EnvoyFilter|Middleware|HTTPProxy|Mapping|ScaledObject|ImageStream|BuildConfig|DNSEndpoint|Kustomization|Component)$/;
 
 /** `kind` is empty if it is templated, or missing as in some kustomizations. */
 export function roleOf(
@@ -62,6 +62,9 @@ export function templatePath(kind: string): string {
   if (kind === 'CronJob') return 'spec.jobTemplate.spec.template.';
   return WORKLOADS.has(kind) ? 'spec.template.' : '';
 }
+
+/** Istio's kind for a machine outside the cluster. */
+export const WORKLOAD_ENTRY = 'WorkloadEntry';
 
 export const isJob = (kind: string): boolean => kind === 'Job' || kind === 'CronJob';
 

@@ -45,7 +45,7 @@ podAffinityTerm
   mismatchLabelKeys keys pods@own - goType=PodAffinityTerm
   topologyKey key nodes - goType=PodAffinityTerm
 spread
-  labelSelector object pods@own all/none surprising
+  labelSelector object pods@own spread/none surprising
   matchLabelKeys keys pods@own - goType=TopologySpreadConstraint
   topologyKey key nodes - unchecked warns=key goType=TopologySpreadConstraint
 claim

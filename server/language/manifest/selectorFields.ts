@@ -97,7 +97,14 @@ export interface FieldOptions {
   readonly generated?: 'job' | 'cronJob';
 }
 
-const EMPTY_MEANINGS: readonly EmptyMeaning[] = ['all', 'none', 'own', 'refused', 'filled'];
+const EMPTY_MEANINGS: readonly EmptyMeaning[] = [
+  'all',
+  'none',
+  'own',
+  'refused',
+  'filled',
+  'spread',
+];
 
 function parseSections(table: string): { title: string; lines: string[] }[] {
   const sections: { title: string; lines: string[] }[] = [];

@@ -1,7 +1,6 @@
 /** Summarizes what prometheus-operator's servers select, and the monitors and rules that wait for one. */
-import type { Edit, Span } from '../../common/sourceText/span';
+import type { Span } from '../../common/sourceText/span';
 import type { SelectorInfo, SelectorRequirement } from '../model';
-import { insertEntry } from '../yaml/editYaml';
 import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
 
@@ -31,12 +30,8 @@ export interface Monitoring {
   readonly monitored?: {
     /** The key of its labels, or else of its metadata. */
     readonly span: Span;
-    /** Adds the label `NEW_LABEL`. */
-    readonly addLabel: Edit | undefined;
   };
 }
-
-export const NEW_LABEL = { key: 'KEY', value: 'VALUE' } as const;
 
 /** `selectors` are those of this object. */
 export function summarizeMonitoring(
@@ -70,6 +65,5 @@ function summarizeMonitored(tree: YamlTree, object: YamlValue): Monitoring | und
   const entry = tree.field(metadata, 'labels');
   const parsed = entry && parseLabels(tree, entry, DEFAULT_LABEL_RULES);
   if (parsed && !(parsed.isComplete && parsed.labels.every((it) => it.isValid))) return undefined;
-  const edits = insertEntry(tree, entry ?? metadata, entry ? [] : ['labels'], [NEW_LABEL]);
-  return { monitored: { span: (entry ?? metadata).keySpan, addLabel: edits?.[0] } };
+  return { monitored: { span: (entry ?? metadata).keySpan } };
 }

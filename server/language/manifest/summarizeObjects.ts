@@ -3,7 +3,7 @@ import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
 import { untemplatedText, type KubeObject } from './kubeObject';
 import type { SelectorInfo } from '../model';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
-import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath } from './roles';
+import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath, WORKLOAD_ENTRY } from './roles';
 import { readSelections } from './readSelections';
 import { summarizeGitOps } from './summarizeGitOps';
 import { summarizeMetadata } from './summarizeMetadata';
@@ -44,7 +44,7 @@ export function summarizeObject(
   const monitoring = summarizeMonitoring(tree, value, kind, selectors);
   const isNode = object.resource === 'nodes';
   const nodes = role === 'pods' ? requiredNodes(tree, value, kind, selectors) : [];
-  if (!isNeeded && !monitoring && !isNode) return undefined;
+  if (!isNeeded && !monitoring && !isNode && kind !== WORKLOAD_ENTRY) return undefined;
   const name = untemplatedTextAt(tree, value, 'metadata.name');
   const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
@@ -71,6 +71,7 @@ export function summarizeObject(
     ...(kind === 'StatefulSet' && { claims: readClaims(tree, value) }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
     ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
+    ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),
   };
   if (role !== 'namespaces' || name === undefined)
     return { ...summary, ...readSelectorKeys(tree, value, summary) };
@@ -88,7 +89,7 @@ function readPorts(tree: YamlTree, value: YamlValue, kind: string): string[] {
   return items.flatMap((item) => untemplatedTextAt(tree, item, name) ?? []);
 }
 
-/** Undefined if no metric is an average over the Pods. Without any, the autoscaler uses their CPU. */
+/** Without any metric, the autoscaler uses the average CPU of the Pods. */
 function readScaled(tree: YamlTree, value: YamlValue): DocumentObject['scales'] {
   const kind = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.kind');
   const name = untemplatedTextAt(tree, value, 'spec.scaleTargetRef.name');
@@ -96,7 +97,7 @@ function readScaled(tree: YamlTree, value: YamlValue): DocumentObject['scales'] 
     .itemsAt(value, 'spec.metrics')
     .map((at) => untemplatedTextAt(tree, at, 'type'));
   const isAverage = types.length === 0 || types.some((type) => /Resource|Pods/.test(type ?? ''));
-  return kind && name && isAverage ? { kind, name } : undefined;
+  return kind && name ? { kind, name, isAverage } : undefined;
 }
 
 /** The keys of a workload's own selector, or else all keys. */
@@ -133,10 +134,25 @@ function readClaims(tree: YamlTree, value: YamlValue): ClaimTemplate[] {
 type Labels = Pick<DocumentObject, 'labels' | 'labelSpans' | 'unknownKeys'> &
   Partial<Pick<DocumentObject, 'span'>>;
 
-function readLabels(tree: YamlTree, value: YamlValue, kind: string): Labels {
+/** Upstream: `ConvertWorkloadEntry` (Istio), in which the labels of the metadata win. */
+function readEntryLabels(tree: YamlTree, value: YamlValue): Labels {
+  const spec = readLabels(tree, value, WORKLOAD_ENTRY, 'spec.labels');
+  const own = readLabels(tree, value, WORKLOAD_ENTRY);
+  return {
+    labels: new Map([...spec.labels, ...own.labels]),
+    unknownKeys: own.unknownKeys && spec.unknownKeys?.concat(own.unknownKeys),
+  };
+}
+
+function readLabels(
+  tree: YamlTree,
+  value: YamlValue,
+  kind: string,
+  path = `${templatePath(kind)}metadata.labels`,
+): Labels {
   let at = value;
   let entry: YamlEntry | undefined;
-  for (const step of `${templatePath(kind)}metadata.labels`.split('.')) {
+  for (const step of path.split('.')) {
     entry = tree.field(at, step);
     if (entry === undefined) {
       return { labels: new Map(), unknownKeys: tree.hasCertainKeys(at) ? [] : undefined };

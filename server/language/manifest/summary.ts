@@ -51,8 +51,13 @@ export interface ObjectSelection {
   readonly namesNamespace?: boolean;
   /** For a peer with only a `podSelector`: the requirements of a `namespaceSelector` that is alone beside it. In `outerPeers`, those of its own. */
   readonly namespacesBeside?: readonly SelectorRequirement[];
-  /** A budget with a percentage or `maxUnavailable`, which asks each Pod's controller for its replicas. */
-  readonly needsScale?: boolean;
+  /**
+   * With a percentage or `maxUnavailable`, a budget asks each Pod's controller for its `scale`. With a
+   * number above 0 for `minAvailable`, it only needs the `count` of ready Pods.
+   */
+  readonly budgetBasis?: 'scale' | 'count' | undefined;
+  /** Istio also applies this selector to its WorkloadEntries. */
+  readonly selectsEntries?: boolean;
   /** The only namespaces in which a monitor looks. */
   readonly matchNames?: { readonly names: readonly string[]; readonly span: Span };
   readonly hasNamespaceSelector?: boolean;
@@ -131,8 +136,8 @@ export interface DocumentObject {
   /** The ports that a workload declares, or a Service or ServiceMonitor uses. Absent if unknown. */
   readonly podPorts?: readonly Port[];
   readonly isHeadless?: boolean;
-  /** The workload that an autoscaler scales by an average over its Pods. */
-  readonly scales?: { readonly kind: string; readonly name: string };
+  /** The workload that an autoscaler scales, and whether a metric is an average over its Pods. */
+  readonly scales?: { readonly kind: string; readonly name: string; readonly isAverage: boolean };
   readonly isNode?: boolean;
   /** What a Node must match to run its Pods. */
   readonly requiredNodes?: readonly SelectorInfo[];

@@ -11,6 +11,7 @@ import {
 } from '../../kube/selectors';
 import { MAX_SELECTED } from '../across/checkAcross';
 import type { RelatedPlace } from '../diagnostics';
+import { EMPTY_SPREAD } from '../manifest/checkSpread';
 import type { EmptyMeaning, SelectorInfo, SelectorRequirement } from '../model';
 import { escapeMarkdown } from '../tokenMarkdown';
 import { internalFieldName } from './completionItems';
@@ -143,6 +144,8 @@ function emptyWords(meaning: EmptyMeaning, noun: ResourceNoun): string {
       return 'The API server refuses an empty selector here.';
     case 'filled':
       return 'It is empty, and the API server fills it in here.';
+    case 'spread':
+      return EMPTY_SPREAD;
     case 'unknown':
       return 'An empty selector selects all or nothing, depending on the resource.';
   }

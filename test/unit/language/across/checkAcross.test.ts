@@ -581,7 +581,23 @@ describe('a selector that matches the wrong thing', () => {
       ['a.yaml budget-selects-job'],
       { 'a.yaml': limited('maxUnavailable: 1'), 'b.yaml': CART + cronJob },
     ],
-    ['a number', [], { 'a.yaml': CART + job + limited('minAvailable: 1') }],
+    ['the number 0', [], { 'a.yaml': CART + job + limited('minAvailable: 0') }],
+    ['a templated number', [], { 'a.yaml': CART + job + limited('minAvailable: "{{ .n }}"') }],
+    [
+      'a number and a hook that has ended',
+      [],
+      {
+        'a.yaml':
+          CART +
+          job.replace('name: backup', '$&, annotations: {helm.sh/hook: pre-install}') +
+          limited('minAvailable: 1'),
+      },
+    ],
+    [
+      'a number',
+      ['a.yaml budget-selects-job'],
+      { 'a.yaml': CART + job + limited('minAvailable: 1') },
+    ],
     [
       'the same name, as alternatives have',
       [],

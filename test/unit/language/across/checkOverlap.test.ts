@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { CHANGE_SELECTOR } from '../../../../server/language/manifest/changeSelector';
 import { check, codes, deployment, object } from './support';
 
 const WIDE = deployment('mail', 'app: shop');
@@ -20,11 +19,10 @@ const autoscaler = (name: string, more = '', metadata = 'scaler'): string =>
   );
 
 describe("a workload whose selector matches another's Pods", () => {
-  it('gets a remark with the safe steps, and the other gets none', () => {
+  it('gets a remark, and the other gets none', () => {
     const found = check({ 'a.yaml': WIDE, 'b.yaml': NARROW });
     expect(found.map(({ code }) => code)).toEqual(['overlapping-workloads']);
     expect(found[0]!.message).toContain('Deployment till');
-    expect(found[0]!.message).toContain(CHANGE_SELECTOR);
   });
 
   it.each([
@@ -34,6 +32,15 @@ describe("a workload whose selector matches another's Pods", () => {
     ['the other workload', autoscaler('till'), 'overlapping-workloads'],
   ])('beside an autoscaler that scales %s', (_, scaler, code) => {
     expect(codes({ 'a.yaml': WIDE + NARROW, 'b.yaml': scaler })).toEqual([code]);
+  });
+
+  it.each(['Resource', 'External'])('stops both autoscalers with a metric of type %s', (type) => {
+    const scalers = ['mail', 'till'].map((it) =>
+      autoscaler(it, `, metrics: [{type: ${type}}]`, it),
+    );
+    const found = check({ 'a.yaml': WIDE + JOB + NARROW + scalers.join('') });
+    expect(found.map(({ code }) => code)).toEqual(['autoscaler-counts-others']);
+    expect(found[0]!.message).toMatch(/Deployment till .* both stop with AmbiguousSelector/);
   });
 
   it('gets only a remark if the autoscaler is in another namespace', () => {

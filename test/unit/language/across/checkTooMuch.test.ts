@@ -78,34 +78,20 @@ const CART = deployment('cart');
 const SERVED = service('cart') + CART;
 
 describe('a Service that selects more Pods', () => {
-  it('names the Job, the effect and a safe change', () => {
+  it('names the Job and the effect', () => {
     expect(check({ 'a.yaml': SERVED, 'job.yaml': job('sweep') })).toMatchObject([
       {
         code: 'selects-extra-pods',
         message:
-          'This Service also selects the Pods of Job sweep (job.yaml:5). While ready, they get a share of its traffic, which fails unless they listen on port 8080. Add a label to the Pod template of Deployment cart, roll that out, and then add it to this selector.',
+          'This Service also selects the Pods of Job sweep (job.yaml:5). While ready, they get a share of its traffic, which fails unless they listen on port 8080.',
         related: [{ message: 'Labels of Job sweep' }, { message: 'Labels of Deployment cart' }],
       },
     ]);
   });
 
-  it('suggests a lasting label that all its workloads have', () => {
-    const labels = (track: string): string => `${APP}, version: v1, track: ${track}, tier: web`;
-    const workloads = deployment('cart', labels('old')) + deployment('next', labels('new'));
-    expect(message(service('cart') + workloads + job('sweep'))).toMatch(
-      / Add tier=web to this selector\.$/,
-    );
-  });
-
-  it('suggests no label that an overlay changes', () => {
-    const advice = (patched: string): string =>
-      message({
-        'base/a.yaml': service('cart') + deployment('cart', `${APP}, tier: web`) + job('sweep'),
-        'base/kustomization.yaml': 'resources: [a.yaml]',
-        'prod/kustomization.yaml': `resources: [../base]\nlabels: [{pairs: {${patched}: x}, includeSelectors: true}]`,
-      });
-    expect(advice('team')).toContain('Add tier=web');
-    expect(advice('tier')).toContain('Add a label to the Pod template');
+  it('suggests no label, since the running Pods may lack it', () => {
+    const text = service('cart') + deployment('cart', `${APP}, tier: web`) + job('sweep');
+    expect(message(text)).toMatch(/listen on port 8080\.$/);
   });
 
   it('does not promise that Pods without the named port get no traffic', () => {
@@ -200,7 +186,7 @@ describe('a ServiceMonitor with two Services', () => {
       {
         code: 'scraped-twice',
         message:
-          'This ServiceMonitor scrapes port web of the same Pods twice, through Service cart (line 4) and Service peers (line 14). Prometheus stores each series twice, so sums double. Give one Service a label of its own, and add it to this selector.',
+          'This ServiceMonitor scrapes port web of the same Pods twice, through Service cart (line 4) and Service peers (line 14). Prometheus stores each series twice, so sums double.',
         related: [{ message: 'Labels of Service cart' }, { message: 'Labels of Service peers' }],
       },
     ]);

@@ -4,7 +4,7 @@ import { checkFile } from '../../../../server/checks/checkFile';
 import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import { openDocument } from '../../../../server/language/openDocument';
-import { fixed } from '../manifest/support';
+import { check } from './support';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -137,12 +137,8 @@ describe('a monitor that no Prometheus selects', () => {
     expect(await messages(files)).toHaveLength(1);
   });
 
-  it.each([
-    ['  name: a\n', '  labels:\n    release: tower\n  name: a\n'],
-    ['  labels:\n    app: a\n', '  labels:\n    release: tower\n    app: a\n'],
-  ])('gets the label from a quick fix', (before, after) => {
-    const head = `${MAIN}---\napiVersion: monitoring.coreos.com/v1\nkind: PodMonitor\nmetadata:\n`;
-    expect(fixed(head + before, 'no-prometheus')).toBe(head + after);
+  it('has no quick fix', () => {
+    expect(check({ 'a.yaml': MAIN + monitor() }).map(({ fixes }) => fixes)).toEqual([[]]);
   });
 });
 
@@ -168,7 +164,7 @@ describe('a node selector', () => {
     ['workers', 'worker'],
   ])('is reported for "%s" if a Node has "%s"', async (wanted, value) => {
     expect(await messages(node(value) + asks(wanted))).toEqual([
-      `No Node matches, so these Pods cannot run: Node hand has pool="${value}" instead of "${wanted}".`,
+      `No Node matches now, so these Pods cannot run until one does: Node hand has pool="${value}" instead of "${wanted}". Their pool may be scaled to zero.`,
     ]);
   });
 
@@ -203,10 +199,9 @@ describe('a node selector', () => {
     expect(await messages(files)).toEqual([]);
   });
 
-  it('gets the value of the Node from a quick fix', () => {
-    expect(fixed(node('true') + asks(''), 'selects-no-node')).toMatch(
-      /nodeSelector: \{pool: .true.\}/,
-    );
+  it('has no quick fix, since its pool may be scaled to zero', () => {
+    const found = check({ 'a.yaml': node('batchcpu') + asks('batchgpu') });
+    expect(found).toMatchObject([{ code: 'selects-no-node', fixes: [] }]);
   });
 });
 

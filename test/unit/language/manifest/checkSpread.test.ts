@@ -18,7 +18,14 @@ describe('a spread constraint', () => {
     expect(marks(template)).toEqual([['selects-no-pod', 'app: api']]);
   });
 
+  it('says for each release what an empty selector counts', () => {
+    const [[code, , message] = []] = found(pod(spread('{}')));
+    expect(code).toBe('empty-selector');
+    expect(message).toMatch(/1\.37.* counts no Pod.* 1\.38, it counts all Pods/);
+  });
+
   it.each([
+    pod(spread('{}, matchLabelKeys: [app]')),
     pod(spread('{matchLabels: {app: web}}')),
     pod(spread('{matchLabels: {app: api}}'), '{{ .labels }}'),
     pod(spread('{matchLabels: {pod-template-hash: a}}')),
@@ -42,7 +49,7 @@ describe('a missing labelSelector', () => {
       [
         'selects-no-pod',
         'topologyKey',
-        `Add a labelSelector. ${path}.labelSelector: a null labelSelector results in matching no pod`,
+        `The selector is missing. ${path}.labelSelector: a null labelSelector results in matching no pod`,
       ],
     ]);
   });

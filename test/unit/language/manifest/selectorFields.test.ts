@@ -183,7 +183,8 @@ describe('the rows of the table', () => {
   it('define what an empty selector means wherever one is reported', () => {
     for (const row of all.flatMap(({ rules }) => rules)) {
       if (row.options.kindInError !== undefined) expect(row.emptyMeaning).toBe('refused');
-      if (row.options.isSurprising === true) expect(['all', 'none']).toContain(row.emptyMeaning);
+      if (row.options.isSurprising === true)
+        expect(['all', 'none', 'spread']).toContain(row.emptyMeaning);
     }
   });
 
