@@ -5,7 +5,7 @@ import { ruleMarkdown } from '../../server/language/ruleTexts';
 
 /** The unchanged lines that start an object: its kind, its name and namespace, and `spec:`. */
 const HEAD =
-  /^ kind: (\w+)\n(?: metadata: \{name: ([^,}]+|"[^"]+")(?:, namespace: (\w+))?\}\n)? spec:\n((?:[-+ ] {2}.*(?:\n|$))+)/gm;
+  /^ kind: (\w+)\n(?: metadata: \{name: ([^,}]+|"[^"]+")(?:, namespace: (\w+))?\}\n)? spec:\n((?:[-+! ] {2}.*(?:\n|$))+)/gm;
 
 /** An unchanged object that has only a name, labels and at most one line of `spec`. */
 const LABELLED =

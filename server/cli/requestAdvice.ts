@@ -70,7 +70,7 @@ function selectorWarnings(name: SelectorName, text: string, resource: string): s
   return check(name, text, resource)
     .filter(({ code }) => DIAGNOSTICS[code].severity === 'warning')
     .slice(0, MAX_WARNINGS)
-    .map((found) => withFix(shownMessage(found, text), found, name, text));
+    .map((found) => shownMessage(found, text));
 }
 
 function tokenWarnings(token: string): string[] {

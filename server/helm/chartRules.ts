@@ -1,6 +1,6 @@
 /** The mistakes that only a chart can make. Spans are in the rendered text. */
 import { diagnostic, type Diagnostic } from '../language/diagnostics';
-import { CHANGE_SELECTOR } from '../language/manifest/changeSelector';
+import { ADVICE } from '../language/advice';
 import type { ObjectSummary } from '../language/manifest/summary';
 import type { SelectorInfo } from '../language/model';
 import { RELEASE } from './model';
@@ -34,8 +34,8 @@ export function checkChartRules(
     output.probes.some((at) => output.parents(at).includes(line))
   ) {
     const message = isWorkload
-      ? `Keep podLabels out of this selector: when a user changes them, the API server refuses the upgrade. Add them only to the Pod template. ${CHANGE_SELECTOR}`
-      : 'Keep podLabels out of this selector: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
+      ? `This selector includes podLabels: when a user changes them, the API server refuses the upgrade. ${ADVICE.changeSelector}`
+      : 'This selector includes podLabels: when a user changes them, the Service drops all old Pods at once, whether or not the new ones are ready.';
     found.push(diagnostic('pod-labels-in-selector', message, anchor));
   }
   const hasRelease = (text: string | undefined): boolean => text?.includes(RELEASE.name) === true;
@@ -49,8 +49,8 @@ export function checkChartRules(
     selected.length > 0 &&
     selected.every(({ object }) => hasRelease(object.name));
   if (effect !== undefined && isShared && arePerRelease) {
-    const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}. Add app.kubernetes.io/instance: {{ .Release.Name }} to the labels that it selects, roll that out, and then add it here.`;
-    const advice = isWorkload ? `${message} ${CHANGE_SELECTOR}` : message;
+    const message = `This selector lacks the release, although the names have it. With two releases in one namespace, this ${kind} ${effect}.`;
+    const advice = isWorkload ? `${message} ${ADVICE.changeSelector}` : message;
     found.push(diagnostic('selector-lacks-release', advice, anchor));
   }
   return found;

@@ -23,7 +23,7 @@ import { Origins } from './origins';
 import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
 import { ChartFiles, type Part } from './readChart';
 import { isNeeded, Renderer } from './renderer';
-import { withSafeAdvice } from './safeAdvice';
+import { withWrittenNumber } from './writtenNumber';
 import {
   GuardReader,
   hasMadeUpFields,
@@ -309,16 +309,12 @@ class ChartCheck {
         .map((name) => this.chart.text(name)),
       ...(this.request.values ?? []).map(({ text }) => text),
     ];
-    for (const [output, analysis] of analyses)
-      analyses.set(
-        output,
-        withSafeAdvice(
-          analysis,
-          output,
-          { templates: this.templates, unprinted, values },
-          this.request.release?.name,
-        ),
+    for (const [output, analysis] of analyses) {
+      const diagnostics = analysis.diagnostics.map((each) =>
+        withWrittenNumber(each, output, this.templates, values),
       );
+      analyses.set(output, { ...analysis, diagnostics });
+    }
     const leftOut = this.templates.filter(({ name }) => this.renderer.leftOut.has(name));
     const checker = new RenderChecker({
       chart: this.request.chart,

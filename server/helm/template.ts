@@ -69,9 +69,9 @@ export function mayHold({ keys }: Template, target: Target): boolean {
 export const isRelevant = (template: Template): boolean =>
   template.keys.some(isSelectorKey) || mayHold(template, 'pods') || mayHold(template, 'services');
 
-export const MAX_CALL_DEPTH = 5;
+const MAX_CALL_DEPTH = 5;
 
-export const calleeOf = (code: string): string =>
+const calleeOf = (code: string): string =>
   /^(?:include|template)\s+"([^"]+)"/.exec(code)?.[1] ?? '';
 
 /** The helpers that write an object with a selector, themselves or through others. */

@@ -12,7 +12,7 @@ const DIGEST = `sha256:${'0'.repeat(64)}`;
 /** How far before its value a label's key is looked for, in characters. */
 const MAX_KEY_DISTANCE = 1000;
 const IMAGE_TAG = /\.Values\.((?:\w+\.){0,9}\w{0,20}[iI]mage\.?[tT]ag)\b/;
-const RENAMED = `This selector matches nothing once ${RENAME.path} is set, since only one side follows that value. Write the name here exactly as the selected labels do, and leave those as they are.`;
+const RENAMED = `This selector matches nothing once ${RENAME.path} is set, since only one side follows that value.`;
 
 /** Only the values that may break this chart: a render takes time. */
 export function valueProbes(

@@ -65,7 +65,7 @@ const RULES: readonly Rule[] = [
     (name) => `${quoted(name)} is not an operator here.`,
   ],
   [/\]: (.*) is invalid, a valid label must/, labelValueSentence],
-  [/deprecated since v[\d.]+; use "([^"]+)" instead$/, (key) => `Use ${key}.`],
+  [/deprecated since v[\d.]+; use "[^"]+" instead$/, () => 'The API server warns of this label.'],
   [/Required value: must be specified single value/, () => 'Give exactly one value for Gt and Lt.'],
   [new RegExp(`^(?:.*: )?strconv\\.Parse\\w+: parsing ${VALUE}`), notANumber],
   [/, the value must be an integer$/, () => '">" and "<" compare only with whole numbers.'],

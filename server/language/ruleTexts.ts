@@ -1,11 +1,12 @@
 /** What goes wrong for each rule, with an example: for the manual, `lint --explain` and SARIF. */
+import { ADVICE } from './advice';
 import { DIAGNOSTICS, type DiagnosticCode } from './rules';
 
 export interface RuleText {
   readonly effect: string;
   /**
-   * A diff from the wrong text to the right one. A line `# NAME` starts another file, or the objects
-   * of the cluster. Objects lack their `apiVersion`. Tests check both sides.
+   * A diff from the wrong text to the right one, or only the wrong text with a `!`. A line `# NAME` starts
+   * another file, or the objects of the cluster. Objects lack their `apiVersion`. Tests check each side.
    */
   readonly example?: string;
 }
@@ -25,6 +26,11 @@ const change = (wrong: string, right: string): string => `-${wrong}\n+${right}`;
 
 const selector = (wrong: string, right: string): string =>
   change(`  selector: ${wrong}`, `  selector: ${right}`);
+
+/** The line that causes the finding, where a repair would be untested advice: see `ADVICE`. */
+const marked = (line: string): string => `!${line}`;
+
+const markedSelector = (text: string): string => marked(`  selector: ${text}`);
 
 const expression = (wrong: string, right: string): string =>
   lines(BUDGET, selector(`{matchExpressions: [${wrong}]}`, `{matchExpressions: [${right}]}`));
@@ -48,11 +54,11 @@ const deployment = (name: string, labels: string, container?: string): string =>
 const job = (labels: string): string => lines(head('Job', 'seed'), ` ${template(labels)}`);
 
 const WEB = 'app: shop, part: web';
-const NARROWED = selector('{app: shop}', `{${WEB}}`);
-const NARROWED_LABELS = selector('{matchLabels: {app: shop}}', `{matchLabels: {${WEB}}}`);
+const TOO_WIDE = markedSelector('{app: shop}');
+const TOO_WIDE_LABELS = markedSelector('{matchLabels: {app: shop}}');
 const OVERLAPPING = lines(
   head('Deployment', 'web'),
-  NARROWED_LABELS,
+  TOO_WIDE_LABELS,
   ` ${template(WEB)}`,
   NEXT,
   deployment('mail', 'app: shop, part: mail'),
@@ -105,7 +111,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'read-as-other': {
     effect: 'The cluster gets another label than the one that you wrote.',
-    example: lines(SERVICE, selector('{on: web}', '{"on": web}')),
+    example: lines(SERVICE, markedSelector('{on: web}')),
   },
   'unsupported-field': {
     effect: BAD_REQUEST,
@@ -138,11 +144,10 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'immutable-selector': {
-    effect:
-      'The apply or upgrade fails. If the selector must change, follow "Change a selector" in the manual.',
+    effect: `The apply or upgrade fails. ${ADVICE.changeSelector}`,
     example: lines(
       head('Deployment', 'web'),
-      selector(`{matchLabels: {${WEB}}}`, '{matchLabels: {app: shop}}'),
+      markedSelector(`{matchLabels: {${WEB}}}`),
       ` ${template(WEB)}`,
       STORED,
       deployment('web', 'app: shop'),
@@ -150,11 +155,11 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'breaks-selector': {
     effect:
-      'After the rollout, a Service has no endpoints, or a budget, policy or monitor covers nothing.',
+      'A Service loses endpoints, or a budget, policy or monitor no longer covers those Pods.',
     example: lines(
       head('Deployment', 'web'),
       '   selector: {matchLabels: {app: shop}}',
-      change(template('app: shop, part: ui'), template(WEB)),
+      marked(template('app: shop, part: ui')),
       STORED,
       deployment('web', WEB),
       NEXT,
@@ -180,7 +185,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'empty-selector': {
     effect: 'An empty selector means all Pods in a budget, and none in a Service.',
-    example: lines(BUDGET, selector('{}', '{matchLabels: {app: web}}')),
+    example: lines(BUDGET, markedSelector('{}')),
   },
   'selects-nothing': {
     effect:
@@ -193,13 +198,14 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   'selects-no-pod': {
     effect:
       'A Service has no endpoints. A budget, monitor, policy or scheduling rule does not apply.',
-    example: lines(SERVICE, selector('{app: shop}', '{app: web}'), NEXT, POD),
+    example: lines(SERVICE, markedSelector('{app: shop}'), NEXT, POD),
   },
   'selects-no-node': {
-    effect: 'The Pods stay Pending, and a DaemonSet makes none.',
+    effect:
+      'The Pods stay Pending, and a DaemonSet makes none, unless the pool is only scaled to zero.',
     example: lines(
       head('Pod', 'web'),
-      change('  nodeSelector: {edge: ""}', '  nodeSelector: {edge: "true"}'),
+      marked('  nodeSelector: {edge: ""}'),
       STORED,
       ' kind: Node\n metadata: {name: a, labels: {edge: "true"}}',
     ),
@@ -208,7 +214,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     effect: 'Prometheus has no such target or rule, and reports no error.',
     example: lines(
       ' kind: PrometheusRule',
-      change('metadata: {name: web}', 'metadata: {name: web, labels: {release: main}}'),
+      marked('metadata: {name: web}'),
       STORED,
       head('Prometheus', 'main'),
       '   ruleSelector: {matchLabels: {release: main}}',
@@ -219,7 +225,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       "No metrics are collected. A ServiceMonitor reads a Service's labels, not its selector.",
     example: lines(
       head('ServiceMonitor', 'web'),
-      selector('{matchLabels: {app: shop}}', '{matchLabels: {app: web}}'),
+      markedSelector('{matchLabels: {app: shop}}'),
       NEXT,
       ' kind: Service\n metadata: {name: web, labels: {app: web}}',
     ),
@@ -242,18 +248,16 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       '   selector: {matchLabels: {app: web}}',
       NEXT,
       head('PodDisruptionBudget', 'others'),
-      selector(
-        '{matchExpressions: [{key: app, operator: Exists}]}',
-        '{matchExpressions: [{key: app, operator: NotIn, values: [web]}]}',
-      ),
+      markedSelector('{matchExpressions: [{key: app, operator: Exists}]}'),
     ),
   },
   'budget-selects-job': {
-    effect: 'While such a Pod exists, the budget allows no disruption, so a drain hangs.',
+    effect:
+      'With a percentage or maxUnavailable, the budget allows no disruption, so a drain hangs. With a number for minAvailable, those Pods count as available, so a drain may evict too many replicas.',
     example: lines(
       head('PodDisruptionBudget', 'web'),
       '   maxUnavailable: 1',
-      NARROWED_LABELS,
+      TOO_WIDE_LABELS,
       NEXT,
       deployment('web', WEB),
       NEXT,
@@ -264,7 +268,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     effect: 'Its clients reach the wrong program.',
     example: lines(
       SERVICE,
-      selector('{app: mail}', '{app: web}'),
+      markedSelector('{app: mail}'),
       NEXT,
       POD,
       NEXT,
@@ -279,7 +283,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(
       SERVICE,
       '   ports: [port: 80]',
-      NARROWED,
+      TOO_WIDE,
       NEXT,
       deployment('web', WEB),
       NEXT,
@@ -291,7 +295,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(
       SERVICE,
       '   clusterIP: None\n   ports: [port: 80]',
-      NARROWED,
+      TOO_WIDE,
       NEXT,
       deployment('web', WEB),
       NEXT,
@@ -303,7 +307,8 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: OVERLAPPING,
   },
   'autoscaler-counts-others': {
-    effect: "The autoscaler averages the other workload's Pods too, and scales by the wrong load.",
+    effect:
+      "The autoscaler averages the other workload's Pods too, and scales by the wrong load. If both workloads have an autoscaler, neither scales (AmbiguousSelector).",
     example: lines(
       OVERLAPPING,
       NEXT,
@@ -317,10 +322,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       POLICY,
       '   ingress:\n   - from:',
       `     - namespaceSelector: {matchLabels: {${BY_NAME}: edge}}`,
-      change(
-        '    - podSelector: {matchLabels: {app: proxy}}',
-        '      podSelector: {matchLabels: {app: proxy}}',
-      ),
+      marked('    - podSelector: {matchLabels: {app: proxy}}'),
       NEXT,
       ' kind: Pod\n metadata: {name: web, namespace: shop, labels: {app: web}}',
     ),
@@ -340,7 +342,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(
       head('ServiceMonitor', 'web'),
       '   endpoints: [port: http]',
-      selector('{matchLabels: {app: web}}', '{matchLabels: {app: web, scrape: "yes"}}'),
+      markedSelector('{matchLabels: {app: web}}'),
       ...['name: a, labels: {app: web, scrape: "yes"}', 'name: b, labels: {app: web}'].map(
         (metadata) =>
           `${NEXT}\n kind: Service\n metadata: {${metadata}}\n spec: {selector: {app: web}, ports: [{name: http, port: 80}]}`,
@@ -350,13 +352,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   'scaffold-selector': {
     effect:
       'Many operators have this label, so another one in the namespace gets a share of the traffic.',
-    example: lines(
-      SERVICE,
-      selector(
-        '{control-plane: controller-manager}',
-        '{control-plane: controller-manager, app: web}',
-      ),
-    ),
+    example: lines(SERVICE, markedSelector('{control-plane: controller-manager}')),
   },
   'version-in-claim': {
     effect: 'The claim templates cannot change, so the next upgrade fails.',
@@ -364,16 +360,13 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       head('StatefulSet', 'db'),
       '   selector: {matchLabels: {app: db}}',
       ` ${template('app: db')}`,
-      change(
-        '  volumeClaimTemplates: [metadata: {labels: {helm.sh/chart: db-1.2.0}}]',
-        '  volumeClaimTemplates: [metadata: {labels: {app: db}}]',
-      ),
+      marked('  volumeClaimTemplates: [metadata: {labels: {helm.sh/chart: db-1.2.0}}]'),
     ),
   },
   'version-in-selector': {
     effect:
       "A workload's next upgrade fails. A Service drops all old Pods at once, before new ones are ready.",
-    example: lines(SERVICE, selector('{app: web, helm.sh/chart: web-1.2.0}', '{app: web}')),
+    example: lines(SERVICE, markedSelector('{app: web, helm.sh/chart: web-1.2.0}')),
   },
   'pod-labels-in-selector': {
     effect:
@@ -382,7 +375,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       TEMPLATE,
       SERVICE,
       '   selector:\n     app: web',
-      '-    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}',
+      '!    {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}',
     ),
   },
   'selector-lacks-release': {
@@ -390,7 +383,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(
       TEMPLATE,
       head('Service', '"{{ .Release.Name }}"'),
-      selector('{app: web}', '{app: web, release: "{{ .Release.Name }}"}'),
+      markedSelector('{app: web}'),
       NEXT,
       ' kind: Pod\n metadata: {name: "{{ .Release.Name }}", labels: {app: web, release: "{{ .Release.Name }}"}}',
     ),
@@ -410,7 +403,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     effect: 'Without that value, the selector lacks the label or matches nothing.',
     example: lines(
       ' # values.yaml',
-      change('team:', 'team: shop'),
+      marked('team:'),
       TEMPLATE,
       SERVICE,
       '   selector:\n     app: web\n     team: {{ .Values.team }}',
@@ -422,7 +415,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
       ' # values.yaml\n nameOverride: ""',
       TEMPLATE,
       SERVICE,
-      selector('{app: web}', `{app: ${CHART_NAME}}`),
+      markedSelector('{app: web}'),
       NEXT,
       ` kind: Pod\n metadata: {name: web, labels: {app: ${CHART_NAME}}}`,
     ),
@@ -442,7 +435,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   'namespace-name-label': {
     effect:
       'No namespace has the label name unless somebody adds it, so the selector matches nothing.',
-    example: lines(POLICY, change(peer('name: ingress'), peer(`${BY_NAME}: ingress`))),
+    example: lines(POLICY, marked(peer('name: ingress'))),
   },
   'no-effect': {
     effect:
@@ -463,13 +456,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   deprecated: {
     effect: 'It may stop working in a later release of Kubernetes.',
-    example: lines(
-      head('Pod', 'web'),
-      change(
-        '  nodeSelector: {beta.kubernetes.io/os: linux}',
-        '  nodeSelector: {kubernetes.io/os: linux}',
-      ),
-    ),
+    example: lines(head('Pod', 'web'), marked('  nodeSelector: {beta.kubernetes.io/os: linux}')),
   },
   'common-labels': {
     effect:
@@ -480,7 +467,8 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'not-checked': {
-    effect: 'A mistake there would go unnoticed. The finding says why, and what to do.',
+    effect:
+      'A mistake there would go unnoticed. The finding says why, and what to do. It is a warning for an object whose kind could not be read from the cluster.',
   },
   'project-file': { effect: 'lint ends with exit code 2. VS Code uses the rest of the file.' },
   'more-findings': { effect: 'Fix the findings that are shown, and check again.' },

@@ -61,12 +61,13 @@ export const DIAGNOSTICS = {
   },
   'immutable-selector': {
     severity: 'error',
-    about: 'a selector that differs from that of the stored workload, and cannot change',
+    about: 'a change that the server refuses: a selector, or labels of a claim template or a Job',
     needs: 'cluster',
   },
   'breaks-selector': {
     severity: 'warning',
-    about: 'a changed label that leaves a selector of the cluster without any match',
+    about:
+      'a change that takes a workload, or all running Pods, away from a selector of the cluster',
     needs: 'cluster',
   },
   'probably-invalid': {
@@ -111,7 +112,7 @@ export const DIAGNOSTICS = {
     explainsNoMatch: true,
   },
   'selects-no-node': {
-    severity: 'warning',
+    severity: 'information',
     about: 'a node selector that misses the Nodes by a typo, or by "" against "true"',
     needs: 'cluster',
     explainsNoMatch: true,
@@ -142,8 +143,7 @@ export const DIAGNOSTICS = {
   },
   'budget-selects-job': {
     severity: 'warning',
-    about:
-      'a PodDisruptionBudget with a percentage or maxUnavailable that also selects the Pods of a Job, CronJob or DaemonSet',
+    about: 'a PodDisruptionBudget that also selects the Pods of a Job, CronJob or DaemonSet',
     needs: 'files',
   },
   'selects-other-workload': {

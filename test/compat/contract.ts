@@ -285,7 +285,7 @@ export const findings = {
   syntax: 'error',
   'probably-misspelled': 'warning',
   'selects-no-pod': 'warning',
-  'selects-no-node': 'warning',
+  'selects-no-node': 'information',
   'no-prometheus': 'warning',
   'selects-no-service': 'warning',
   'selects-no-namespace': 'warning',

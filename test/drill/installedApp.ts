@@ -12,6 +12,9 @@ import { listItems, NODES, type LiveCluster, type Pod } from './liveCluster';
 /** As many as a DaemonSet has. */
 export const REPLICAS = NODES.length;
 
+/** The Pods that the budget is meant to keep. */
+const MIN_AVAILABLE = REPLICAS - 1;
+
 const TIMEOUT_SECONDS = 300;
 
 /** Repeats a check until it passes. `expect.poll()` does not work in concurrent tests. */
@@ -23,11 +26,14 @@ export interface Manifests {
   readonly kind: string;
   readonly selector: readonly string[];
   readonly pods: readonly string[];
+  /** The selector of the Service and of the budget. */
   readonly service: readonly string[];
   /** More text for the workload's selector. */
   readonly expressions?: string;
   /** More text for the workload's `spec`. */
   readonly spec?: string;
+  /** Replaces the budget's `maxUnavailable: 1`. */
+  readonly budget?: string;
   readonly others?: string;
   /** The text of values.yaml. With it, Helm installs the objects. */
   readonly values?: string;
@@ -42,6 +48,18 @@ interface Slice extends Owner {
   readonly endpoints: { conditions: { ready: boolean }; targetRef: { name: string } }[] | null;
 }
 
+type Labels = Readonly<Record<string, string>>;
+
+interface Reconciled {
+  readonly metadata: { generation: number };
+  readonly status: { observedGeneration?: number };
+}
+
+type Budget = Reconciled & {
+  readonly spec: { selector: { matchLabels: Labels } };
+  readonly status: { disruptionsAllowed: number };
+};
+
 const block = (labels: readonly string[]): string =>
   labels.map((each) => `\n        ${each}`).join('');
 
@@ -53,6 +71,15 @@ metadata:
 spec:
   ports: [{ port: 80, targetPort: 8080 }]
   selector:${block(app.service)}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: ${name}
+spec:
+  ${kind === 'DaemonSet' ? `minAvailable: ${MIN_AVAILABLE}` : (app.budget ?? 'maxUnavailable: 1')}
+  selector:
+    matchLabels:${block(app.service)}
 ---
 apiVersion: apps/v1
 kind: ${kind}
@@ -135,8 +162,70 @@ export class InstalledApp {
     await promisify(execFile)(this.helm, [...args, 'shop', this.folder], { env: this.cluster.env });
   }
 
+  /** New Pods become ready only during this call. */
   async rollOut(): Promise<void> {
+    this.cluster.heldNamespaces.delete(this.namespace);
     await this.kubectl('rollout', 'status', this.workload, `--timeout=${TIMEOUT_SECONDS}s`);
+    this.cluster.heldNamespaces.add(this.namespace);
+  }
+
+  /** What the application has lost, once the controllers have seen the last change. */
+  async harm(): Promise<string[]> {
+    let harm: string[] = [];
+    await soon(async () => (harm = await this.currentHarm()));
+    return harm;
+  }
+
+  /** Rejects while a controller is behind. */
+  private async currentHarm(): Promise<string[]> {
+    const workloads = await this.list<Reconciled>(
+      'apis/apps/v1',
+      `${this.manifests.kind.toLowerCase()}s`,
+    );
+    const [service] = await this.list<{ spec: { selector: Labels } }>('api/v1', 'services');
+    const ready = await this.readyPods({});
+    const budget = (await this.list<Budget>('apis/policy/v1', 'poddisruptionbudgets'))[0]!;
+    for (const { metadata, status } of [...workloads, budget])
+      expect(status.observedGeneration).toBe(metadata.generation);
+    const selected = await this.readyPods(service!.spec.selector);
+    const covered = await this.readyPods(budget.spec.selector.matchLabels);
+    const own = ready.filter((name) => name.startsWith('shop-'));
+    const evictable = await Promise.all(own.map((name) => this.mayEvict(name)));
+    const { disruptionsAllowed } = budget.status;
+    expect(this.served).toEqual(selected);
+    expect(disruptionsAllowed).toBeLessThanOrEqual(Math.max(0, covered.length - MIN_AVAILABLE));
+    expect(await this.readyPods({})).toEqual(ready);
+
+    // A dry run uses up nothing, so the budget's status says how many of its Pods could really go.
+    const allowed = own.filter((_, i) => evictable[i]);
+    const uncovered = allowed.filter((name) => !covered.includes(name)).length;
+    const evictions = Math.min(allowed.length, uncovered + disruptionsAllowed);
+    const harm: string[] = [];
+    const keptEnough = this.fewestEndpoints >= MIN_AVAILABLE;
+    if (!keptEnough || own.some((name) => !selected.includes(name))) harm.push('endpoints');
+    if (own.length - evictions < MIN_AVAILABLE) harm.push('protection');
+    return harm;
+  }
+
+  private async readyPods(labels: Labels): Promise<string[]> {
+    const selector = Object.entries(labels).map((label) => label.join('='));
+    const pods = await this.list<Pod>('api/v1', `pods?labelSelector=${selector.join()}`);
+    return pods
+      .filter(({ metadata, status }) => status.phase === 'Running' && !metadata.deletionTimestamp)
+      .map(({ metadata }) => metadata.name)
+      .sort();
+  }
+
+  private async mayEvict(name: string): Promise<boolean> {
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
+    const path = `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction?dryRun=All`;
+    const { status } = await this.cluster.api.send('POST', path, {}, body);
+    expect([201, 429]).toContain(status);
+    return status === 201;
+  }
+
+  private list<T>(group: string, resource: string): Promise<T[]> {
+    return listItems<T>(this.cluster.api, `/${group}/namespaces/${this.namespace}/${resource}`);
   }
 
   /** The messages of `lint` with this code, in the order of the file. */
@@ -148,15 +237,13 @@ export class InstalledApp {
 
   /** The names of the Pods, by whether the workload owns them. Those of `others` are left out. */
   async pods(): Promise<{ owned: string[]; stray: string[] }> {
-    const list = <T>(group: string, resource: string): Promise<T[]> =>
-      listItems<T>(this.cluster.api, `/${group}/namespaces/${this.namespace}/${resource}`);
     const isOwnedBy = (owners: readonly Owner[], { metadata }: Owner): boolean =>
       owners.some((owner) => owner.metadata.uid === metadata.ownerReferences?.[0]?.uid);
     const resource = `${this.manifests.kind.toLowerCase()}s?fieldSelector=metadata.name=shop`;
-    const workloads = await list<Owner>('apis/apps/v1', resource);
-    const sets = await list<Owner>('apis/apps/v1', 'replicasets');
+    const workloads = await this.list<Owner>('apis/apps/v1', resource);
+    const sets = await this.list<Owner>('apis/apps/v1', 'replicasets');
     const owners = [...workloads, ...sets.filter((each) => isOwnedBy(workloads, each))];
-    const all = await list<Pod>('api/v1', 'pods');
+    const all = await this.list<Pod>('api/v1', 'pods');
     const names = (isOwned: boolean): string[] =>
       all
         .filter(

@@ -34,6 +34,8 @@ export interface Pod {
 export interface LiveCluster extends ControlPlane {
   /** For a program that uses kubectl and the context `test`. */
   readonly env: Readonly<Record<'PATH' | 'HOME' | 'KUBECONFIG', string>>;
+  /** New Pods of these namespaces do not start, so they stay unready. */
+  readonly heldNamespaces: Set<string>;
   /** Returns the standard output, and rejects if kubectl fails. */
   kubectl(args: readonly string[], input?: string): Promise<string>;
 }
@@ -76,7 +78,11 @@ function startedStatus({ metadata }: Pod, serial: number): object {
 }
 
 /** A request that loses against a controller is sent again in the next round. */
-async function standInForKubelets(api: ApiClient, signal: AbortSignal): Promise<void> {
+async function standInForKubelets(
+  api: ApiClient,
+  held: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<void> {
   const asPatch = { 'content-type': 'application/strategic-merge-patch+json' };
   let started = 0;
   const serve = async (pod: Pod): Promise<void> => {
@@ -84,7 +90,7 @@ async function standInForKubelets(api: ApiClient, signal: AbortSignal): Promise<
     const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
     if (deletionTimestamp !== undefined) {
       await api.send('DELETE', `${path}?gracePeriodSeconds=0`);
-    } else if (pod.status.phase === 'Pending') {
+    } else if (pod.status.phase === 'Pending' && !held.has(namespace)) {
       const status = startedStatus(pod, started++);
       await api.send('PATCH', `${path}/status`, asPatch, { metadata: { uid }, status });
     }
@@ -106,13 +112,15 @@ export async function startLiveCluster(release = kubernetesRelease): Promise<Liv
     throw error;
   }
   const stopping = new AbortController();
-  const kubelets = standInForKubelets(plane.api, stopping.signal);
+  const heldNamespaces = new Set<string>();
+  const kubelets = standInForKubelets(plane.api, heldNamespaces, stopping.signal);
   const folder = findKubernetes()!;
   const PATH = [folder, process.env['PATH']].join(delimiter);
   const env = { PATH, HOME: plane.dir, KUBECONFIG: plane.address.kubeconfig };
   return {
     ...plane,
     env,
+    heldNamespaces,
     async kubectl(args, input = '') {
       const running = promisify(execFile)(join(folder, 'kubectl'), args, {
         env,

@@ -218,7 +218,7 @@ describeVSCode(
         .locator('.codelens-decoration', { hasText: /Pods in / })
         .first()
         .waitFor();
-      const inService = () => rowsAt(code, 'shpo', 'ArrowLeft Control+.', /Change to shop/);
+      const inService = () => rowsAt(code, 'shpo', 'ArrowLeft Control+.', /Did you mean shop/);
       expect((await inService()).filter((row) => row.includes('Ignore'))).toHaveLength(1);
       await inBothThemes(code, 'service typo', inService);
       await code.page.keyboard.press('Escape');

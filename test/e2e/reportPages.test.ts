@@ -48,7 +48,7 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
       ['Read the cost', 'Pods to scan'],
       ['Read a continue token', 'Starts after'],
       ['Stream a list with RangeStream', 'many chunks'],
-      ['Check your selectors', 'Change to checkout'],
+      ['Check your selectors', 'Did you mean checkout?'],
       ['See the overview of a cluster', 'Who loads it'],
       ['Connect to your own cluster', 'A snapshot'],
       ['Find the culprit in an audit log', 'Answer time'],

@@ -3,13 +3,8 @@ import { expect, it } from 'vitest';
 import { deployment, HELPERS, LABELS, METADATA, type Files } from './charts';
 import { describeHelm, lintHelm, ovenWith } from './support';
 
-const labelled = (more: string, suffix = ''): string =>
-  deployment({ suffix, labels: `${LABELS}\n        ${more}` });
-const when = (condition: string, text: string): string =>
-  `{{- if ${condition} }}\n${text}\n{{- end }}\n`;
-const TIER = '        tier: web';
+const labelled = (more: string): string => deployment({ labels: `${LABELS}\n        ${more}` });
 const CALL = '{{- include "oven.tier" . | nindent 8 }}';
-const WORKER = deployment({ suffix: '-worker' }).replace(/ +ports:.*/, '');
 const helper = (text: string): Files => ({
   'templates/_helpers.tpl': `${HELPERS}{{- define "oven.tier" -}}\n${text}\n{{- end }}`,
 });
@@ -17,43 +12,6 @@ const helper = (text: string): Files => ({
 describeHelm('the advice for a chart', (helm) => {
   const messageFor = async (files: Files): Promise<string | undefined> =>
     (await lintHelm(helm, [ovenWith(files)])).message;
-
-  const narrowing = (pods: string, more: Files = {}) =>
-    messageFor({
-      'values.yaml': 'up: true\ndown: false\ntier: web\nmore: {tier: web}',
-      'templates/deployment.yaml': pods,
-      'templates/worker.yaml': WORKER,
-      ...more,
-    });
-
-  it.each<[string, string, Files?]>([
-    ['in quotes', labelled('tier: "web"')],
-    ['from a helper', labelled(CALL), helper('tier: web')],
-    ['of a workload with a switch', when('.Values.up', labelled('tier: web'))],
-    ['after one with a switch', labelled(when('.Values.up', '        mode: a') + TIER)],
-  ])('proposes a label %s', async (_, pods, more) => {
-    expect(await narrowing(pods, more)).toContain('Add tier=web to this selector.');
-  });
-
-  it.each<[string, string, Files?]>([
-    [
-      'comes with the switch of the other Pods',
-      labelled(when('.Values.down', TIER)),
-      { 'templates/worker.yaml': when('.Values.down', WORKER) },
-    ],
-    ['has a switch that is on by default', labelled(when('.Values.up', TIER))],
-    ['has a switch in a helper', labelled(CALL), helper(when('.Values.up', 'tier: web'))],
-    ['has a switch around its helper', labelled(when('.Values.up', CALL)), helper('tier: web')],
-    ['takes its value from the values', labelled('tier: {{ .Values.tier }}')],
-    ['comes from a map of the values', labelled('{{- toYaml .Values.more | nindent 8 }}')],
-    [
-      'an optional second server lacks',
-      labelled('tier: web'),
-      { 'templates/canary.yaml': when('.Values.down', deployment({ suffix: '-canary' })) },
-    ],
-  ])('proposes no label that %s', async (_, pods, more) => {
-    expect(await narrowing(pods, more)).toContain('Add a label to the Pod template');
-  });
 
   const BUILD = labelled('build: {{ .Values.app.number }}');
 

@@ -138,7 +138,7 @@ describeHelm('lint --helm', (helm) => {
   });
 
   it.each([
-    ['is in the template', 'app: ovne', 8, ['Change to oven']],
+    ['is in the template', 'app: ovne', 8, ['Did you mean oven?']],
     ['comes from an action', 'app: {{ "ovne" }}', 6, []],
   ])(
     'offers a fix only for a word that is in the file: one that %s',
@@ -527,22 +527,6 @@ describeHelm('lint --helm', (helm) => {
     const comment = '  {{- /* etcd-list-ignore selects-no-pod */}}\n  selector:';
     const text = service(WRONG).replace('  selector:', comment);
     expect((await lint({ 'templates/service.yaml': text })).found).toEqual([]);
-  });
-
-  it.each([
-    ['app.kubernetes.io/managed-by: Helm', 'Add a label to the Pod template'],
-    ['zone: a', 'Add a label to the Pod template'],
-    ['tier: web', 'Add tier=web to this selector'],
-  ])('advises %s only if it tells the server from all other Pods', async (label, advice) => {
-    const pods = (more: string, suffix = ''): string =>
-      deployment({ suffix, labels: `${LABELS}\n        ${more}` });
-    const worker = (more: string, suffix: string): string =>
-      pods(more, suffix).replace(/ +ports:.*/, '');
-    const { message } = await lint({
-      'templates/deployment.yaml': pods(label),
-      'templates/workers.yaml': `${worker('zone: b', '-b')}---\n${worker('zone: a', '-a')}`,
-    });
-    expect(message).toContain(advice);
   });
 
   it('keeps the hint for an overlay below a chart', async () => {

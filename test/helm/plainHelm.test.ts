@@ -195,7 +195,7 @@ describeHelm('compared with plain Helm', (helm) => {
   it.each([
     ['size: ""', 'unset-value', 'The label size is empty until you set the value size.'],
     ['# size: large', 'unset-value', 'set the value size.'],
-    ['sise: large', 'read-as-other', 'Write a value'],
+    ['sise: large', 'read-as-other', 'The value is missing'],
   ])('reports an empty label with the values %j as %s', async (values, code, text) => {
     const { found, message } = await lint({
       'values.yaml': values,

@@ -25,23 +25,7 @@ describeHelm('a named release', (helm) => {
       [SERVICE]: service('app: ovne\n        release: {{ .Release.Name }}'),
     });
     const { findings } = await lintHelm(helm, [root, '--release=oven']);
-    expect(findings.map(({ fixes }) => fixes)).toEqual([['Change to oven']]);
-  });
-
-  it('is offered as the label that keeps a Service from a Job', async () => {
-    const job = `apiVersion: batch/v1
-kind: Job
-metadata: { name: clean }
-spec:
-  template:
-    metadata:
-      labels: { app: oven }
-    spec:
-      containers: [{ name: main, image: broom:1 }]
-`;
-    const root = ovenWith({ [SERVICE]: service('app: oven'), 'templates/job.yaml': job });
-    const { findings } = await lintHelm(helm, [root, '--release=web']);
-    expect(findings.map(({ message }) => message).join()).toContain('Add release=web to this');
+    expect(findings.map(({ fixes }) => fixes)).toEqual([['Did you mean oven?']]);
   });
 
   it('is missed in a selector that has its name as plain text', async () => {

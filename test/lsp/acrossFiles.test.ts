@@ -197,7 +197,7 @@ it('points to the near miss, and offers a fix', async () => {
     context,
   });
   expect(actions.map(({ title }) => title)).toEqual([
-    'Change to carts',
+    'Did you mean carts?',
     'Ignore selects-no-pod here',
   ]);
 });
@@ -249,7 +249,7 @@ it("completes and checks the panel's selector from the saved files, without a co
   expect(items[0]?.detail).toMatch(/^Pod cart, .*pod\.yaml$/);
   const typo = query({ labelSelector: 'app=crat' });
   expect(await client.request('etcdList/checkMatches', typo)).toMatchObject([
-    { start: 4, end: 8, fixes: [{ title: 'Change to cart', text: 'app=cart' }] },
+    { start: 4, end: 8, fixes: [{ title: 'Did you mean cart?', text: 'app=cart' }] },
   ]);
 });
 

@@ -100,7 +100,13 @@ describe('a problem in the text', () => {
       'The API server cannot select ',
       'spec.nodeName=a',
     ],
-    ['fieldSelector', 'status.phase=running', 'warning', 'Use Running: ', 'status.phase=Running'],
+    [
+      'fieldSelector',
+      'status.phase=running',
+      'warning',
+      'status.phase is never running',
+      'status.phase=Running',
+    ],
   ])(
     'starts with a plain sentence and offers a fix: %s %s',
     async (field, text, severity, start, fixed) => {
@@ -123,7 +129,7 @@ describe('a selector that matches nothing', () => {
         message: 'No Pod has app=ngnix. Did you mean nginx?',
         start: 4,
         end: 9,
-        fixes: [{ title: 'Change to nginx (6 Pods)', text: 'app=nginx' }],
+        fixes: [{ title: 'Did you mean nginx? (6 Pods)', text: 'app=nginx' }],
       },
     ]);
     const sound = query({ labelSelector: 'app=nginx' });

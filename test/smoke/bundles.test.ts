@@ -87,7 +87,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/kube/resources/pluralKind.ts',
     'server/kube/resources/resources.ts',
     'server/kube/selectors/types.ts',
-    'server/language/manifest/changeSelector.ts',
+    'server/language/advice.ts',
     'server/language/selectors/fieldAdvice.ts',
     'server/reports/audit/log/forms/answer.ts',
     'server/reports/audit/log/forms/auditEvent.ts',

@@ -6,6 +6,7 @@ import { RULE_TEXTS } from '../../server/language/ruleTexts';
 import { runCommand } from '../cli/inProcess';
 import { namespace, startFakeCluster, type KubeJson } from './fakeCluster';
 import { write } from './overlayTrees';
+import { untestedAdvice } from './untestedAdvice';
 
 const API_VERSIONS: readonly [RegExp, string][] = [
   [/^(?:Deployment|StatefulSet)$/, 'apps/v1'],
@@ -26,7 +27,7 @@ export const examples = Object.entries(RULE_TEXTS).flatMap(([code, { example }])
 function filesOf(example: string, side: '-' | '+'): Record<string, string> {
   const files: Record<string, string> = {};
   let name = 'objects.yaml';
-  for (const line of example.split('\n').filter((each) => [' ', side].includes(each[0]!))) {
+  for (const line of example.split('\n').filter((each) => [' ', '!', side].includes(each[0]!))) {
     const kind = /^.kind: (\w+)/.exec(line)?.[1];
     const version = kind && API_VERSIONS.find(([kinds]) => kinds.test(kind))![1];
     if (line.startsWith(' # ')) name = line.slice(3);
@@ -64,6 +65,8 @@ export async function checkExample(
     return (JSON.parse(stdout) as { findings: PlacedDiagnostic[] }).findings;
   };
   const said = ({ code, message }: PlacedDiagnostic) => `${code}: ${message}`;
-  expect((await lint('-')).map(said).join('\n')).toContain(`${code}: `);
-  expect((await lint('+')).map(said)).toEqual([]);
+  const found = await lint('-');
+  expect(found.map(said).join('\n')).toContain(`${code}: `);
+  if (/^!/m.test(example)) expect(found.flatMap(untestedAdvice)).toEqual([]);
+  else expect((await lint('+')).map(said)).toEqual([]);
 }

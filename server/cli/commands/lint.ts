@@ -42,7 +42,10 @@ export async function runLint(
 
 async function explainRule(code: DiagnosticCode, { rows }: Context): Promise<ExitCode> {
   const { example } = RULE_TEXTS[code];
-  const diff = example === undefined ? [] : ['The wrong line (-) and the right one (+):', example];
+  const legend = /^!/m.test(example ?? '')
+    ? 'The line that causes it (!):'
+    : 'The wrong line (-) and the right one (+):';
+  const diff = example === undefined ? [] : [legend, example];
   await rows.write(`${[code, describeRule(code), ...diff].join('\n\n')}\n`);
   return ExitCode.done;
 }

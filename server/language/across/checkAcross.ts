@@ -18,7 +18,6 @@ import { checkPatchTargets, patchableObjects } from './patchTargets';
 import { checkOuterPeer, checkSeparatePeers } from './policies';
 import { storedName, titleOf } from './places';
 import { picksVersion } from './picksVersion';
-import { replaceFix } from '../selectors/typos';
 import { isKustomization } from '../manifest/kubeObject';
 import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL } from '../manifest/roles';
 import { Distance, isMet, mayBeMet, Search, some, take, unlessTooMany } from './search';
@@ -95,7 +94,7 @@ function checkFile(search: Search): Diagnostic[] {
     const reported = new Set<number>();
     for (const selection of selections) {
       if (isPatch && selection.purpose !== 'namespaceName') continue;
-      // The warning about a peer says more than the advice about its label `name`.
+      // The warning about a peer says more than the remark about its label `name`.
       if (reported.has(selection.anchor.start)) continue;
       const check = (): Diagnostic[] => checkOne(search, owner, selection);
       const checked = found.length < MAX_FOUND ? unlessTooMany(check) : undefined;
@@ -156,10 +155,9 @@ function checkNamespaceName(
   };
   const missing = requirement.values.find((value) => !mayHaveLabel(value));
   if (missing === undefined) return [];
-  const message = `Use ${NAMESPACE_NAME_LABEL}, which every namespace has. A namespace has no label name unless somebody adds it, and no Namespace here has name=${missing}.`;
-  const fixes = replaceFix(requirement.keyLocation, NAMESPACE_NAME_LABEL);
+  const message = `A namespace has no label name unless somebody adds it, and no Namespace here has name=${missing}. Kubernetes sets only ${NAMESPACE_NAME_LABEL}.`;
   const span = requirement.keyLocation?.span ?? anchor;
-  return [{ ...diagnostic('namespace-name-label', message, span, fixes), anchor }];
+  return [{ ...diagnostic('namespace-name-label', message, span), anchor }];
 }
 
 /** Results of "Go to definition". */

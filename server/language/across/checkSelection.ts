@@ -2,7 +2,7 @@
 import { labelSelectorOf, type Span } from '../../kube/selectors';
 import { diagnostic, type CodeAction, type Diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
-import { findTypo, misspelledLabel, replaceFix } from '../selectors/typos';
+import { findTypo, misspelledLabel } from '../selectors/typos';
 import {
   findNearMiss,
   isInSelectorOf,
@@ -14,8 +14,8 @@ import {
 import { nameStem, type IndexedObject } from './objectIndex';
 import { describeEffect, mayLabelNamespace } from './policies';
 import { describeEntry, forAnyRelease, relatedTo } from './places';
-import { CONTROLLER_LABEL, NAMESPACE_NAME_LABEL, templatePath } from '../manifest/roles';
-import { Distance, isMet, isSameObject, mayBeMet, some, take, type Search } from './search';
+import { CONTROLLER_LABEL, templatePath } from '../manifest/roles';
+import { Distance, isSameObject, mayBeMet, some, take, type Search } from './search';
 import {
   isLostLabel,
   TARGETS,
@@ -150,6 +150,7 @@ function maySelectSomething(
   return (
     isExplained ||
     search.matchesStoredPod(selection) ||
+    search.matchesEntry(query) ||
     some(search.matches(query, Distance.folder), counts) ||
     take(search.matches(query, Distance.kustomization), MAX_COPIES).some(counts) ||
     (!isOnlyTypos(miss) && some(search.uncertainMatches(query), counts)) ||
@@ -232,7 +233,7 @@ function report(
   // Of several differences, only a typo is known to be the wrong one.
   const marked =
     failing.length === 1 ? first : failing.find((each) => findTypo(each, entry.object));
-  const fixes = marked ? labelFixes(marked, selection, miss) : [];
+  const fixes = marked ? spellingFixes(marked, selection, miss) : [];
   const related = [relatedTo(entry)];
   const wrong = marked && wrongWord(marked, entry.object);
   if (entry === owner) {
@@ -295,22 +296,13 @@ function difference({ entry: { object }, failing }: NearMiss): string {
   return parts.join(', and ') + (more > 0 ? `, and differs in ${more} more` : '');
 }
 
-/** Only where one change of a key or value makes the requirement match. */
-function labelFixes(
+function spellingFixes(
   requirement: SelectorRequirement,
   { requirements }: ObjectSelection,
   { entry: { object }, likeness }: NearMiss,
-): CodeAction[] {
-  const { key, values, keyLocation, valueLocations } = requirement;
+): readonly CodeAction[] {
   if (likeness > Likeness.spelling || isLostLabel(requirement, object)) return [];
-  const value = object.labels.get(key);
-  if (value !== undefined) {
-    if (values.length !== 1) return [...(findTypo(requirement, object)?.fixes ?? [])];
-    const isFixed = isMet({ ...requirement, values: [value] }, object);
-    return isFixed ? replaceFix(valueLocations?.[0], value) : [];
-  }
-  const isNamed = values.includes(object.labels.get(NAMESPACE_NAME_LABEL) ?? '\n');
-  const [other] = isNamed ? [NAMESPACE_NAME_LABEL] : (misspelledLabel(requirement, object) ?? []);
-  const isUsed = requirements.some((each) => each.key === other);
-  return other === undefined || isUsed ? [] : replaceFix(keyLocation, other);
+  const typo = findTypo(requirement, object);
+  const isUsed = typo?.part === 'key' && requirements.some(({ key }) => key === typo.meant);
+  return typo === undefined || isUsed ? [] : typo.fixes;
 }

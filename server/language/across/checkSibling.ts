@@ -43,7 +43,7 @@ export function checkSibling(
     );
     if (!hasOwn || IN_FRONT.test(ownName(selected) ?? '')) continue;
     if (!runSideBySide(search, [service, missed, selected], selection)) continue;
-    const message = `This Service misses ${describeEntry(missed, service.path)}. It sends its traffic to ${describeEntry(selected, service.path)}, which has a Service of its own. Unless that is meant, select the labels of the first.`;
+    const message = `This Service misses ${describeEntry(missed, service.path)}. It sends its traffic to ${describeEntry(selected, service.path)}, which has a Service of its own.`;
     const related = [relatedTo(missed), relatedTo(selected)];
     return [{ ...diagnostic('selects-other-workload', message, anchor), related }];
   }

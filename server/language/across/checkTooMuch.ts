@@ -6,12 +6,7 @@
  */
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { isJob } from '../manifest/roles';
-import {
-  wantedValues,
-  type ObjectSelection,
-  type ObjectSummary,
-  type Port,
-} from '../manifest/summary';
+import { wantedValues, type ObjectSelection, type Port } from '../manifest/summary';
 import { canonicalRequirement } from '../selectors/contradictions';
 import { runSideBySide } from './appliedTogether';
 import type { IndexedObject } from './objectIndex';
@@ -26,11 +21,6 @@ import {
 } from './search';
 
 const MAX_MATCHES = 20;
-
-export interface ChartObject extends ObjectSummary {
-  /** The keys of the labels that a Service can select whatever the chart's values are. */
-  readonly steadyKeys?: readonly string[];
-}
 
 /** The nearest objects that match whatever templates and controllers add. A bare Pod is often a test. */
 function certainMatches(search: Search, selection: ObjectSelection): IndexedObject[] {

@@ -2,6 +2,7 @@
 import { cellText } from '../../common/text/escape';
 import { labelSelectorOf } from '../../kube/selectors';
 import { contains } from '../../common/sourceText/span';
+import { ADVICE } from '../advice';
 import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../diagnostics';
 import { ruleOf } from '../rules';
 import { CONTROLLER_LABEL } from '../manifest/roles';
@@ -13,7 +14,7 @@ import {
   type Target,
 } from '../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../model';
-import { findTypo, isSlip } from '../selectors/typos';
+import { findTypo } from '../selectors/typos';
 import type { IndexedPath } from './checkAcross';
 import type { IndexedObject } from './objectIndex';
 import { relatedTo } from './places';
@@ -112,6 +113,7 @@ function hasMatch(search: Search, target: Target, requirement: SelectorRequireme
   const query = { target, namespace: undefined, requirements: [requirement] };
   if (some(search.matches(query, Distance.far))) return true;
   if (some(search.labelledMatches(query, requirement.key))) return true;
+  if (search.matchesEntry({ ...query, selectsEntries: target === 'pods' })) return true;
   // Searches skip patches, but a patch may select by a label that it adds itself.
   if (!index.overlays.isPatch(path)) return false;
   const own = index.get(target, 'file', path);
@@ -138,10 +140,13 @@ function typoIn(
       if (isLostLabel(requirement, entry.object)) return undefined;
       if (search.mayBePatched(requirement, entry, entry, typo.part === 'value')) return undefined;
       search.count(SPELLING_COST * costOf(selector.requirements));
-      const isOtherKey = typo.part === 'key' && !isSlip(requirement.key, typo.meant);
-      if (isOtherKey && (mayBeTemplated || !lacksOnly(requirement, selector, entry))) continue;
+      if (!typo.isSpelling && (mayBeTemplated || !lacksOnly(requirement, selector, entry)))
+        continue;
       const label = cellText(labelSelectorOf([requirement]).toString());
-      const message = `No ${TARGETS[target].kind} in the workspace matches ${label}. Did you mean ${typo.meant}?`;
+      const near = typo.isSpelling
+        ? ADVICE.spelling(typo.meant)
+        : `One has that value under ${typo.meant}.`;
+      const message = `No ${TARGETS[target].kind} in the workspace matches ${label}. ${near}`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
       return { ...found, related: [relatedTo(entry)] };
     }

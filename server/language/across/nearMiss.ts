@@ -31,6 +31,7 @@ export function findNearMiss(
 ): NearMiss | undefined {
   const misses = [...candidates(search, owner, selection)].flatMap((written) => {
     if (written.object.role !== selection.target || written.object.isFragment) return [];
+    if (!search.mayWatch(selection, written)) return [];
     const built = search.withAddedLabels(written, selection.requirements);
     const isStillMissed = selection.requirements.some((each) => !mayBeMet(each, built));
     const entry = isStillMissed ? { ...written, object: built } : written;

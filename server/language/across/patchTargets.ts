@@ -51,7 +51,7 @@ export function checkPatchTargets(search: Search): Diagnostic[] {
       const typo = entry && findTypo(wanted, entry.object);
       if (!entry || !typo || objects.some(({ object }) => mayBeMet(wanted, object))) return [];
       if (search.mayBePatched(wanted, entry, entry, true)) return [];
-      const message = `This target selects nothing with ${labelSelectorOf([wanted]).toString()}. Did you mean ${typo.meant}, as in ${describeEntry(entry, path)}?`;
+      const message = `This target selects nothing with ${labelSelectorOf([wanted]).toString()}: ${describeEntry(entry, path)} has the ${typo.part} ${typo.meant}.`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
       return [{ ...found, related: [relatedTo(entry)] }];
     });

@@ -21,7 +21,7 @@ import {
   type LabelRules,
   type LabelEntry,
 } from './checkLabels';
-import { CHANGE_SELECTOR } from './changeSelector';
+import { ADVICE } from '../advice';
 import { checkEmptyValues } from './checkEmptyValues';
 import { ciliumSelector } from './ciliumSelector';
 import { checkIndentation } from './checkIndentation';
@@ -383,7 +383,7 @@ export class FieldChecker {
       for (const { span } of findDuplicates(requirements)) {
         const edit = removeListItem(this.tree.text, span);
         const fixes = optionalFix('Remove', edit && [edit]);
-        const message = isImmutable ? `${DUPLICATE} ${CHANGE_SELECTOR}` : DUPLICATE;
+        const message = isImmutable ? `${DUPLICATE} ${ADVICE.changeSelector}` : DUPLICATE;
         collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
       }
     }

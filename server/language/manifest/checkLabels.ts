@@ -16,7 +16,6 @@ import { checkType } from './checkType';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { reportRepeatedKey } from './repeatedKeys';
 import {
-  emptyValueFix,
   keyFixes,
   quoteFix,
   readAsText,
@@ -140,7 +139,7 @@ function reportBareKey(
   if (!isMissingColon || isBesideTemplate || !isMap(node) || node.flow !== true) return;
   if (hasPlaceholder(String(key.value))) return;
   const message =
-    'Write "key: value", with a space: this is a key without a value, which kubectl apply drops.';
+    'Without a colon and a space, this is a key without a value, which kubectl apply drops.';
   collector?.add(keySpan, 'read-as-other', message);
 }
 
@@ -175,8 +174,7 @@ class LabelParser {
       return undefined;
     const written = typeof key.value === 'string' ? key.value : '';
     if (text !== written) {
-      const fixes = quoteFix(this.tree, key);
-      this.addDiagnostic(keySpan, 'read-as-other', readAsText(written, text), fixes);
+      this.addDiagnostic(keySpan, 'read-as-other', readAsText(written, text));
     }
     const errors = labelKeyErrors(this.rules.isCilium ? withoutSource(text) : text);
     this.checkText('label-key', keySpan, text, errors);
@@ -218,7 +216,7 @@ class LabelParser {
     }
     const text = toText(read);
     if (text !== undefined && text !== written) {
-      this.addDiagnostic(span, 'read-as-other', readAsText(written, text), fixes);
+      this.addDiagnostic(span, 'read-as-other', readAsText(written, text));
     }
     return text;
   }
@@ -228,11 +226,10 @@ class LabelParser {
     const dropped = this.rules.isSelector
       ? 'drops this label, so that the selector matches more objects'
       : 'drops this label';
-    const message = `Write a value, or "" for an empty one: kubectl apply ${dropped}; kubectl create stores an empty value.`;
+    const message = `The value is missing: kubectl apply ${dropped}; kubectl create stores an empty value.`;
     const at = span.end > span.start ? span : keySpan;
-    const fixes = emptyValueFix(this.tree, this.entry);
     // In a patch, null removes the label.
-    this.collector?.addOmission({}, at, 'read-as-other', message, fixes);
+    this.collector?.addOmission({}, at, 'read-as-other', message);
   }
 
   /** ytt puts a whole map in the place of such an entry. */

@@ -95,13 +95,7 @@ export function checkTemplateLabels(
   const message = mismatchMessage(isMap(template.labels?.node) ? labels : null);
   const { key, span: anchor, typo, isOmission } = unmet.find((each) => !each.isOmission) ?? first;
   // Either side may have the typo, and the selector of a running workload cannot change.
-  const inSelector =
-    typo?.fixes.map((fix) => ({
-      ...fix,
-      title: `${fix.title} (if installed, see "Change a selector" in the manual)`,
-      isPreferred: false,
-    })) ?? [];
-  const fixes = [...labelFixes(tree, template, unmet), ...inSelector];
+  const fixes = [...labelFixes(tree, template, unmet), ...(typo?.fixes ?? [])];
   const mismatches = unmet.map((each) => ({ ...each, label: labels.get(each.key) }));
   const found = { ...diagnostic('template-labels', message, typo?.span ?? anchor, fixes), anchor };
   collector.push({ ...found, mismatches, ...(isOmission && { omission: { label: key } }) });

@@ -3,7 +3,7 @@
  *
  * Upstream: `ValidateDeploymentUpdate` and its like (`k8s.io/kubernetes/pkg/apis/apps/validation`).
  */
-import { CHANGE_SELECTOR } from './changeSelector';
+import { ADVICE } from '../advice';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { isTrue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
@@ -17,7 +17,7 @@ const KEYS = /^(?:helm\.sh\/chart|chart|app\.kubernetes\.io\/version|version)$/;
 /** `version: v1` names one of several workloads that run side by side, as with Istio. */
 const RELEASE = /\d+\.\d+|\.Chart\.(?:App)?Version|\.image\.tag\b|include\s+"[^"]*\.chart"/;
 
-const IS_REFUSED = `the API server refuses that update. ${CHANGE_SELECTOR}`;
+const IS_REFUSED = `the API server refuses that update. ${ADVICE.changeSelector}`;
 const LOSES_PODS =
   'the Service then drops all old Pods at once, whether or not the new ones are ready.';
 
@@ -27,7 +27,7 @@ export function isReleaseLabel(key: string, value: string, name = ''): boolean {
 }
 
 export function versionText(key: string, isService: boolean): string {
-  return `Keep the label ${key} out of the selector: the next release changes it, and ${isService ? LOSES_PODS : IS_REFUSED}`;
+  return `The label ${key} is in the selector: the next release changes it, and ${isService ? LOSES_PODS : IS_REFUSED}`;
 }
 
 export function checkVersionLabels(
@@ -74,7 +74,7 @@ export function checkClaimLabels(
   for (const entry of entries) {
     const key = String(entry.key.value);
     if (!isReleaseLabel(key, written(text, entry), name && written(text, name))) continue;
-    const message = `Keep the label ${key} out of volumeClaimTemplates: the next release changes it, and the API server refuses that update. Like the selector, this field cannot change. ${CHANGE_SELECTOR}`;
+    const message = `The label ${key} is in volumeClaimTemplates: the next release changes it, and the API server refuses that update. Like the selector, this field cannot change. ${ADVICE.changeSelector}`;
     collector.addForLabel(key, entry.keySpan, 'version-in-claim', message);
   }
 }

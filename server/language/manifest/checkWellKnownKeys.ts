@@ -1,6 +1,7 @@
 /** Reports a slip in one of Kubernetes' own label keys, where no file shows the selected objects. */
 import { editDistance } from '../../common/nearest';
 import { groupBy } from '../../common/groupBy';
+import { ADVICE } from '../advice';
 import { diagnostic } from '../diagnostics';
 import type { SelectorInfo } from '../model';
 import { replaceFix } from '../selectors/typos';
@@ -26,7 +27,7 @@ export function checkWellKnownKeys(
     if (meant === undefined) continue;
     // The same values may give the Pods a label with the same slip.
     if (collector.tree.text.split(key).length - 1 > requirements.length) continue;
-    const message = `${key} is one letter away from a well-known label, so objects are unlikely to have it. Did you mean ${meant}?`;
+    const message = `${key} is one letter away from a well-known label, so objects are unlikely to have it. ${ADVICE.spelling(meant)}`;
     for (const { keyLocation, span } of requirements) {
       const fixes = replaceFix(keyLocation, meant);
       const found = diagnostic('misspelled-key', message, keyLocation?.span ?? span, fixes);

@@ -1,17 +1,15 @@
 /**
  * Keys of node labels that are out of use. The API server itself warns of them, in these words and in
- * these places.
+ * these places. There is no fix: the Nodes may lack the new key.
  *
  * Upstream: `k8s.io/kubernetes/pkg/api/node/util.go`, `pkg/api/pod/warnings.go`,
  * `pkg/api/storage/util.go`.
  */
 import { isSeq } from 'yaml';
-import type { CodeAction } from '../diagnostics';
-import { stringValue, type YamlNode, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import type { LabelEntry } from './checkLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
-import { replaceScalarFix } from './scalarFixes';
 import type { ManifestSelectorField } from './selectorFields';
 
 const MESSAGES: ReadonlyMap<string, string> = new Map([
@@ -39,15 +37,6 @@ const MESSAGES: ReadonlyMap<string, string> = new Map([
 
 const successorIn = (message = ''): string | undefined => /"(.*)"/.exec(message)?.[1];
 
-function fixes(
-  collector: DiagnosticCollector,
-  node: YamlNode | undefined,
-  message: string,
-): CodeAction[] {
-  const successor = successorIn(message);
-  return successor === undefined ? [] : replaceScalarFix(collector.tree, node, successor);
-}
-
 /** Labels that a map asks nodes for. */
 export function deprecatedLabels(
   collector: DiagnosticCollector,
@@ -61,7 +50,7 @@ export function deprecatedLabels(
     if (message === undefined) continue;
     const named = rule.form === 'object' ? `${path}.${key}` : `${path}[${key}]`;
     const text = `${warns === 'whole' ? path : named}: ${message}`;
-    collector.add(entry.keySpan, 'deprecated', text, fixes(collector, entry.key, message));
+    collector.add(entry.keySpan, 'deprecated', text);
   }
 }
 
@@ -115,5 +104,5 @@ export function deprecatedKey(
   // Upstream writes "is use" for a key without a version.
   const state = message.startsWith('deprecated') ? message : `deprecated; ${message}`;
   const text = warns === 'whole' ? `${path}: ${message}` : `${path}: ${key} is ${state}`;
-  collector.add(value.span, 'deprecated', text, fixes(collector, value.node, message));
+  collector.add(value.span, 'deprecated', text);
 }

@@ -14,6 +14,6 @@ export function reportRepeatedKey(
   if (entries.some(({ isEditable, isBesideTemplate }) => !isEditable || isBesideTemplate)) return;
   if (!collector.tree.isSameBranch(entry.keySpan, later.keySpan)) return;
   const name = cellText(String(entry.key.value));
-  const message = `Remove this or the other "${name}": kubectl sends only the last one.`;
+  const message = `"${name}" appears twice: kubectl sends only the last one.`;
   collector.add(entry.keySpan, 'no-effect', message);
 }

@@ -4,7 +4,7 @@ import { type CodeAction, optionalFix, replaceValue, spanFix } from '../diagnost
 import type { TextLocation } from '../model';
 import { documentSpan } from '../../common/sourceText/mappedText';
 import type { ScalarValue } from '../yaml/scalarValue';
-import type { YamlEntry, YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
+import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 
 interface Proposal {
   readonly title: string;
@@ -68,20 +68,8 @@ export function quoteFix(tree: YamlTree, node: YamlNode | undefined): CodeAction
   return [spanFix('Add quotes', documentSpan(mapped), `"${mapped.text}"`)];
 }
 
-/** Quotes in the place of a value that is missing or null. */
-export function emptyValueFix(
-  tree: YamlTree,
-  { keySpan, span, isEditable }: YamlEntry,
-): CodeAction[] {
-  const colon = /^["']?\s*:/.exec(tree.text.slice(keySpan.end))?.[0].length;
-  if (!isEditable || colon === undefined) return [];
-  if (span.end > span.start) return [spanFix('Write ""', span, '""')];
-  const behind = keySpan.end + colon;
-  return [spanFix('Write ""', { start: behind, end: behind }, ' ""')];
-}
-
 export function readAsText(written: string, read: string): string {
-  return `YAML converts ${written} to ${read}: quote it.`;
+  return `YAML converts ${written} to ${read}, since it has no quotes.`;
 }
 
 /** Says that a value must be a string, and quotes the API server's error where its field is known. */

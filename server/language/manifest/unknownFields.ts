@@ -66,13 +66,13 @@ function reportUnknownField(
   ownFixes?: readonly CodeAction[],
 ): void {
   const name = String(entry.key.value);
-  const fixes = ownFixes ?? renameFix(collector.tree, entry, name, members);
-  const use = `Use ${members.join(', ').replace(/, (?=\w+$)/, ' or ')}`;
+  const known = members.join(', ').replace(/, (?=\w+$)/, ' or ');
   if (isAccepted) {
-    const message = `${use}: "${name}" has no effect in a selector.`;
-    collector.add(entry.keySpan, 'no-effect', message, fixes);
+    const message = `"${name}" has no effect in a selector, which takes ${known}.`;
+    collector.add(entry.keySpan, 'no-effect', message);
   } else {
-    const advice = `${fixes[0]?.title ?? use}.`;
+    const fixes = ownFixes ?? renameFix(collector.tree, entry, name, members);
+    const advice = `${fixes[0]?.title ?? `Use ${known}`}.`;
     collector.add(entry.keySpan, 'request', unknownFieldText(`${path}.${name}`), fixes, advice);
   }
 }

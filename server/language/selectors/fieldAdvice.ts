@@ -39,5 +39,5 @@ export function fieldAsLabelAdvice(
 ): string | undefined {
   const field = names.find((name) => name.toLowerCase() === key.toLowerCase());
   if (field?.includes('.') !== true) return undefined;
-  return `${field} is a field, not a label: use a field selector (--field-selector).`;
+  return `${field} is a field, not a label: only a field selector (--field-selector) reads it.`;
 }

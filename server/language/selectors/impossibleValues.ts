@@ -3,7 +3,8 @@ import { nearest } from '../../common/nearest';
 import { typographic } from '../../common/typography';
 import { BUILT_IN } from '../../kube/resources/resources';
 import { escapeFieldValue, type WrittenFieldRequirement } from '../../kube/selectors';
-import { diagnostic, type Diagnostic, changeFixes } from '../diagnostics';
+import { ADVICE } from '../advice';
+import { diagnostic, type Diagnostic, optionalFix } from '../diagnostics';
 import { editsInDocument, type MappedText } from '../../common/sourceText/mappedText';
 import { isDecorated } from './fieldSelectorFixes';
 import type { KnownSelectableFields } from './selectableFields';
@@ -18,17 +19,18 @@ export function impossibleValues(
     if (operator === null || value === null || written === '') return [];
     const { message, likely } = whyImpossible(field.text, written, fields) ?? {};
     if (message === undefined) return [];
-    const fixes = changeFixes(likely === undefined ? [] : [likely], (meant) =>
-      editsInDocument(text, [{ span: value.span, text: escapeFieldValue(meant) }]),
-    );
     const code = operator.text === '!=' ? 'no-effect' : 'contradiction';
-    return [diagnostic(code, message, text.toDocument(value.span), fixes)];
+    const span = text.toDocument(value.span);
+    if (!likely) return [diagnostic(code, message, span)];
+    const question = ADVICE.spelling(likely);
+    const edits = editsInDocument(text, [{ span: value.span, text: escapeFieldValue(likely) }]);
+    return [diagnostic(code, `${message} ${question}`, span, optionalFix(question, edits, false))];
   });
 }
 
 interface Reason {
   readonly message: string;
-  /** The value that is probably meant. */
+  /** The same word, spelled correctly. */
   readonly likely?: string | undefined;
 }
 
@@ -39,7 +41,7 @@ function whyImpossible(
 ): Reason | undefined {
   if (isDecorated(value)) return decorated(value);
   if (field === 'status.podIPs') {
-    return { message: 'Use status.podIP: the API server never matches status.podIPs.' };
+    return { message: 'The API server never matches status.podIPs, only status.podIP.' };
   }
   const known = fields?.values?.(field) ?? [];
   if (known.length > 0) return known.includes(value) ? undefined : notInList(field, value, known);
@@ -51,7 +53,7 @@ function decorated(value: string): Reason {
   const quotes = /^["']/.test(value) ? 'quotes' : 'curly quotes';
   const spaces = value.includes('\u00a0') ? 'no-break spaces' : 'spaces';
   const what = value.trim() === value ? quotes : spaces;
-  return { message: `Remove the ${what}: they are compared as part of the value.`, likely };
+  return { message: `The ${what} are compared as part of the value.`, likely };
 }
 
 function wrongCase(
@@ -64,7 +66,7 @@ function wrongCase(
     : (fields?.commonValues?.(field) ?? []);
   const likely = common.find((each) => each.toLowerCase() === value.toLowerCase());
   if (likely === undefined || likely === value) return undefined;
-  return { message: `Use ${likely}: values are compared exactly.`, likely };
+  return { message: 'Values are compared exactly.', likely };
 }
 
 const NAME_FIELD = /^(?:(?:metadata|involvedObject|regarding)\.name(?:space)?|spec\.nodeName)$/;
@@ -72,20 +74,25 @@ const NAME_FIELD = /^(?:(?:metadata|involvedObject|regarding)\.name(?:space)?|sp
 function notAName(field: string, value: string): Reason | undefined {
   if (!NAME_FIELD.test(field)) return undefined;
   if (value.includes('*')) {
-    return { message: 'Write the whole name: field selectors have no wildcards.' };
+    return { message: 'Field selectors have no wildcards.' };
   }
   const pasted = typographic(value);
-  return pasted && { message: `Type this name again: it contains ${pasted.name}.` };
+  return pasted && { message: `This name contains ${pasted.name}.` };
 }
 
 function notInList(field: string, value: string, known: readonly string[]): Reason {
   const isDeletion = value.toLowerCase() === 'terminating' && !known.includes('Terminating');
   if (field === 'status.phase' && isDeletion) {
-    return { message: 'Terminating is not a phase: look for metadata.deletionTimestamp.' };
+    return { message: 'Terminating is not a phase: such a Pod has metadata.deletionTimestamp.' };
   }
-  const likely = likelyValue(value, known);
-  const first = likely === undefined ? 'Use another value' : `Use ${likely}`;
-  return { message: `${first}: ${field} is never ${value}, only ${known.join(', ')}.`, likely };
+  const message = `${field} is never ${value}, only ${known.join(', ')}.`;
+  const small = value.toLowerCase();
+  const phase = PHASES.get(small);
+  // A phase is no fix: with Running for CrashLoopBackOff, a script would delete healthy Pods.
+  if (phase !== undefined && known.includes(phase))
+    return { message: `${message} Such Pods are ${phase}, as others may be.` };
+  const likely = known.find((each) => each.toLowerCase() === small) ?? nearest(value, known)[0];
+  return { message, likely };
 }
 
 /** What `kubectl get pods` shows as the status, and the phase that such Pods are in. */
@@ -99,11 +106,3 @@ const PHASES: ReadonlyMap<string, string> = new Map([
   ['imagepullbackoff', 'Pending'],
   ['errimagepull', 'Pending'],
 ]);
-
-function likelyValue(value: string, known: readonly string[]): string | undefined {
-  const small = value.toLowerCase();
-  const same = known.find((each) => each.toLowerCase() === small);
-  const phase = PHASES.get(small);
-  if (same !== undefined) return same;
-  return phase !== undefined && known.includes(phase) ? phase : nearest(value, known)[0];
-}

@@ -2,6 +2,7 @@
 import { editDistance } from '../../common/nearest';
 import { encodeText } from '../../common/sourceText/encodeText';
 import type { Span } from '../../kube/selectors';
+import { ADVICE } from '../advice';
 import { type CodeAction, spanFix } from '../diagnostics';
 import type { SelectorRequirement, TextLocation } from '../model';
 
@@ -12,6 +13,8 @@ export interface Labelled {
 export interface Typo {
   readonly part: 'key' | 'value';
   readonly meant: string;
+  /** False for a related key, such as `name` for `app`. */
+  readonly isSpelling: boolean;
   /** The word itself, or the requirement if the word is written elsewhere, as behind an alias. */
   readonly span: Span;
   readonly fixes: readonly CodeAction[];
@@ -27,7 +30,8 @@ export function findTypo(requirement: SelectorRequirement, object: Labelled): Ty
       ? (['value', value, requirement.valueLocations?.[at]] as const)
       : (['key', key, requirement.keyLocation] as const);
   const span = place?.span ?? requirement.span;
-  return { part, meant, span, fixes: replaceFix(place, meant) };
+  const isSpelling = part === 'value' || isSlip(requirement.key, key);
+  return { part, meant, isSpelling, span, fixes: isSpelling ? replaceFix(place, meant) : [] };
 }
 
 /** The label of the object that differs from the requirement only by a slip in its key or value. */
@@ -69,8 +73,9 @@ const withoutStyle = (text: string): string =>
     .replace(/(?<=\d)[-_.](?=\d)/g, ' ')
     .replace(/[-_.]/g, '');
 
+/** Corrects a slip. It is never preferred, since an editor may apply such a fix without showing it. */
 export function replaceFix(place: TextLocation | undefined, wanted: string): CodeAction[] {
   const text = place && encodeText(wanted, place.encoding);
   if (place === undefined || text === undefined || text === '') return [];
-  return [spanFix(`Change to ${wanted}`, place.span, text)];
+  return [spanFix(ADVICE.spelling(wanted), place.span, text, false)];
 }

@@ -1,14 +1,15 @@
 /** Suggests stored labels that are similar to misspelled ones. */
-import { nearest } from '../../common/nearest';
+import { editDistance, nearest } from '../../common/nearest';
 import { cellText } from '../../common/text/escape';
 import { escapeFieldValue } from '../../kube/selectors';
+import { ADVICE } from '../advice';
 import type { CodeAction } from '../diagnostics';
 import type { SelectorInfo, TextLocation, SelectorRequirement } from '../model';
 import { internalFieldName } from './completionItems';
 import { inlayText } from './countText';
 import type { CountedText, CountedTexts } from '../../store/labelIndex/countedTexts';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
-import { replaceFix } from '../selectors/typos';
+import { isSlip, replaceFix } from '../selectors/typos';
 
 export interface Misspelling {
   readonly requirement: SelectorRequirement;
@@ -30,10 +31,24 @@ export function findMisspellings(selector: SelectorInfo, index: LabelIndex): Mis
     const { part, text } = written;
     const alike = part === 'key' ? similarKeys(text, all) : similarValues(text, all);
     const isRenamed = part === 'key' && alike.length === 0;
-    const similar = isRenamed ? keysWithValue(written.requirement, index) : alike;
+    const near = isRenamed ? keysWithValue(written.requirement, index) : alike;
+    const similar = near.filter((each) => maySuggest(selector, written, each.text));
     if (similar.length > 0) found.push({ ...written, similar });
   }
   return found;
+}
+
+function maySuggest(
+  { form, target }: SelectorInfo,
+  { part, text }: Pick<Misspelling, 'part' | 'text'>,
+  stored: string,
+): boolean {
+  // Someone who types a query is searching, so any similar label helps.
+  if (form === 'text') return true;
+  // A pool of Nodes may be scaled to zero.
+  if (target.resource === 'nodes' && part === 'value') return false;
+  // A word such as `app` is too short for `isSlip`, which also decides on a warning.
+  return isSlip(text, stored) || (/^[a-z]{3}$/.test(stored) && editDistance(text, stored) === 1);
 }
 
 /** The nearest stored one in the place of each that is not; only where the document can be edited. */
@@ -48,11 +63,11 @@ export function misspellingFixes(
   selector: SelectorInfo,
   index: LabelIndex,
 ): CodeAction[] {
-  return similar.flatMap((each, i) => {
+  return similar.flatMap((each) => {
     const isEscaped = selector.form === 'text' && requirement.kind === 'field' && part === 'value';
     const put = isEscaped ? escapeFieldValue(each.text) : each.text;
-    const title = `Change to ${cellText(each.text)} ${inlayText(each.count, index)}`;
-    return replaceFix(place, put).map((fix) => ({ ...fix, title, isPreferred: i === 0 }));
+    const title = `${ADVICE.spelling(cellText(each.text))} ${inlayText(each.count, index)}`;
+    return replaceFix(place, put).map((fix) => ({ ...fix, title }));
   });
 }
 

@@ -1,6 +1,7 @@
 /** Says why a selector matches nothing, from the labels of the cluster and of the workspace. */
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
+import { ADVICE } from '../advice';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { isSlip } from '../selectors/typos';
@@ -63,7 +64,7 @@ function misspellingDiagnostic(
   const [best] = similar;
   if (best === undefined) return [];
   const what = part === 'key' ? `the label ${text}` : `${requirement.key}=${text}`;
-  const message = `${noObjectText(index)} has ${cellText(what)}. Did you mean ${cellText(best.text)}?`;
+  const message = `${noObjectText(index)} has ${cellText(what)}. ${ADVICE.spelling(cellText(best.text))}`;
   const fixes = misspellingFixes(misspelling, selector, index);
   const code = isSlip(text, best.text) ? 'probably-misspelled' : 'selects-nothing';
   const found = diagnostic(code, message, place?.span ?? requirement.span, fixes);

@@ -1,5 +1,5 @@
 /** Errors that a selector causes, which `lint` can trace in the cluster. */
-import { CHANGE_SELECTOR } from '../../language/manifest/changeSelector';
+import { ADVICE } from '../../language/advice';
 import type { Reason } from './model';
 
 const LINT_NAMESPACE = '"etcd-list lint --context . -n NAMESPACE"';
@@ -13,7 +13,7 @@ export const SELECTOR_REASONS: readonly Reason[] = [
       /\bspec\.selector: Invalid value: (?:(?!: Invalid value: |controller-uid).){1,3000}?: field is immutable/,
     title: () => 'the selector of a workload cannot change',
     meaning: 'The selector that you apply differs from the stored one, so each new try fails too.',
-    advice: `Run "etcd-list lint --context . FILES" to see which label differs, and keep the stored selector if you can. ${CHANGE_SELECTOR}`,
+    advice: `Run "etcd-list lint --context . FILES" to see which label differs. ${ADVICE.changeSelector}`,
     nextStep: 'Run "etcd-list lint --context . FILES" to see which label differs.',
   },
   {
@@ -23,7 +23,7 @@ export const SELECTOR_REASONS: readonly Reason[] = [
     title: () => 'several disruption budgets select one Pod',
     meaning:
       'The server refuses to evict such a Pod, whatever the budgets allow, so a drain fails.',
-    advice: `Run ${LINT_NAMESPACE} to see which budgets overlap. Keep one for each Pod.`,
+    advice: `Run ${LINT_NAMESPACE} to see which budgets overlap.`,
   },
   {
     id: 'several-autoscalers',

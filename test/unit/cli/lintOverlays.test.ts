@@ -268,7 +268,7 @@ describe('a label that an overlay adds', () => {
   it('is checked for typos', async () => {
     expect(await codes(files('production'))).toEqual([]);
     expect((await lint(files('prodution'))).findings).toMatchObject([
-      { code: 'selects-no-pod', fixes: ['Change to production'] },
+      { code: 'selects-no-pod', fixes: ['Did you mean production?'] },
     ]);
   });
 
@@ -293,7 +293,7 @@ describe('the labelSelector of a patch', () => {
     expect(await codes(files('heat=electric'))).toEqual([]);
     expect(await codes(files('heat=gas'))).toEqual([]);
     expect((await lint(files('heat=eletric'))).findings).toMatchObject([
-      { code: 'probably-misspelled', fixes: ['Change to electric'] },
+      { code: 'probably-misspelled', fixes: ['Did you mean electric?'] },
     ]);
   });
 

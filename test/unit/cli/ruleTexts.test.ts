@@ -12,7 +12,7 @@ it('prints the text of a rule for --explain', async () => {
   const { stdout, code } = await runCommand(['lint', '--explain', 'selects-no-pod']);
   expect(code).toBe(0);
   expect(stdout).toMatch(/^selects-no-pod\n\nWarning: .*A Service has no endpoints/s);
-  expect(stdout).toContain('\n-  selector: {app: shop}\n+  selector: {app: web}\n');
+  expect(stdout).toContain('\n!  selector: {app: shop}\n');
 });
 
 it('names the right code for a misspelled one', async () => {

@@ -51,7 +51,10 @@ describe('text copied from a web page', () => {
     ['kubectl get pods \u2013A', 'Replace the dash'],
     ['kubectl get pods -A -l \u201capp=web\u201d', 'Curly quotes are not allowed in a selector.'],
     ["kubectl get pods -A -l 'app=$(APP)'", '`$(APP)` was not replaced before this selector'],
-    ['kubectl get events -A --field-selector type=warning', 'Use Warning: values are compared'],
+    [
+      'kubectl get events -A --field-selector type=warning',
+      'Values are compared exactly. Did you mean Warning?',
+    ],
   ])('is explained in a command: %j', (text, sentence) => {
     const found = analyzed('a.etcdlist', text);
     expect(found.map((each) => shownMessage(each, text)).join('\n')).toContain(sentence);

@@ -170,7 +170,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
     await warning().waitFor();
     expect(await panel.page.getByText('valid selector').count()).toBe(0);
     if (how === 'key') await keyboard.press('Control+.');
-    else await panel.button('Change to nginx (200 Pods)').click();
+    else await panel.button('Did you mean nginx? (200 Pods)').click();
     await warning().waitFor({ state: 'detached' });
     expect(await labels.inputValue()).toBe('app=nginx');
     expect(await focused()).toBe('labels');

@@ -20,7 +20,7 @@ export function helpWithSelectors({ handlers }: ScriptedHost): void {
       message: 'No Pod has app=ngnix. Did you mean nginx?',
       start: 4,
       end: 9,
-      fixes: [{ title: 'Change to nginx (200 Pods)', text: 'app=nginx' }],
+      fixes: [{ title: 'Did you mean nginx? (200 Pods)', text: 'app=nginx' }],
     } as const;
     return Promise.resolve(labelSelector === 'app=ngnix' ? [problem] : []);
   };

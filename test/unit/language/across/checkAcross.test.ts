@@ -337,7 +337,7 @@ describe('anti-affinity', () => {
     const text = avoiding(term);
     const [found] = check({ 'a.yaml': text });
     expect(found?.code).toBe('selects-no-pod');
-    expect(applyEdits(text, found!.fixes[0]!.edits)).toBe(avoiding('app.kubernetes.io/name: cart'));
+    expect(found?.message).toContain('has app.kubernetes.io/name=cart instead');
   });
 
   const ofChart = (own: string, term: string): string =>
@@ -353,7 +353,7 @@ describe('anti-affinity', () => {
     const text = ofChart(own, term);
     const found = check({ 'a.yaml': text });
     expect(found.map(({ code }) => code)).toEqual(['selects-no-pod']);
-    expect(codes({ 'a.yaml': applyEdits(text, found[0]!.fixes[0]!.edits) })).toEqual([]);
+    expect(found[0]?.fixes).toEqual([]);
     expect(codes({ 'a.yaml': text, 'b.yaml': workload('other', term) })).toEqual([]);
   });
 
@@ -488,7 +488,7 @@ it('remarks on a namespace label "name" unless a Namespace has it', () => {
   });
   const [found] = check(withNamespace('other'));
   expect(found?.code).toBe('namespace-name-label');
-  expect(applyEdits(text, found!.fixes[0]!.edits)).toContain('{kubernetes.io/metadata.name: edge}');
+  expect(found?.fixes).toEqual([]);
   expect(codes(withNamespace('edge, labels: {name: edge}'))).toEqual([]);
   expect(codes(withNamespace('$N, labels: {name: $N}'))).toEqual([]);
 });

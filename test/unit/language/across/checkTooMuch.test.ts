@@ -348,6 +348,6 @@ it('says that a workload must be recreated to change its selector', () => {
   expect(message(selecting(twice))).toContain('recreate');
   expect(check(selecting('matchLabels: {app: crat}'))[0]?.fixes.map(({ title }) => title)).toEqual([
     'Change template label to match',
-    'Change to cart (if installed, see "Change a selector" in the manual)',
+    'Did you mean cart?',
   ]);
 });

@@ -36,7 +36,7 @@ describe('a row with a purpose', () => {
       expect(others).toEqual([]);
       expect(found?.message).toContain('has app=bakery instead of app=bakrey');
       expect(found?.message).toContain(rule.options.effect ?? '');
-      expect(found?.fixes.map(({ title }) => title)).toEqual(['Change to bakery']);
+      expect(found?.fixes.map(({ title }) => title)).toEqual(['Did you mean bakery?']);
     },
   );
 

@@ -127,14 +127,16 @@ describe('a peer of a NetworkPolicy', () => {
   });
 
   it.each([
-    ['team: edge', 'kubernetes.io/metadata.name: edge'],
-    ['name: edge', 'kubernetes.io/metadata.name: edge'],
-    ['kubernetes.io/metadata.name: egde', 'kubernetes.io/metadata.name: edge'],
-  ])('gets one warning and a fix for the namespaces with %s', (labels, fixed) => {
+    ['team: edge', []],
+    ['name: edge', []],
+    ['kubernetes.io/metadata.name: egde', ['kubernetes.io/metadata.name: edge']],
+  ])('gets one warning for the namespaces with %s, and a fix only for a typo', (labels, fixed) => {
     const text = from(spaces(labels));
     const found = check({ 'a/b/p.yaml': text, ...EDGE });
     expect(found.map(({ code }) => code)).toEqual(['selects-no-namespace']);
-    expect(applyEdits(text, found[0]!.fixes[0]!.edits)).toBe(from(spaces(fixed)));
+    expect(found[0]!.fixes.map(({ edits }) => applyEdits(text, edits))).toEqual(
+      fixed.map((each) => from(spaces(each))),
+    );
   });
 
   it.each<[string, string, Files?]>([

@@ -463,7 +463,7 @@ describe('a node selector', () => {
       ],
     ]);
     const [first] = analyseYaml(text).diagnostics;
-    expect(first?.fixes.map(({ title }) => title)).toEqual(['Change to kubernetes.io/os']);
+    expect(first?.fixes.map(({ title }) => title)).toEqual([]);
   });
 });
 
@@ -620,8 +620,8 @@ describe('other selector forms', () => {
     const text =
       'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nlabels:\n- pairs: {a: 5, b: 0755, c: yes}\n';
     expect(found(text)).toEqual([
-      ['read-as-other', '0755', 'YAML converts 0755 to 493: quote it.'],
-      ['read-as-other', 'yes', 'YAML converts yes to true: quote it.'],
+      ['read-as-other', '0755', 'YAML converts 0755 to 493, since it has no quotes.'],
+      ['read-as-other', 'yes', 'YAML converts yes to true, since it has no quotes.'],
     ]);
     const bare = 'commonLabels: {a b: c}\n';
     expect(found(bare)).toEqual([]);

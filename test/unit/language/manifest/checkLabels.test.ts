@@ -82,12 +82,8 @@ describe('object labels', () => {
     expect(warning).toEqual([
       'read-as-other',
       covered,
-      `YAML converts ${covered} to ${read}: quote it.`,
+      `YAML converts ${covered} to ${read}, since it has no quotes.`,
     ]);
-  });
-
-  it('fixes a key that YAML converts by quoting it', () => {
-    expect(fixed(labelled('on: x'), 'read-as-other')).toBe(labelled('"on": x'));
   });
 
   it('reports a duplicate key and still checks the overridden value', () => {

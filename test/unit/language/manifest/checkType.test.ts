@@ -166,11 +166,10 @@ describe('a label without a value', () => {
       'null',
       'drops this label; ',
     ],
-  ])('is reported in %j and fixed to an empty string', (text, at, why) => {
+  ])('is reported in %j', (text, at, why) => {
     const [only, ...others] = found(text);
     expect([only?.[0], only?.[1], others]).toEqual(['read-as-other', at, []]);
     expect(only?.[2]).toContain(`${why}${REST}`);
-    expect(fixed(text, 'read-as-other')).toMatch(/(?:role|app|disk|"a"): ""/);
   });
 
   it('is not reported for an explicit empty string or a template', () => {

@@ -59,7 +59,7 @@ describe('a misspelled selector field in a custom resource', () => {
       [
         'no-effect',
         'matchLabel',
-        'Use matchLabels or matchExpressions: "matchLabel" has no effect in a selector.',
+        '"matchLabel" has no effect in a selector, which takes matchLabels or matchExpressions.',
       ],
     ]);
   });

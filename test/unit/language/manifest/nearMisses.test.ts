@@ -123,15 +123,15 @@ describe('a selector', () => {
   );
 
   it.each([
-    ['pods', 'status.phase!=Completed', 'Use Succeeded'],
+    ['pods', 'status.phase!=Completed', 'Such Pods are Succeeded'],
     ['pods', 'metadata.name=web-*', 'no wildcards'],
     ['pods', 'metadata.name=a\u2013b', 'dash'],
     ['pods', 'metadata.name=\u201ca\u201d', 'curly quotes'],
     ['pods', 'metadata.labels.app=a', 'use a label selector'],
     ['pods', 'involvedObject.name=a', 'Only events'],
-    ['events', 'type=WARNING', 'Use Warning'],
-    ['events', 'involvedObject.kind=pod', 'Use Pod'],
-    ['secrets', 'type=opaque', 'Use Opaque'],
+    ['events', 'type=WARNING', 'Did you mean Warning?'],
+    ['events', 'involvedObject.kind=pod', 'Did you mean Pod?'],
+    ['secrets', 'type=opaque', 'Did you mean Opaque?'],
   ])('of %s with %s gets the advice "%s"', (resource, selector, advice) => {
     const text = `script: kubectl get ${resource} --field-selector '${selector}'\n`;
     expect(messages(text)).toEqual([expect.stringContaining(advice)]);

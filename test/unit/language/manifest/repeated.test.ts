@@ -12,7 +12,7 @@ describe('a key that appears twice', () => {
     ['metadata: {labels: {a: b}}\nmetadata: {name: a}\n', 'metadata'],
   ])('is reported in %j', (spec, key) => {
     expect(found(service(spec))).toEqual([
-      ['no-effect', key, `Remove this or the other "${key}": kubectl sends only the last one.`],
+      ['no-effect', key, `"${key}" appears twice: kubectl sends only the last one.`],
     ]);
   });
 

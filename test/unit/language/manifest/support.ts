@@ -31,9 +31,10 @@ export function only(text: string, code: DiagnosticCode, options?: ManifestOptio
   return findings[0]!;
 }
 
-/** Applies the preferred fix of the only diagnostic with this code, and checks that it is gone. */
+/** Applies the preferred or else the first fix of the only diagnostic with this code, and checks that it is gone. */
 export function fixed(text: string, code: DiagnosticCode, options?: ManifestOptions): string {
-  const fix = only(text, code, options).fixes.find(({ isPreferred }) => isPreferred);
+  const { fixes } = only(text, code, options);
+  const fix = fixes.find(({ isPreferred }) => isPreferred) ?? fixes[0];
   expect(fix, 'a fix').toBeDefined();
   const after = applyEdits(text, fix!.edits);
   expect(marks(after, options).map(([each]) => each)).not.toContain(code);

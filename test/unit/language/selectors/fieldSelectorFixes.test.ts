@@ -41,9 +41,9 @@ describe('a field selector that the API server refuses', () => {
 /** The API server reads all objects for each of these and returns an empty list. */
 describe('a value that a field never has', () => {
   it.each([
-    ['pods', 'status.phase=Evicted', 'status.phase=Failed'],
+    ['pods', 'status.phase=Evicted', undefined],
     ['pods', 'status.phase=running', 'status.phase=Running'],
-    ['pods', 'status.phase=Completed', 'status.phase=Succeeded'],
+    ['pods', 'status.phase=Completed', undefined],
     ['pods', "metadata.name='foo'", 'metadata.name=foo'],
     ['pods', 'metadata.name= foo', 'metadata.name=foo'],
     ['pods', 'status.podIPs=10.0.0.1', undefined],
@@ -53,16 +53,16 @@ describe('a value that a field never has', () => {
     expect([code, fixed]).toEqual(['contradiction', wanted]);
   });
 
-  it('is reported with the likely value first', () => {
+  it('is reported with the phase of such Pods', () => {
     expect(check('pods', 'status.phase=Evicted').message).toBe(
-      'Use Failed: status.phase is never Evicted, only Pending, Running, Succeeded, Failed, Unknown.',
+      'status.phase is never Evicted, only Pending, Running, Succeeded, Failed, Unknown. Such Pods are Failed, as others may be.',
     );
   });
 
   it('has no fix when no phase corresponds to it', () => {
     expect(check('pods', 'status.phase=Terminating')).toEqual({
       code: 'contradiction',
-      message: 'Terminating is not a phase: look for metadata.deletionTimestamp.',
+      message: 'Terminating is not a phase: such a Pod has metadata.deletionTimestamp.',
       fixed: undefined,
     });
   });

@@ -253,8 +253,8 @@ describe('a key or value that no object has', () => {
   it('gets a fix to the nearest stored one, with its count', () => {
     const fixes = similarLabelFixes(selector, index);
     expect(fixes.map(({ title, isPreferred }) => [title, isPreferred])).toEqual([
-      ['Change to app (15 Pods)', true],
-      ['Change to nginx (12 Pods)', true],
+      ['Did you mean app? (15 Pods)', false],
+      ['Did you mean nginx? (12 Pods)', false],
     ]);
     expect(fixes.map(({ edits }) => applyEdits(text, edits))).toEqual([
       'app=nginx,app in (ngimx,api),tier=db',
@@ -264,10 +264,10 @@ describe('a key or value that no object has', () => {
 
   it('shows the estimate of a sample in the fix, and the singular for one object', () => {
     expect(similarLabelFixes(selector, indexOf(objects, { total: 900 }))[0]?.title).toBe(
-      'Change to app (about 700 Pods)',
+      'Did you mean app? (about 700 Pods)',
     );
     expect(similarLabelFixes(selector, indexOf([{ labels: { app: 'x' } }]))[0]?.title).toBe(
-      'Change to app (1 Pod)',
+      'Did you mean app? (1 Pod)',
     );
   });
 
@@ -286,12 +286,14 @@ describe('a key or value that no object has', () => {
       kind: 'field' as const,
     };
     expect(similarLabelFixes(site('', [host]), index).map(({ title }) => title)).toEqual([
-      'Change to node-1 (12 Pods)',
+      'Did you mean node-1? (12 Pods)',
     ]);
   });
 
   it('offers the similar key for a selector with one requirement', () => {
     const none = site('apq=nginx', selector.requirements.slice(0, 1));
-    expect(similarLabelFixes(none, index)).toMatchObject([{ title: 'Change to app (15 Pods)' }]);
+    expect(similarLabelFixes(none, index)).toMatchObject([
+      { title: 'Did you mean app? (15 Pods)' },
+    ]);
   });
 });

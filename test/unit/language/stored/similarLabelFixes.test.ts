@@ -77,6 +77,17 @@ describe('similarLabelFixes replaces only the misspelled key or value', () => {
       steps('  - args: [kubectl, get, pods, --selector=app=ngimx]'),
       ['- args: [kubectl, get, pods, --selector=app=nginx]'],
     ],
+    ['no other key', 'apiVersion: v1\nkind: Service\nspec:\n  selector: {name: nginx}', []],
+    [
+      'the key of a node selector',
+      'apiVersion: v1\nkind: Pod\nspec:\n  nodeSelector: {App: nginx}',
+      ['nodeSelector: {app: nginx}'],
+    ],
+    [
+      'no value of a node selector',
+      'apiVersion: v1\nkind: Pod\nspec:\n  nodeSelector: {app: ngimx}',
+      [],
+    ],
   ])('YAML: %s', (_, text, wanted) => {
     expect(fixed(text, 'a.yaml')).toEqual(wanted);
   });

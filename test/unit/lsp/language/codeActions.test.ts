@@ -172,8 +172,8 @@ describe('fixes', () => {
         wide,
         diagnostics: [none],
       });
-      expect(titles).toEqual(['Change to app (3 Pods)', 'Ignore selects-nothing here']);
-      expect(actions[0]).toMatchObject({ isPreferred: true, diagnostics: [none] });
+      expect(titles).toEqual(['Did you mean app? (3 Pods)', 'Ignore selects-nothing here']);
+      expect(actions[0]).toMatchObject({ isPreferred: false, diagnostics: [none] });
     }
   });
 });

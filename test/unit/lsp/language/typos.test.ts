@@ -181,7 +181,7 @@ describe.each([
     expect(marks).toEqual([[code, typo]]);
     const fixes = await fixesAt(typo);
     const starting = (title: string) => fixes.filter(([each]) => each.startsWith(title));
-    expect(starting('Change to').map(([, fixed]) => fixed)).toEqual([text.replace(typo, meant)]);
+    expect(starting('Did you mean').map(([, fixed]) => fixed)).toEqual([text.replace(typo, meant)]);
     expect(starting('Ignore').map(([title]) => title)).toEqual([`Ignore ${code} here`]);
     const ignored = starting('Ignore')[0]?.[1] ?? '';
     expect((await open(ignored, { name, index })).marks).toEqual([]);
