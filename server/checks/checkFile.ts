@@ -53,10 +53,7 @@ export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
   if (cluster)
-    diagnostics = withCluster(
-      diagnostics,
-      rendered?.applied ? inTemplate(cluster, rendered.applied) : cluster,
-    );
+    diagnostics = withCluster(diagnostics, rendered ? inTemplate(cluster, rendered) : cluster);
   return { ...built, diagnostics };
 }
 

@@ -18,6 +18,7 @@ import {
   type CheckedTemplate,
   failedChart,
   type Finding,
+  type RenderedRelease,
 } from './model';
 import { Origins } from './origins';
 import { blockOf, mainPlace, spanOf, Output, PROBE } from './output';
@@ -58,6 +59,9 @@ const INVENTED = 'we made this value up';
 const REFUSED =
   'Not checked: the chart calls fail with the values that were tried. Set values that it accepts.';
 const WITH_SECRET = 'Not checked: a List that holds a Secret is not read.';
+
+/** A condition that `helm upgrade` may decide in another way than `helm template`. */
+const ASKS_CLUSTER = /\blookup\s|\.Release\.(?:IsUpgrade|IsInstall|Revision)/;
 
 const NOWHERE = { start: 0, end: 0 };
 
@@ -137,7 +141,8 @@ class ChartCheck {
     const probed: Result[] = [];
     await this.add(defaults);
     // Our own switches may stop Helm too, which is no fault of the chart.
-    const stopped = new Map(renderer.stopped);
+    const failed = { stopped: new Map(renderer.stopped), leftOut: new Map(renderer.leftOut) };
+    const release = await this.renderedRelease();
     while (sets.length < CHART_LIMITS.renders - MAX_PROBES - 1) {
       const waiting = all.filter((guard) => !this.isRendered(guard));
       const guards = nextGuards(waiting, sets.flat());
@@ -158,9 +163,37 @@ class ChartCheck {
         ).map((found) => inDependency(found, name)),
       );
     return new Map([
-      ...own.map((each) => [this.pathOf(each), this.merge(each, probed, stopped)] as const),
+      ...own.map(
+        (each) => [this.pathOf(each), { ...this.merge(each, probed, failed), release }] as const,
+      ),
       ...otherFiles(chart, this.request.chart, inDependencies),
     ]);
+  }
+
+  /** Call it after the render with the user's values, and before any other. */
+  private async renderedRelease(): Promise<RenderedRelease | undefined> {
+    const { chart, renderer, results } = this;
+    const { name, namespace } = this.request.release ?? {};
+    if (name === undefined || namespace === undefined) return undefined;
+    const hidesObject = ({ output, analysis, summary }: Result): boolean =>
+      output.hidesSelector ||
+      analysis.diagnostics.some(isUnread) ||
+      summary?.objects.some((each) => each.name === undefined) === true;
+    const mayPrintMore = (template: Template): boolean =>
+      isRelevant(template) &&
+      ASKS_CLUSTER.test(template.text) &&
+      template.keys.some((key) => key.kind !== undefined && !this.isRendered({ template, key }));
+    const hasGaps =
+      chart.missing.length + chart.skippedLinks.length > 0 ||
+      renderer.failed.size + renderer.requiredCount > 0 ||
+      [...results].some(([template, all]) => all.some(hidesObject) || mayPrintMore(template)) ||
+      (await renderer.isRefused());
+    const dependencies = [...results]
+      .filter(([template]) => !chart.own.has(template.name))
+      .map(
+        ([template, [plain]]) => [this.pathOf(template), plain?.summary?.objects ?? []] as const,
+      );
+    return { name, namespace, isPartial: hasGaps, dependencies: new Map(dependencies) };
   }
 
   private pathOf({ name }: Template): string {
@@ -356,7 +389,7 @@ class ChartCheck {
   private merge(
     template: Template,
     probed: readonly Result[],
-    stopped: ReadonlyMap<string, string>,
+    { stopped, leftOut }: Pick<Renderer, 'stopped' | 'leftOut'>,
   ): CheckedTemplate {
     const all = this.results.get(template) ?? [];
     const unrendered = this.unrendered(template);
@@ -392,9 +425,7 @@ class ChartCheck {
       note,
       summary: first && { objects, editedKeys: [] },
       applied:
-        stopped.has(template.name) || this.renderer.leftOut.has(template.name)
-          ? undefined
-          : this.appliedOf(all),
+        stopped.has(template.name) || leftOut.has(template.name) ? undefined : this.appliedOf(all),
     };
   }
 

@@ -90,6 +90,15 @@ export interface CheckedTemplate {
   readonly summary: FileSummary | undefined;
   /** Only if the release's name and namespace are known. */
   readonly applied?: AppliedTemplate | undefined;
+  readonly release?: RenderedRelease | undefined;
+}
+
+/** What all templates of a chart share, if the release's name and namespace are known. */
+export interface RenderedRelease extends Release {
+  /** Whether `helm upgrade` may apply objects that our render lacks. */
+  readonly isPartial: boolean;
+  /** The objects of the dependencies that have no files of their own, by their templates' paths. */
+  readonly dependencies: ReadonlyMap<string, FileSummary['objects']>;
 }
 
 /** For a file of a chart that prints nothing itself. */

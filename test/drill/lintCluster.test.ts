@@ -198,4 +198,59 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     await cluster.kubectl(['apply', '-f', file]);
     await soon(async () => expect(await servicesWithPods()).toEqual(['db-rw']));
   });
+
+  /** The workloads whose Pods are ready endpoints of the Service. */
+  async function backends(name: string): Promise<string[]> {
+    const slices = await listItems<{
+      endpoints?: { conditions: { ready: boolean }; targetRef: { name: string } }[];
+    }>(
+      cluster.api,
+      `/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io/service-name=${name}`,
+    );
+    return slices
+      .flatMap(({ endpoints }) => endpoints ?? [])
+      .filter(({ conditions }) => conditions.ready)
+      .map(({ targetRef }) => targetRef.name.replace(/-\w+-\w+$/, ''))
+      .sort();
+  }
+
+  const hasBackends = (name: string, expected: string[]) =>
+    soon(async () => expect(await backends(name)).toEqual(expected));
+
+  it('warns of a Service that has no endpoints until the rollout ends', async () => {
+    const app = { app: 'search' };
+    const first = fileOf('search.yaml', [deployment('search', app), service('search', app)]);
+    await cluster.kubectl(['apply', '-f', first]);
+    await hasBackends('search', ['search']);
+    expect((await lint(first)).findings).toEqual([]);
+    await cluster.kubectl(['rollout', 'pause', '-n', 'shop', 'deployment/search']);
+    const part = { part: 'query' };
+    const file = fileOf('search.yaml', [
+      deployment('search', app, part),
+      service('search', { ...app, ...part }),
+    ]);
+    expect((await lint(file)).findings.map(({ message }) => message)).toEqual([
+      expect.stringContaining('drops all Pods of this Service'),
+    ]);
+    await cluster.kubectl(['apply', '-f', file]);
+    await hasBackends('search', []);
+    await cluster.kubectl(['rollout', 'resume', '-n', 'shop', 'deployment/search']);
+    await hasBackends('search', ['search']);
+  });
+
+  it('names the workload that a Service loses, and the one that it keeps', async () => {
+    const member = (app: string, pool: string) => deployment(app, { app }, { pool });
+    const both = service('pool', { pool: 'open' });
+    await cluster.kubectl(
+      ['apply', '-f', '-'],
+      yaml([member('east', 'open'), member('west', 'open'), both]),
+    );
+    await hasBackends('pool', ['east', 'west']);
+    const file = fileOf('east.yaml', [member('east', 'closed'), both]);
+    expect((await lint(file)).findings.map(({ message }) => message)).toEqual([
+      expect.stringMatching(/loses Deployment east: .* still selects Deployment shop\/west\./),
+    ]);
+    await cluster.kubectl(['apply', '-f', file]);
+    await hasBackends('pool', ['west']);
+  });
 });

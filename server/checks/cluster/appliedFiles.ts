@@ -1,8 +1,8 @@
 /** Decides which objects of the files are applied as they are written, and to which namespace. */
 import { isTemplate } from '../../helm/find';
-import type { CheckedTemplate } from '../../helm/model';
+import type { CheckedTemplate, RenderedRelease } from '../../helm/model';
 import type { ObjectIndex } from '../../language/across/objectIndex';
-import type { Overlays } from '../../language/across/overlays';
+import { addTo, type Overlays } from '../../language/across/overlays';
 import { movesFile } from '../../language/across/repository';
 import { identityOf } from '../../language/manifest/foldOwned';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
@@ -18,6 +18,10 @@ export interface AppliedFiles {
   readonly notCompared: ReadonlyMap<string, Uncertainty>;
   /** The other objects, as `KIND/NAME`: each may replace a stored one of any namespace. */
   readonly uncertain: ReadonlySet<string>;
+  /** Each with the paths of its chart's own templates. */
+  readonly releases: ReadonlyMap<RenderedRelease, ReadonlySet<string>>;
+  /** The dependencies of those charts that have no file to show a finding in. */
+  readonly packed: RenderedRelease['dependencies'];
   readonly only?: ApplyOptions['only'];
 }
 
@@ -43,10 +47,14 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
     uncertain.add(kindAndName(object));
     return [];
   };
-  const paths = new Set([...(options.only ?? workspace.overlays.files.keys()), ...rendered.keys()]);
+  const releases = new Map<RenderedRelease, Set<string>>();
+  for (const [path, { release }] of rendered) if (release) addTo(releases, release, path);
+  const packed = new Map([...releases.keys()].flatMap(({ dependencies }) => [...dependencies]));
+  const onDisk = options.only ?? workspace.overlays.files.keys();
+  const paths = new Set([...onDisk, ...rendered.keys(), ...packed.keys()]);
   const placed = [...paths].flatMap((path) => {
-    const applied = rendered.get(path)?.applied;
-    const written = applied?.objects ?? workspace.summaryOf(path)?.objects ?? [];
+    const applied = rendered.get(path)?.applied?.objects ?? packed.get(path);
+    const written = applied ?? workspace.summaryOf(path)?.objects ?? [];
     const objects = overlays.at(path) ? [] : written.filter(({ role }) => role !== 'unread');
     const isUnrendered = !applied && objects.length > 0 && isTemplate(path);
     const ofFile = isUnrendered ? 'template' : whyChanged(path, overlays, workspace);
@@ -67,7 +75,7 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
   });
   const byPath = [...groupBy(single, ({ path }) => path)];
   const objects = new Map(byPath.map(([path, all]) => [path, all.map(({ object }) => object)]));
-  return { workspace, objects, notCompared, uncertain, only: options.only };
+  return { workspace, objects, notCompared, uncertain, releases, packed, only: options.only };
 }
 
 const CLUSTER_SCOPED = /^(?:Namespace|Node|ClusterPodMonitoring|\w+Clusterwide\w+)$/;

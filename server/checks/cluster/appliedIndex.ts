@@ -4,6 +4,7 @@ import { ObjectIndex, type IndexedObject } from '../../language/across/objectInd
 import { addTo } from '../../language/across/overlays';
 import { isMet, some } from '../../language/across/search';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
+import { isJob, NAMESPACE_NAME_LABEL } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
 import { ALL, type StoredObjects } from './storedObjects';
@@ -11,20 +12,43 @@ import { ALL, type StoredObjects } from './storedObjects';
 /** A namespace counts as a folder. No two are below the same one, which would make them relatives. */
 export const folderOfNamespace = (namespace = ALL): string => ['', namespace, 'objects'].join(sep);
 
+export interface OwnedSelection {
+  readonly owner: IndexedObject;
+  readonly selection: ObjectSelection;
+}
+
+/** A stored object of a Helm release that the render lacks. */
+interface Unrendered {
+  readonly stored: ObjectSummary;
+  /** False if the render is partial. */
+  readonly isDeleted: boolean;
+  /** The object of the chart that gets the findings about it. */
+  readonly shownAt: ObjectSummary | undefined;
+}
+
+/** These select their own Pods, or repeat a part of another selector. */
+const NEVER_BROKEN: readonly ObjectSelection['purpose'][] = [
+  'workload',
+  'antiAffinity',
+  'namespaceName',
+];
+
 export class AppliedIndex {
   /** Each stored object is a file of its own. The number of objects that are read limits the size. */
   readonly index = new ObjectIndex(Infinity, (_, object) => folderOfNamespace(object?.namespace));
   /** The stored objects that no file replaces. */
   readonly stored: IndexedObject[] = [];
-  /** By a label's key, those of them that have a selector with it. */
-  readonly asking = new Map<string, Set<IndexedObject>>();
+  /** All stored objects, folded into their owners. */
+  readonly before: readonly ObjectSummary[];
+  readonly unrendered: Unrendered[] = [];
+  /** By a label's key, the selectors that have it. */
+  private readonly asking = new Map<string, Set<OwnedSelection>>();
   /** For an object of a file, the stored one of the same kind, namespace and name. */
   readonly twins = new Map<ObjectSummary, ObjectSummary>();
 
   constructor(objects: StoredObjects['objects'], files: AppliedFiles) {
-    const left = new Map(
-      foldOwned(objects).map((each) => [identityOf(each, each.namespace), each]),
-    );
+    this.before = foldOwned(objects);
+    const left = new Map(this.before.map((each) => [identityOf(each, each.namespace), each]));
     const running = new Set(objects.flatMap(makersOf));
     for (const [path, all] of files.objects) {
       const applied = all.map((object) => {
@@ -43,36 +67,90 @@ export class AppliedIndex {
     }
     for (const [identity, object] of [...left].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const isUncertain = files.uncertain.has(kindAndName(object));
+      const unrendered = isUncertain ? undefined : this.asUnrendered(object, files);
+      if (unrendered) this.unrendered.push(unrendered);
+      if (unrendered?.isDeleted) continue;
       const kept = isUncertain ? { ...object, unknownKeys: undefined } : object;
       this.index.set(identity, { objects: [kept], editedKeys: [] });
       this.stored.push(...this.index.entriesOf(identity));
     }
-    for (const entry of this.stored)
-      for (const { key } of entry.object.selections.flatMap(({ requirements }) => requirements))
-        addTo(this.asking, key, entry);
+    const written = [...files.objects.keys()].flatMap((path) => this.index.entriesOf(path));
+    for (const each of [...this.stored, ...written].flatMap(breakableSelectors))
+      for (const { key } of each.selection.requirements) addTo(this.asking, key, each);
+  }
+
+  private asUnrendered(stored: ObjectSummary, { releases }: AppliedFiles): Unrendered | undefined {
+    const { name, namespace } = stored.stored?.release ?? {};
+    const charts = [...releases].filter(([it]) => it.name === name && it.namespace === namespace);
+    if (charts.length === 0) return undefined;
+    const entries = charts.flatMap(([, paths]) =>
+      [...paths].flatMap((at) => this.index.entriesOf(at)),
+    );
+    const place = entries.find(({ object }) => this.mayRename(object, stored)) ?? entries[0];
+    return { stored, isDeleted: charts.every(([it]) => !it.isPartial), shownAt: place?.object };
+  }
+
+  /** Whether an object of a file is new, and may be the stored one under another name. */
+  mayRename(object: ObjectSummary, old: ObjectSummary): boolean {
+    const isNew = !object.stored && !this.twins.has(object);
+    const isWrittenByUser = old.stored && !old.stored.controller && old.stored.resource !== 'pods';
+    const isAlike = object.role === old.role && isJob(object.kind) === isJob(old.kind);
+    return isNew && isWrittenByUser === true && isAlike && object.namespace === old.namespace;
+  }
+
+  /** The selectors that select the object, and ask about one of these keys. */
+  selectorsOf(object: ObjectSummary, keys = [...object.labels.keys()]): OwnedSelection[] {
+    const asking = new Set(keys.flatMap((key) => [...(this.asking.get(key) ?? [])]));
+    return [...asking].filter(({ selection }) => this.isMatch(selection, object));
   }
 
   /** Whether an object that passes the test has matching labels, or Pods with such. */
   hasMatch(selection: ObjectSelection, test?: (object: ObjectSummary) => boolean): boolean {
+    return some(this.matches(selection), ({ object }) => test?.(object) !== false);
+  }
+
+  /** May repeat an entry. */
+  *matches(selection: ObjectSelection): Generator<IndexedObject> {
     const { target, requirements } = selection;
     const labelled = requirements
       .filter(({ operator }) => operator === '=')
       .map(({ key, values }) => this.index.get(target, 'label', `${key}=${values.join()}`));
-    return namespacesOf(selection).some((namespace) => {
-      const isMatch = ({ object }: IndexedObject): boolean =>
-        object.role === target &&
-        [ALL, object.namespace].includes(namespace) &&
-        selects(selection, object) &&
-        test?.(object) !== false;
+    for (const namespace of namespacesOf(selection)) {
       const [all, running] =
         namespace === ALL
           ? [this.index.get(target, 'all'), this.index.get('running')]
           : [this.index.get(target, 'in', namespace), this.index.get('running', namespace)];
       const fewest = labelled.reduce((best, each) => (each.size < best.size ? each : best), all);
       // The index lacks the labels that Pods got while they ran.
-      return some(fewest, isMatch) || some(running, isMatch);
-    });
+      for (const entries of [fewest, running])
+        for (const entry of entries) if (this.isMatch(selection, entry.object)) yield entry;
+    }
   }
+
+  private isMatch(selection: ObjectSelection, object: ObjectSummary): boolean {
+    const { role, namespace = ALL } = object;
+    return (
+      role === selection.target && this.looksIn(selection, namespace) && selects(selection, object)
+    );
+  }
+
+  private looksIn(selection: ObjectSelection, name: string): boolean {
+    const names = namespacesOf(selection);
+    if (!names.includes(ALL)) return names.includes(name);
+    const [known] = this.index.get('namespaces', 'label', `${NAMESPACE_NAME_LABEL}=${name}`);
+    const namespace = known?.object ?? { labels: new Map([[NAMESPACE_NAME_LABEL, name]]) };
+    return (selection.namespacesBeside ?? []).every((each) => isMet(each, namespace));
+  }
+}
+
+function breakableSelectors(owner: IndexedObject): OwnedSelection[] {
+  const { selections, outerPeers = [], unknownKeys } = owner.object;
+  // A file that we cannot compare may replace an object whose keys are unknown.
+  if (unknownKeys === undefined) return [];
+  // A peer that names its namespace is among the selections too.
+  return [...selections, ...outerPeers.filter(({ namespace }) => namespace === undefined)]
+    .filter(({ purpose }) => !NEVER_BROKEN.includes(purpose))
+    .map((selection) => ({ owner, selection }));
 }
 
 export const namespacesOf = ({ matchNames, namespace }: ObjectSelection): readonly string[] =>

@@ -1,49 +1,98 @@
-/** What applying an object does to the stored objects that select its stored twin. */
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { describeEntry, relatedTo } from '../../language/across/places';
-import { isMet } from '../../language/across/search';
+/** What the selectors of a cluster lose when an object gets other labels, or is deleted. */
+import { withChecksAcross } from '../../language/across/checkAcross';
+import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
+import { describeEntry, relatedTo, titleOf } from '../../language/across/places';
+import { isMet, some, take } from '../../language/across/search';
 import { diagnostic, type Diagnostic } from '../../language/diagnostics';
+import { EMPTY_ANALYSIS } from '../../language/documentAnalysis';
 import { TARGETS, type ObjectSelection, type ObjectSummary } from '../../language/manifest/summary';
-import { namespacesOf, selects, type AppliedIndex } from './appliedIndex';
+import type { DiagnosticCode } from '../../language/rules';
+import { selects, type AppliedIndex, type OwnedSelection } from './appliedIndex';
 import { textOf } from './checkImmutable';
-import { ALL } from './storedObjects';
 
-export interface Broken {
-  readonly owner: IndexedObject;
-  readonly selection: ObjectSelection;
+/** Maximum number of a selector's other matches that are compared with the lost one. */
+const MAX_COMPARED = 20;
+
+/** The keys of the labels that the object adds to its stored twin, changes or removes. */
+export function changedKeys(applied: AppliedIndex, object: ObjectSummary): string[] {
+  const { labels } = applied.twins.get(object) ?? object;
+  const keys = new Set([...labels.keys(), ...object.labels.keys()]);
+  return [...keys].filter((key) => labels.get(key) !== object.labels.get(key));
 }
 
-const OWN_PODS: readonly ObjectSelection['purpose'][] = ['workload', 'antiAffinity'];
-
-/** The stored selectors that select the twin, and nothing once the object has replaced it. */
-export function findBroken(applied: AppliedIndex, object: ObjectSummary): Broken[] {
+/** The selectors that select the twin, and not the object that replaces it. */
+export function findBroken(applied: AppliedIndex, object: ObjectSummary): OwnedSelection[] {
   const twin = applied.twins.get(object);
   if (twin === undefined) return [];
-  const changed = [...twin.labels].filter(([key, value]) => object.labels.get(key) !== value);
-  const asking = new Set(changed.flatMap(([key]) => [...(applied.asking.get(key) ?? [])]));
-  const isBroken = (selection: ObjectSelection): boolean =>
-    selection.target === object.role &&
-    !OWN_PODS.includes(selection.purpose) &&
-    namespacesOf(selection).some((each) => each === ALL || each === object.namespace) &&
-    selects(selection, twin) &&
-    !applied.hasMatch(selection);
-  // A file that we cannot compare may replace an object whose keys are unknown.
-  return [...asking]
-    .filter((owner) => owner.object.unknownKeys !== undefined)
-    .flatMap((owner) =>
-      owner.object.selections.filter(isBroken).map((selection) => ({ owner, selection })),
-    );
+  return applied
+    .selectorsOf(twin, changedKeys(applied, object))
+    .filter(({ selection }) => !selects(selection, object))
+    .filter((lost) => !applied.hasMatch(lost.selection) || !wasFault(applied, lost, twin, object));
 }
 
-/** Marks the changed label, or else the labels as a whole. */
+/** For each rule about an unwanted match, which of a finding's related places may be that match. */
+const UNWANTED: Partial<Record<DiagnosticCode, readonly number[]>> = {
+  'selects-extra-pods': [0],
+  'lists-extra-pods': [0],
+  'budget-selects-job': [0],
+  'overlapping-budgets': [1],
+  'scraped-twice': [0, 1],
+};
+
+/** Whether the rules would report the match if the twin stayed. Then the change repairs a fault. */
+function wasFault(
+  applied: AppliedIndex,
+  { owner, selection }: OwnedSelection,
+  twin: ObjectSummary,
+  object: ObjectSummary,
+): boolean {
+  const others = [
+    ...[selection, ...twin.selections].flatMap((each) => take(applied.matches(each), MAX_COMPARED)),
+    ...applied.selectorsOf(object).map((each) => each.owner),
+  ];
+  const objects = [...new Set(others.map((each) => each.object))].filter(
+    (each) => each !== object && each !== owner.object,
+  );
+  const summary = { objects: [owner.object], editedKeys: [] };
+  const index = new ObjectIndex();
+  // A rule reports only the first unwanted match.
+  index.set('twin', { objects: [{ ...twin, isIdleHook: false }], editedKeys: [] });
+  index.set('others', { objects, editedKeys: [] });
+  index.set('owner', summary);
+  const found = withChecksAcross({ ...EMPTY_ANALYSIS, summary }, { index, path: 'owner' });
+  return found.diagnostics.some(({ code, related }) =>
+    UNWANTED[code]?.some((at) => related?.[at]?.path === 'twin'),
+  );
+}
+
+export function describeOwner({ owner, selection }: OwnedSelection, from: string): string {
+  const title = `${owner.object.stored ? 'the stored ' : ''}${describeEntry(owner, from)}`;
+  return selection.purpose === 'peer' ? `a peer of ${title}` : title;
+}
+
+/** Marks the changed label, or else the labels as a whole. `isKnown`: all possible matches were read. */
 export function reportBroken(
+  applied: AppliedIndex,
   { object, path }: IndexedObject,
-  { owner, selection }: Broken,
+  lost: OwnedSelection,
+  isKnown: boolean,
 ): Diagnostic {
+  const { owner, selection } = lost;
   const failing = selection.requirements.filter((each) => !isMet(each, object));
   const label = object.labelSpans?.find(({ key }) => failing.some((each) => each.key === key));
-  const what = selection.purpose === 'peer' ? 'a peer of the stored' : 'the stored';
-  const message = `After this change, ${what} ${describeEntry(owner, path)} selects no ${TARGETS[selection.target].kind}: it asks for ${textOf(failing)}. Keep that label, and add the new one under another key.`;
+  const kept = describeKept(applied, selection);
+  const effect =
+    isKnown && kept === ''
+      ? `selects no ${TARGETS[selection.target].kind}`
+      : `loses ${titleOf(object)}`;
+  const message = `After this change, ${describeOwner(lost, path)} ${effect}: it asks for ${textOf(failing)}.${kept}`;
   const found = diagnostic('breaks-selector', message, label?.span ?? object.span);
   return { ...found, related: [relatedTo(owner, 'Selector')] };
+}
+
+function describeKept(applied: AppliedIndex, selection: ObjectSelection): string {
+  const [first] = applied.matches(selection);
+  if (first === undefined) return '';
+  const hasMore = some(applied.matches(selection), (each) => each !== first);
+  return ` It still selects ${titleOf(first.object)}${hasMore ? ' and more' : ''}.`;
 }

@@ -2,17 +2,23 @@
 import { groupBy } from '../../common/groupBy';
 import { withChecksAcross } from '../../language/across/checkAcross';
 import type { IndexedObject } from '../../language/across/objectIndex';
+import { titleOf } from '../../language/across/places';
 import { Distance, Search, some, unlessTooMany } from '../../language/across/search';
+import { cached } from '../../language/cached';
 import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
 import { EMPTY_ANALYSIS } from '../../language/documentAnalysis';
 import { shiftDiagnostic } from '../../language/manifest/manifestFile';
+import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
-import { ruleOf } from '../../language/rules';
+import { ruleOf, type DiagnosticCode } from '../../language/rules';
 import { canonicalRequirement } from '../../language/selectors/contradictions';
 import type { AppliedFiles } from './appliedFiles';
-import { AppliedIndex, namespacesOf } from './appliedIndex';
-import { findBroken, reportBroken } from './checkChange';
+import { AppliedIndex, namespacesOf, type OwnedSelection } from './appliedIndex';
+import { changedKeys, findBroken, reportBroken } from './checkChange';
+import { changedSelector, checkDroppedPods } from './checkDroppedPods';
 import { checkImmutable } from './checkImmutable';
+import { findOrphans, notePartialRender, reportOrphan } from './checkRemoved';
+import { checkUnreadKind } from './checkUnreadKind';
 import type { ClusterReader } from './clusterReader';
 import { MONITOR_READERS, RARE_WORKLOADS } from './storedKinds';
 import { isMiss, startOf, type ClusterFindings } from './withCluster';
@@ -35,10 +41,15 @@ export async function readCluster(
   const rare = new Set(written.flatMap(({ kind }) => RARE_WORKLOADS.get(kind) ?? []));
   await reader.namespaceNames();
   await reader.readNamespaces(own, [...rare]);
-  const entries = view().entriesOf(subject);
+  const first = view();
+  const entries = first.entriesOf(subject);
   if (entries.some(({ object }) => object.requiredNodes)) await reader.readNodes();
   const selections = entries.flatMap(({ object }) => object.selections);
   await reader.readNamespaces(selections.flatMap(namespacesOf).filter((each) => each !== ALL));
+  const { applied } = first;
+  const isRelabelled = entries.some(({ object }) => changedKeys(applied, object).length > 0);
+  if (isRelabelled || applied.unrendered.some(({ isDeleted }) => isDeleted))
+    await reader.readOuterSelectors();
   await reader.readPods(view().suspectNamespaces(subject));
   return view();
 }
@@ -46,6 +57,7 @@ export async function readCluster(
 /** Reads nothing. Make a new one after an edit. */
 export class ClusterView {
   readonly applied: AppliedIndex;
+  private readonly proven = new Map<string, Diagnostic[]>();
 
   constructor(
     readonly stored: StoredObjects,
@@ -67,16 +79,9 @@ export class ClusterView {
   /** The findings about a stored object, or about the objects of a file. */
   check(path: string): Diagnostic[] {
     const entries = this.applied.index.entriesOf(path);
-    const doubtful = new Set(
-      selectionsOf(entries).flatMap(({ selection, start }) =>
-        this.isKnown(selection) && !this.isMetByOtherFile(path, selection) ? [] : start,
-      ),
-    );
-    const lacksReader = this.stored.unread.some((it) => MONITOR_READERS.includes(it.resource));
     const found = [
-      ...this.checkAcross(entries)
-        .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
-        .filter(({ code }) => code !== 'no-prometheus' || !lacksReader),
+      ...this.provenAcross(path),
+      ...entries.flatMap(({ object }) => checkUnreadKind(this.stored, object)),
       ...entries.flatMap((entry) => this.checkChange(entry)),
       ...entries.flatMap(({ object }) => object.stored?.findings ?? []),
     ];
@@ -85,12 +90,52 @@ export class ClusterView {
 
   /** For `checkFile`. */
   findingsOf(path: string): ClusterFindings {
-    const isCertain = ({ unknownKeys }: ObjectSummary): boolean => unknownKeys !== undefined;
-    const matched = selectionsOf(this.applied.index.entriesOf(path)).flatMap(
-      ({ selection, start }) => (this.applied.hasMatch(selection, isCertain) ? start : []),
+    const { applied, files } = this;
+    const written = [...files.objects.keys()].flatMap((at) => applied.index.entriesOf(at));
+    const added = written.filter(({ object }) => !applied.twins.has(object));
+    const selectors = selectionsOf(applied.index.entriesOf(path)).map(
+      ({ object, selection, start }) => {
+        const isRenamed = (match: ObjectSummary): boolean =>
+          applied.twins.has(object) && added.some((each) => applied.mayRename(each.object, match));
+        const isMatched = applied.hasMatch(
+          selection,
+          (it) => isProof(selection, it) && !isRenamed(it),
+        );
+        const [first] = isMatched ? [] : applied.matches(selection);
+        const renamed = first && isRenamed(first.object) ? titleOf(first.object) : undefined;
+        return { start, isMatched, renamed };
+      },
     );
-    const isCompared = this.files.objects.has(path) && !this.files.notCompared.has(path);
-    return { diagnostics: this.check(path), matched, isCompared };
+    return { diagnostics: this.check(path), selectors, repeated: this.repeatedRules(path) };
+  }
+
+  private repeatedRules(path: string): DiagnosticCode[] {
+    const { applied, files } = this;
+    if (!files.objects.has(path) || files.notCompared.has(path)) return [];
+    const has = (kind: string): boolean => applied.index.get('kind', kind).size > 0;
+    const codes: DiagnosticCode[] = [];
+    if (applied.before.some(({ isNode }) => isNode)) codes.push('selects-no-node');
+    if (!this.lacksReader && [...SERVER_KINDS.keys()].some(has)) codes.push('no-prometheus');
+    return codes;
+  }
+
+  private get lacksReader(): boolean {
+    return this.stored.unread.some(({ resource }) => MONITOR_READERS.includes(resource));
+  }
+
+  /** The findings of the rules that nothing unread can disprove. */
+  private provenAcross(path: string): Diagnostic[] {
+    return cached(this.proven, path, () => {
+      const entries = this.applied.index.entriesOf(path);
+      const doubtful = new Set(
+        selectionsOf(entries).flatMap(({ selection, start }) =>
+          this.isDecided(path, selection) ? [] : start,
+        ),
+      );
+      return this.checkAcross(entries)
+        .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
+        .filter(({ code }) => code !== 'no-prometheus' || !this.lacksReader);
+    });
   }
 
   /** The selectors that match nothing that was read, while more was not read. */
@@ -100,12 +145,17 @@ export class ClusterView {
 
   /** Where only Pods can tell whether a selector misses. Those with a near miss come first. */
   suspectNamespaces(subject: Subject): Set<string> {
+    const { applied } = this;
     const likely: ObjectSelection[] = [];
     const others: ObjectSelection[] = [];
     const parts = groupBy(this.entriesOf(subject), ({ path, folder }) => path + folder);
     for (const entries of parts.values()) {
-      for (const { object } of entries)
-        likely.push(...findBroken(this.applied, object).map(({ selection }) => selection));
+      for (const { object } of entries) {
+        const lost = [...findBroken(applied, object), ...findOrphans(applied, object)];
+        likely.push(...lost.map((it) => it.selection).filter((it) => !applied.hasMatch(it)));
+        const changed = changedSelector(applied, object);
+        if (changed) likely.push(changed.after);
+      }
       const unmatched = this.unmatched(entries);
       const isLikely = unmatched.length > 0 && this.checkAcross(entries).some(isMiss);
       (isLikely ? likely : others).push(...unmatched);
@@ -119,6 +169,10 @@ export class ClusterView {
       .flatMap(({ object }) => object.selections)
       .filter(({ purpose }) => purpose !== 'workload' && purpose !== 'antiAffinity')
       .filter((each) => !this.applied.hasMatch(each));
+  }
+
+  private isDecided(path: string, selection: ObjectSelection): boolean {
+    return this.isKnown(selection) && !this.isMetByOtherFile(path, selection);
   }
 
   private isKnown(selection: ObjectSelection): boolean {
@@ -163,31 +217,64 @@ export class ClusterView {
     const isNew = own !== undefined && !own.stored && !this.applied.twins.has(own);
     if (!isNew || !other?.object.stored || selectorOf(own) !== selectorOf(other.object))
       return found;
-    const advice = 'If this is the stored budget under a new name, remove that one afterwards.';
+    const advice =
+      'If this is the stored budget under a new name, they overlap only while both exist.';
     return { ...found, severity: 'information', advice };
   }
 
   private checkChange(entry: IndexedObject): Diagnostic[] {
-    const twin = this.applied.twins.get(entry.object);
-    if (twin === undefined) return [];
-    const broken = findBroken(this.applied, entry.object).filter(
-      ({ selection }) => this.isKnown(selection) && !this.isMetByOtherFile(entry.path, selection),
+    const { applied, stored } = this;
+    const { object, path } = entry;
+    const twin = applied.twins.get(object);
+    const refused = (twin ? checkImmutable(entry, twin) : []).map((each) =>
+      stored.isTarget ? each : { ...each, severity: 'warning' as const },
     );
-    const refused = checkImmutable(entry, twin).map((each) =>
-      this.stored.isTarget ? each : { ...each, severity: 'warning' as const },
-    );
-    return [...refused, ...broken.map((each) => reportBroken(entry, each))].map((each) =>
-      shiftDiagnostic(each, entry.object.offset),
-    );
+    const broken = findBroken(applied, object)
+      .filter((each) => !this.isReported(each))
+      .map((each) => reportBroken(applied, entry, each, this.isDecided(path, each.selection)));
+    const orphans = findOrphans(applied, object)
+      .filter((each) => !this.isReported(each))
+      .map((each) => reportOrphan(entry, each, this.isDecided(path, each.selection)));
+    const dropped = object.selections.some((selection) =>
+      this.isReported({ owner: entry, selection }),
+    )
+      ? []
+      : checkDroppedPods(applied, entry, stored.isComplete('pods', object.namespace ?? ALL));
+    return [
+      ...refused,
+      ...broken,
+      ...orphans,
+      ...dropped,
+      ...notePartialRender(applied, object),
+    ].map((each) => shiftDiagnostic(each, object.offset));
   }
+
+  /** Whether the selector is in a file, and has a warning there that it misses. */
+  private isReported({ owner: { object, path }, selection }: OwnedSelection): boolean {
+    if (object.stored || this.files.packed.has(path)) return false;
+    const start = object.offset + selection.anchor.start;
+    return this.provenAcross(path).some((each) => isMiss(each) && startOf(each) === start);
+  }
+}
+
+/** Whether this match disproves a warning that the selector misses. */
+function isProof({ purpose }: ObjectSelection, match: ObjectSummary): boolean {
+  // A workload needs its own Pods, and a Job that has ended has none that run.
+  if (purpose === 'workload' || (match.stored && match.isIdleHook && purpose === 'service'))
+    return false;
+  return match.unknownKeys !== undefined;
 }
 
 /** Each with the offset of its anchor in the file. */
 function selectionsOf(
   entries: readonly IndexedObject[],
-): { selection: ObjectSelection; start: number }[] {
-  return entries.flatMap(({ object: { selections, offset } }) =>
-    selections.map((selection) => ({ selection, start: offset + selection.anchor.start })),
+): { object: ObjectSummary; selection: ObjectSelection; start: number }[] {
+  return entries.flatMap(({ object }) =>
+    object.selections.map((selection) => ({
+      object,
+      selection,
+      start: object.offset + selection.anchor.start,
+    })),
   );
 }
 

@@ -1,40 +1,56 @@
 /** Joins what a cluster shows with what the files show. */
-import type { AppliedTemplate } from '../../helm/model';
+import type { CheckedTemplate } from '../../helm/model';
 import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
-import { ruleOf } from '../../language/rules';
+import { ruleOf, type DiagnosticCode } from '../../language/rules';
 
 export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span).start;
 
 export const isMiss = ({ code }: Diagnostic): boolean =>
   ruleOf(code).misses !== undefined && ruleOf(code).explainsNoMatch === true;
 
+interface ComparedSelector {
+  /** The offset of its anchor. */
+  readonly start: number;
+  readonly isMatched: boolean;
+  /** The title of a stored match that the files seem to rename. It does not count as a match. */
+  readonly renamed?: string | undefined;
+}
+
 export interface ClusterFindings {
   readonly diagnostics: readonly Diagnostic[];
-  /** The anchors of the selectors that select something in the cluster. */
-  readonly matched: readonly number[];
-  /** Whether all objects of the file were compared with the cluster. */
-  readonly isCompared: boolean;
+  readonly selectors: readonly ComparedSelector[];
+  /** The rules that were run again for all objects of the file, with all that they need. */
+  readonly repeated: readonly DiagnosticCode[];
 }
 
 /** From the rendered text to the template. */
-export function inTemplate(
-  found: ClusterFindings,
-  { place, keyAt }: AppliedTemplate,
-): ClusterFindings {
-  const matched = found.matched.map((offset) => keyAt(offset).start);
-  return { ...found, diagnostics: found.diagnostics.map(place), matched };
+export function inTemplate(found: ClusterFindings, template: CheckedTemplate): ClusterFindings {
+  const { applied } = template;
+  if (applied === undefined) return found;
+  // The cluster was compared with the user's values, and says nothing about other ones.
+  const switched = template.diagnostics
+    .filter((each) => each.switches && isMiss(each))
+    .map(startOf);
+  const selectors = found.selectors
+    .map((each) => ({ ...each, start: applied.keyAt(each.start).start }))
+    .filter(({ start }) => !switched.includes(start));
+  return { ...found, diagnostics: found.diagnostics.map(applied.place), selectors };
 }
 
 /** What the cluster shows overrules a guess from the files, and adds what they did not show. */
 export function withCluster(
   own: readonly Diagnostic[],
-  { diagnostics, matched, isCompared }: ClusterFindings,
+  { diagnostics, selectors, repeated }: ClusterFindings,
 ): Diagnostic[] {
-  const isOverruled = (each: Diagnostic): boolean =>
-    isMiss(each)
-      ? matched.includes(startOf(each))
-      : isCompared && ruleOf(each.code).needs === 'cluster';
-  const kept = own.filter((each) => !isOverruled(each));
+  const kept = own.flatMap((found) => {
+    if (!isMiss(found)) return repeated.includes(found.code) ? [] : found;
+    // A loop in a template prints several selectors from one line.
+    const here = selectors.filter(({ start }) => start === startOf(found));
+    const unmatched = here.find(({ isMatched }) => !isMatched);
+    if (here.length > 0 && unmatched === undefined) return [];
+    if (unmatched?.renamed === undefined) return found;
+    return { ...found, advice: `Once the stored ${unmatched.renamed} is deleted:` };
+  });
   const isNew = (found: Diagnostic): boolean =>
     !kept.some((each) => each.code === found.code && startOf(each) === startOf(found));
   return sortByPosition([...kept, ...diagnostics.filter(isNew)]);
