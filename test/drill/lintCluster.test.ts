@@ -1,12 +1,17 @@
 /** A real API server and its controllers judge what `lint` says about a cluster. */
+import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { ClusterReport, PlacedDiagnostic } from '../../server/cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { etcdList } from '../cluster/etcdList';
 import { compactAndSave } from '../cluster/snapshot';
+import { METADATA } from '../helm/charts';
+import { findHelm, newestHelm } from '../helm/helm.mjs';
+import { folderWith, lintHelm } from '../helm/support';
 import {
   budget,
   deployment,
@@ -15,13 +20,18 @@ import {
   service,
   type KubeJson,
 } from '../support/fakeCluster';
+import { requireOrSkip } from '../support/requireOrSkip';
 import { soon } from './installedApp';
+import { labelChanges } from './labelChanges';
 import { listItems, liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
 
 interface Report {
   readonly findings: PlacedDiagnostic[];
   readonly cluster: ClusterReport;
 }
+
+const helm = findHelm(newestHelm);
+const helmMissing = requireOrSkip('Helm', helm, 'see node test/programs/get.mjs');
 
 const yaml = (objects: KubeJson[]) =>
   objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join('---\n');
@@ -144,7 +154,7 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     ['create', ['create'], ['apply']],
     ['apply', ['apply'], ['apply']],
     ['server-side', ['apply', '--server-side'], ['apply', '--server-side']],
-  ])('agrees with a dry run on which selectors are refused after %s', async (name, first, next) => {
+  ])('agrees with a dry run on which changes are refused after %s', async (name, first, next) => {
     const workloads = (selectorOf: (selector: object) => object) =>
       ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet'].flatMap((kind) =>
         Object.entries(SELECTORS).map(([change, selector]) =>
@@ -152,8 +162,11 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
         ),
       );
     await cluster.kubectl(['create', 'namespace', name]);
-    await cluster.kubectl([...first, '-n', name, '-f', '-'], yaml(workloads(() => STORED)));
-    const changed = workloads((selector) => selector);
+    await cluster.kubectl(
+      [...first, '-n', name, '-f', '-'],
+      yaml([...workloads(() => STORED), ...labelChanges('before')]),
+    );
+    const changed = [...workloads((selector) => selector), ...labelChanges('after')];
     const file = fileOf(`${name}.yaml`, changed);
     const accepted = await cluster
       .kubectl([...next, '-n', name, '-f', file, '--dry-run=server', '-oname'])
@@ -252,5 +265,28 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     ]);
     await cluster.kubectl(['apply', '-f', file]);
     await hasBackends('pool', ['west']);
+  });
+
+  it.skipIf(helmMissing)('warns of the Service whose workload an upgrade renames', async () => {
+    const chart = (app: string) =>
+      folderWith({
+        'Chart.yaml': METADATA,
+        'templates/all.yaml': yaml([deployment(app, { app }), service('post', { app: 'post' })]),
+      });
+    const upgrade = (folder: string) =>
+      promisify(execFile)(helm!, ['upgrade', '--install', '-n', 'shop', 'blue', folder], {
+        env: cluster.env,
+      });
+    const args = ['--kubeconfig', cluster.env.KUBECONFIG, '--context=reader', '--release=blue'];
+    const messages = async (folder: string) =>
+      (await lintHelm(helm!, [folder, ...args, '-n', 'shop'])).findings.map((it) => it.message);
+    await upgrade(chart('post'));
+    await hasBackends('post', ['post']);
+    expect(await messages(chart('post'))).toEqual([]);
+    expect(await messages(chart('courier'))).toEqual([
+      expect.stringMatching(/^This Service selects no Pod: Deployment courier/),
+    ]);
+    await upgrade(chart('courier'));
+    await hasBackends('post', []);
   });
 });

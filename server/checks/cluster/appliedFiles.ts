@@ -2,8 +2,9 @@
 import { isTemplate } from '../../helm/find';
 import type { CheckedTemplate, RenderedRelease } from '../../helm/model';
 import type { ObjectIndex } from '../../language/across/objectIndex';
-import { addTo, type Overlays } from '../../language/across/overlays';
+import type { Overlays } from '../../language/across/overlays';
 import { movesFile } from '../../language/across/repository';
+import { cached } from '../../language/cached';
 import { identityOf } from '../../language/manifest/foldOwned';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { groupBy } from '../../common/groupBy';
@@ -19,7 +20,7 @@ export interface AppliedFiles {
   /** The other objects, as `KIND/NAME`: each may replace a stored one of any namespace. */
   readonly uncertain: ReadonlySet<string>;
   /** Each with the paths of its chart's own templates. */
-  readonly releases: ReadonlyMap<RenderedRelease, ReadonlySet<string>>;
+  readonly releases: ReadonlyMap<RenderedRelease, readonly string[]>;
   /** The dependencies of those charts that have no file to show a finding in. */
   readonly packed: RenderedRelease['dependencies'];
   readonly only?: ApplyOptions['only'];
@@ -47,8 +48,9 @@ export function appliedFiles(workspace: ObjectIndex, options: ApplyOptions): App
     uncertain.add(kindAndName(object));
     return [];
   };
-  const releases = new Map<RenderedRelease, Set<string>>();
-  for (const [path, { release }] of rendered) if (release) addTo(releases, release, path);
+  const releases = new Map<RenderedRelease, string[]>();
+  for (const [path, { release }] of rendered)
+    if (release) cached(releases, release, () => []).push(path);
   const packed = new Map([...releases.keys()].flatMap(({ dependencies }) => [...dependencies]));
   const onDisk = options.only ?? workspace.overlays.files.keys();
   const paths = new Set([...onDisk, ...rendered.keys(), ...packed.keys()]);

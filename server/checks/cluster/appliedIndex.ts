@@ -8,6 +8,7 @@ import { isJob, NAMESPACE_NAME_LABEL } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
 import { ALL, type StoredObjects } from './storedObjects';
+import { withToolLabels } from './toolLabels';
 
 /** A namespace counts as a folder. No two are below the same one, which would make them relatives. */
 export const folderOfNamespace = (namespace = ALL): string => ['', namespace, 'objects'].join(sep);
@@ -56,8 +57,9 @@ export class AppliedIndex {
         // The Pods of an operator's object stay, and show what it creates.
         if (object.role === 'operator' && left.get(identity)?.role !== 'operator')
           return running.has(identity) ? { ...object, role: 'other' as const } : object;
-        const twin = left.get(identity);
-        if (twin === undefined) return object;
+        const stored = left.get(identity);
+        if (stored === undefined) return object;
+        const twin = withToolLabels(stored, path, files.workspace);
         const merged = appliedOver(twin, object);
         left.delete(identity);
         this.twins.set(merged, twin);
@@ -83,9 +85,7 @@ export class AppliedIndex {
     const { name, namespace } = stored.stored?.release ?? {};
     const charts = [...releases].filter(([it]) => it.name === name && it.namespace === namespace);
     if (charts.length === 0) return undefined;
-    const entries = charts.flatMap(([, paths]) =>
-      [...paths].flatMap((at) => this.index.entriesOf(at)),
-    );
+    const entries = charts.flatMap(([, paths]) => paths.flatMap((at) => this.index.entriesOf(at)));
     const place = entries.find(({ object }) => this.mayRename(object, stored)) ?? entries[0];
     return { stored, isDeleted: charts.every(([it]) => !it.isPartial), shownAt: place?.object };
   }

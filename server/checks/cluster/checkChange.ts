@@ -9,6 +9,7 @@ import { TARGETS, type ObjectSelection, type ObjectSummary } from '../../languag
 import type { DiagnosticCode } from '../../language/rules';
 import { selects, type AppliedIndex, type OwnedSelection } from './appliedIndex';
 import { textOf } from './checkImmutable';
+import { toolNote } from './toolLabels';
 
 /** Maximum number of a selector's other matches that are compared with the lost one. */
 const MAX_COMPARED = 20;
@@ -81,11 +82,14 @@ export function reportBroken(
   const failing = selection.requirements.filter((each) => !isMet(each, object));
   const label = object.labelSpans?.find(({ key }) => failing.some((each) => each.key === key));
   const kept = describeKept(applied, selection);
+  const keys = failing.map(({ key }) => key);
+  const isWritten = keys.some((key) => object.labels.has(key));
+  const note = isWritten ? '' : toolNote(applied.twins.get(object) ?? object, keys);
   const effect =
     isKnown && kept === ''
       ? `selects no ${TARGETS[selection.target].kind}`
       : `loses ${titleOf(object)}`;
-  const message = `After this change, ${describeOwner(lost, path)} ${effect}: it asks for ${textOf(failing)}.${kept}`;
+  const message = `After this change, ${describeOwner(lost, path)} ${effect}: it asks for ${textOf(failing)}.${kept}${note}`;
   const found = diagnostic('breaks-selector', message, label?.span ?? object.span);
   return { ...found, related: [relatedTo(owner, 'Selector')] };
 }

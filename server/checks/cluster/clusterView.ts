@@ -23,6 +23,7 @@ import type { ClusterReader } from './clusterReader';
 import { MONITOR_READERS, RARE_WORKLOADS } from './storedKinds';
 import { isMiss, startOf, type ClusterFindings } from './withCluster';
 import { ALL, type StoredObjects } from './storedObjects';
+import { withToolNote } from './toolLabels';
 
 /** What to report on: some files, or the stored objects of a namespace or of `ALL`. */
 export type Subject = { readonly paths: readonly string[] } | { readonly namespace: string };
@@ -206,6 +207,7 @@ export class ClusterView {
         withChecksAcross({ ...EMPTY_ANALYSIS, summary }, { index, path, folder }),
       )
       .flatMap(({ diagnostics }) => diagnostics)
+      .map((each) => withToolNote(each, entries, this.applied))
       .map((each) => this.unlessRenamed(each, entries));
   }
 

@@ -145,7 +145,12 @@ class SelectionReader {
       each.key === NAMESPACE_NAME_LABEL ? wantedValues(each) : [],
     );
     const namespace = others.length > 0 ? undefined : first;
-    if (this.tree.field(value, 'matchLabels')) this.outerPeers.push({ ...peer, namespace });
+    if (this.tree.field(value, 'matchLabels'))
+      this.outerPeers.push({
+        ...peer,
+        namespace,
+        namespacesBeside: namespaces?.requirements ?? [],
+      });
     return namespace === undefined ? undefined : { ...peer, namespace, namesNamespace: true };
   }
 
