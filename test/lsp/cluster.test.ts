@@ -163,7 +163,9 @@ describe('marks', () => {
     expect(found?.message).toContain('the stored Service shop/api selects no Pod');
     expect(lists).toEqual(first);
     await save('orders.yaml');
-    await eventually(() => expect(lists.toSorted()).toEqual([...first, ...first].sort()));
+    await eventually(() =>
+      expect(lists.toSorted()).toEqual([...first, ...first, '/networkpolicies'].sort()),
+    );
   });
 
   it('reads the ReplicaSets of a namespace that another file has had read', async () => {
@@ -223,12 +225,13 @@ describe('marks', () => {
     await shows('orders.yaml', 'immutable-selector');
     expect(lists.filter((each) => each.endsWith('/pods'))).toEqual(['shop/pods']);
     await type('orders.yaml', orders({ tier: 'backend' }));
-    await shows('orders.yaml');
+    const message = async () => (await shows('orders.yaml', 'breaks-selector'))[0]?.message;
+    expect(await message()).toContain('loses Deployment orders');
     expect(await lenses('orders.yaml')).toContain(
       'Not compared with prod: save the file to read more',
     );
     await save('orders.yaml');
-    await shows('orders.yaml', 'breaks-selector');
+    await eventually(async () => expect(await message()).toContain('selects no Pod'));
   });
 });
 

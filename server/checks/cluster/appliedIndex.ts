@@ -4,7 +4,7 @@ import { ObjectIndex, type IndexedObject } from '../../language/across/objectInd
 import { addTo } from '../../language/across/overlays';
 import { isMet, some } from '../../language/across/search';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
-import { isJob, NAMESPACE_NAME_LABEL } from '../../language/manifest/roles';
+import { isJob, NAMESPACE_NAME_LABEL, WORKLOAD_ENTRY } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
 import { ALL, type StoredObjects } from './storedObjects';
@@ -94,7 +94,8 @@ export class AppliedIndex {
   mayRename(object: ObjectSummary, old: ObjectSummary): boolean {
     const isNew = !object.stored && !this.twins.has(object);
     const isWrittenByUser = old.stored && !old.stored.controller && old.stored.resource !== 'pods';
-    const isAlike = object.role === old.role && isJob(object.kind) === isJob(old.kind);
+    const isAlike =
+      object.role === old.role && old.role !== 'other' && isJob(object.kind) === isJob(old.kind);
     return isNew && isWrittenByUser === true && isAlike && object.namespace === old.namespace;
   }
 
@@ -122,16 +123,16 @@ export class AppliedIndex {
           : [this.index.get(target, 'in', namespace), this.index.get('running', namespace)];
       const fewest = labelled.reduce((best, each) => (each.size < best.size ? each : best), all);
       // The index lacks the labels that Pods got while they ran.
-      for (const entries of [fewest, running])
+      for (const entries of [fewest, running, this.index.get('kind', WORKLOAD_ENTRY)])
         for (const entry of entries) if (this.isMatch(selection, entry.object)) yield entry;
     }
   }
 
   private isMatch(selection: ObjectSelection, object: ObjectSummary): boolean {
-    const { role, namespace = ALL } = object;
-    return (
-      role === selection.target && this.looksIn(selection, namespace) && selects(selection, object)
-    );
+    const { role, kind, namespace = ALL } = object;
+    const isTarget =
+      kind === WORKLOAD_ENTRY ? selection.selectsEntries === true : role === selection.target;
+    return isTarget && this.looksIn(selection, namespace) && selects(selection, object);
   }
 
   private looksIn(selection: ObjectSelection, name: string): boolean {

@@ -3,6 +3,7 @@ import { relatedTo } from '../../language/across/places';
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { isMet } from '../../language/across/search';
 import { diagnostic, type Diagnostic } from '../../language/diagnostics';
+import { WORKLOAD_ENTRY } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import type { AppliedIndex } from './appliedIndex';
 import { textOf } from './checkImmutable';
@@ -39,6 +40,7 @@ export function checkDroppedPods(
     ),
   );
   if (now === undefined || then !== undefined) return [];
+  if (applied.hasMatch(after, ({ kind }) => kind === WORKLOAD_ENTRY)) return [];
   const wanted = textOf(after.requirements);
   const message = hasPods
     ? `This change drops all Pods of this Service: no running Pod has ${wanted}. It has no endpoints until such a Pod is ready.`

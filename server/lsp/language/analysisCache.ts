@@ -89,7 +89,8 @@ export class AnalysisCache {
     // A code lens shows the note of a template.
     const template = rendered && { ...rendered, note: undefined };
     const checked = await checkFile(alone, { ...known, rendered: template, cluster });
-    const analysis = { ...checked, matchedInCluster: cluster?.matched };
+    const matchedInCluster = cluster?.selectors.flatMap((it) => (it.isMatched ? it.start : []));
+    const analysis = { ...checked, matchedInCluster };
     return this.cluster ? withCountedSelectors(analysis, place, this.cluster) : analysis;
   }
 

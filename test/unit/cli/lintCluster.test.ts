@@ -307,12 +307,9 @@ describe('a file', () => {
     );
   });
 
-  it.each([
-    ['another workload keeps the label', [deployment('door', { tier: 'web', app: 'door' })], []],
-    ['a file replaces the Service', [], [service('front', { tier: 'edge' })]],
-  ])('gets none if %s', async (_, stored, others) => {
-    const files = { 'a.yaml': [relabelled, ...others] };
-    expect((await lint([cart, cartPod(), front, ...stored], { files })).codes).toEqual([]);
+  it('gets none if a file gives the Service a label that the Pods keep', async () => {
+    const files = { 'a.yaml': [relabelled, service('front', CART)] };
+    expect((await lint([cart, cartPod(), front], { files })).codes).toEqual([]);
   });
 
   it('breaks nothing by lacking a label that somebody else has added', async () => {

@@ -68,6 +68,10 @@ describe('a Service with a new selector', () => {
 
   it.each([
     ['a Pod has the label', [cart(WEB), cartPod(WEB)]],
+    [
+      'a WorkloadEntry has it',
+      [cart(), cartPod(), object('networking.istio.io/v1 WorkloadEntry', 'vm', { labels: WEB })],
+    ],
     ['it has no Pod now', [cart()]],
   ])('gets no warning if %s', async (_, stored) => {
     expect((await lint([old, ...stored], next)).codes).toEqual([]);
