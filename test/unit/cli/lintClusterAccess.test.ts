@@ -1,5 +1,6 @@
 /** `lint` with an account that may read little, or a server that fails in part. */
 import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { CLUSTER_LIMITS } from '../../../server/checks/cluster/clusterReader';
 import { runCommand } from '../../cli/inProcess';
 import {
@@ -11,6 +12,7 @@ import {
   startFakeCluster,
   type Override,
 } from '../../support/fakeCluster';
+import { write } from '../../support/overlayTrees';
 
 it('fails if it may list Namespaces, but nothing in them', async () => {
   const failures = { services: 403, deployments: 403 };
@@ -98,3 +100,31 @@ it.each([
   expect(output).toContain(text);
   expect(pages).toBe(CLUSTER_LIMITS.emptyPages + 1);
 });
+
+const fileWith = (...objects: object[]): string =>
+  write({ 'all.yaml': objects.map((each) => stringify(each)).join('---\n') });
+
+it.each([
+  ['/deployments', 403, 'Deployment', 'deployments.apps, since you may not list them'],
+  ['/services', 500, 'Service', 'services, since the server failed to list them'],
+  ['/monitoring.coreos.com/v1', 503, 'PodMonitor', 'podmonitors.monitoring.coreos.com'],
+])('warns on the object of a file if %s answers %d', async (path, status, kind, text) => {
+  const file = fileWith(cart, service('cart', { app: 'cart' }), monitor);
+  const { output } = await lint(failing(path, status), [file]);
+  expect(output).toContain(`This ${kind} was not compared with the stored ${text}`);
+  expect(output).toContain('0 errors, 1 warning');
+});
+
+it.each(['shop', 'not-yet-created'])(
+  'does not warn on a policy in %s if only other namespaces are forbidden',
+  async (name) => {
+    const type = 'networking.k8s.io/v1 NetworkPolicy';
+    const policy = object(type, 'deny', { podSelector: {} }, { namespace: name });
+    const relabelled = deployment('cart', { app: 'cart' }, { tier: 'front' });
+    const { output } = await lint(failing('/v1/networkpolicies', 403), [
+      fileWith(relabelled, policy),
+    ]);
+    expect(output).toContain('networkpolicies.networking.k8s.io (cluster-wide)');
+    expect(output).toContain('0 errors, 0 warnings');
+  },
+);
