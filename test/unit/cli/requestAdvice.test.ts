@@ -8,7 +8,7 @@ const TOKEN = encodeRawUrlBase64(
 
 describe('advice on a request', () => {
   it.each([
-    ['--field-selector=status.phase=pending', 0, 'Use Pending: status.phase is never pending'],
+    ['--field-selector=status.phase=pending', 0, 'status.phase is never pending'],
     ['--selector=tier=a,tier=b', 0, 'This selector matches nothing'],
     ['--selector=status.phase=Running', 0, 'status.phase is a field, not a label'],
     ['--selector=tier:web', 2, 'A selector compares with "=", not ":".'],

@@ -1,6 +1,6 @@
 /** Values of the wrong type. Each message ends with the error of kube-apiserver 1.34. */
 import { describe, expect, it } from 'vitest';
-import { fixed, found, marks } from './support';
+import { found, marks } from './support';
 
 const policy = (selector: string): string =>
   `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nspec: {podSelector: ${selector}}\n`;
