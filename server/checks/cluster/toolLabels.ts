@@ -11,10 +11,12 @@ export function withToolLabels(
   path: string,
   workspace: ObjectIndex,
 ): ObjectSummary {
-  const { stored, kind, labels, ownLabels = labels } = twin;
+  const { stored, kind, labels, ownLabels = labels, claims = [] } = twin;
   if (!stored?.tool || !stored.kept) return twin;
   const files = [path, ...workspace.overlays.above(path)];
-  const keys = [...labels.keys(), ...ownLabels.keys()];
+  const keys = [labels, ownLabels, ...claims.map((it) => it.labels)].flatMap((it) => [
+    ...it.keys(),
+  ]);
   const appliers = new Set(keys.flatMap((key) => [...workspace.get('adds', key)]));
   const added = [...appliers].flatMap((applier) =>
     (applier.object.addedLabels ?? []).filter(({ folder }) =>
