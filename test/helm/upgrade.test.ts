@@ -27,6 +27,7 @@ function installed(each: KubeJson, more = {}): KubeJson {
 const CART = { app: 'cart' };
 const cart = deployment('cart', CART);
 const basket = deployment('basket', { app: 'basket' });
+const till = deployment('till', { app: 'till' });
 const front = service('front', CART);
 
 describeHelm('an upgrade', (helm) => {
@@ -42,7 +43,10 @@ describeHelm('an upgrade', (helm) => {
   }
 
   it("empties the chart's Service if it renames the workload and its label", async () => {
-    const text = await lint([installed(cart), installed(front)], yaml(basket, front));
+    const text = await lint(
+      [installed(cart), installed(till), installed(front)],
+      yaml(till, basket, front),
+    );
     expect(text).toMatch(/^This Service selects no Pod: Deployment basket.*$/);
   });
 
@@ -50,6 +54,12 @@ describeHelm('an upgrade', (helm) => {
     expect(await lint([installed(cart), front], yaml(basket))).toContain(
       'This upgrade deletes Deployment shop/cart. Then the stored Service shop/front selects no Pod',
     );
+  });
+
+  it('takes a renamed workload from a Service that keeps another', async () => {
+    const stored = [installed(cart), deployment('spare', CART), front];
+    expect(await lint(stored, yaml(basket))).toContain('It still selects Deployment shop/spare.');
+    expect(await lint(stored, yaml(deployment('basket', CART)))).not.toContain('deletes');
   });
 
   it('may rename a budget', async () => {

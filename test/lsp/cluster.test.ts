@@ -236,6 +236,17 @@ describe('marks', () => {
 });
 
 describe('what was not compared', () => {
+  it('includes the policies of other namespaces until a changed label is saved', async () => {
+    const { open, type, save, shows, lenses } = await editor(SHOP);
+    await open('orders.yaml', RESELECTED);
+    await shows('orders.yaml', 'immutable-selector');
+    await type('orders.yaml', orders({ tier: 'backend' }));
+    const note = 'Not compared with prod: save the file to read more';
+    await eventually(async () => expect(await lenses('orders.yaml')).toContain(note));
+    await save('orders.yaml');
+    await eventually(async () => expect(await lenses('orders.yaml')).not.toContain(note));
+  });
+
   const build = { resources: ['orders.yaml'], namePrefix: 'eu-' };
 
   it.each([

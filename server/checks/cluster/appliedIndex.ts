@@ -23,8 +23,8 @@ interface Unrendered {
   readonly stored: ObjectSummary;
   /** False if the render is partial. */
   readonly isDeleted: boolean;
-  /** The object of the chart that gets the findings about it. */
-  readonly shownAt: ObjectSummary | undefined;
+  /** The identity of the chart's object that gets the findings about it. */
+  readonly shownAt: string | undefined;
 }
 
 /** These select their own Pods, or repeat a part of another selector. */
@@ -69,7 +69,7 @@ export class AppliedIndex {
     }
     for (const [identity, object] of [...left].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const isUncertain = files.uncertain.has(kindAndName(object));
-      const unrendered = isUncertain ? undefined : this.asUnrendered(object, files);
+      const unrendered = isUncertain ? undefined : this.findUnrendered(object, files);
       if (unrendered) this.unrendered.push(unrendered);
       if (unrendered?.isDeleted) continue;
       const kept = isUncertain ? { ...object, unknownKeys: undefined } : object;
@@ -81,13 +81,31 @@ export class AppliedIndex {
       for (const { key } of each.selection.requirements) addTo(this.asking, key, each);
   }
 
-  private asUnrendered(stored: ObjectSummary, { releases }: AppliedFiles): Unrendered | undefined {
+  private findUnrendered(
+    stored: ObjectSummary,
+    { releases }: AppliedFiles,
+  ): Unrendered | undefined {
     const { name, namespace } = stored.stored?.release ?? {};
     const charts = [...releases].filter(([it]) => it.name === name && it.namespace === namespace);
     if (charts.length === 0) return undefined;
     const entries = charts.flatMap(([, paths]) => paths.flatMap((at) => this.index.entriesOf(at)));
-    const place = entries.find(({ object }) => this.mayRename(object, stored)) ?? entries[0];
-    return { stored, isDeleted: charts.every(([it]) => !it.isPartial), shownAt: place?.object };
+    const isDeleted = charts.every(([it]) => !it.isPartial);
+    const [successor] = entries
+      .filter(({ object }) => this.mayRename(object, stored))
+      .sort((a, b) => sharedWords(b.object, stored) - sharedWords(a.object, stored));
+    if (successor && isDeleted) this.setFormerLabels(successor, stored);
+    const place = (successor ?? entries[0])?.object;
+    return { stored, isDeleted, shownAt: place && identityOf(place, place.namespace) };
+  }
+
+  /** Makes the entry the near miss of the selectors that selected the deleted object. */
+  private setFormerLabels({ path, object }: IndexedObject, deleted: ObjectSummary): void {
+    const objects = this.index
+      .entriesOf(path)
+      .map((it) =>
+        it.object === object ? { ...object, formerLabels: deleted.labels } : it.object,
+      );
+    this.index.set(path, { objects, editedKeys: [] });
   }
 
   /** Whether an object of a file is new, and may be the stored one under another name. */
@@ -143,6 +161,9 @@ export class AppliedIndex {
     return (selection.namespacesBeside ?? []).every((each) => isMet(each, namespace));
   }
 }
+
+const sharedWords = ({ name = '' }: ObjectSummary, other: ObjectSummary): number =>
+  name.split('-').filter((word) => other.name?.split('-').includes(word)).length;
 
 function breakableSelectors(owner: IndexedObject): OwnedSelection[] {
   const { selections, outerPeers = [], unknownKeys } = owner.object;

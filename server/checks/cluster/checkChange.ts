@@ -66,12 +66,7 @@ function wasFault(
   );
 }
 
-export function describeOwner({ owner, selection }: OwnedSelection, from: string): string {
-  const title = `${owner.object.stored ? 'the stored ' : ''}${describeEntry(owner, from)}`;
-  return selection.purpose === 'peer' ? `a peer of ${title}` : title;
-}
-
-/** Marks the changed label, or else the labels as a whole. `isKnown`: all possible matches were read. */
+/** Marks the changed label, or else the labels as a whole. */
 export function reportBroken(
   applied: AppliedIndex,
   { object, path }: IndexedObject,
@@ -81,22 +76,37 @@ export function reportBroken(
   const { owner, selection } = lost;
   const failing = selection.requirements.filter((each) => !isMet(each, object));
   const label = object.labelSpans?.find(({ key }) => failing.some((each) => each.key === key));
-  const kept = describeKept(applied, selection);
   const keys = failing.map(({ key }) => key);
   const isWritten = keys.some((key) => object.labels.has(key));
   const note = isWritten ? '' : toolNote(applied.twins.get(object) ?? object, keys);
-  const effect =
-    isKnown && kept === ''
-      ? `selects no ${TARGETS[selection.target].kind}`
-      : `loses ${titleOf(object)}`;
-  const message = `After this change, ${describeOwner(lost, path)} ${effect}: it asks for ${textOf(failing)}.${kept}${note}`;
+  const loss = { path, title: titleOf(object), wanted: failing, isKnown };
+  const message = `After this change, ${describeLoss(applied, lost, loss)}${note}`;
   const found = diagnostic('breaks-selector', message, label?.span ?? object.span);
   return { ...found, related: [relatedTo(owner, 'Selector')] };
 }
 
-function describeKept(applied: AppliedIndex, selection: ObjectSelection): string {
+interface Loss {
+  /** The file that shows the message. */
+  readonly path: string;
+  /** What to call the lost object. */
+  readonly title: string;
+  readonly wanted: ObjectSelection['requirements'];
+  /** Whether all possible matches were read. */
+  readonly isKnown: boolean;
+}
+
+export function describeLoss(
+  applied: AppliedIndex,
+  { owner, selection }: OwnedSelection,
+  { path, title, wanted, isKnown }: Loss,
+): string {
+  const name = `${owner.object.stored ? 'the stored ' : ''}${describeEntry(owner, path)}`;
+  const subject = selection.purpose === 'peer' ? `a peer of ${name}` : name;
   const [first] = applied.matches(selection);
-  if (first === undefined) return '';
+  const effect =
+    isKnown && !first ? `selects no ${TARGETS[selection.target].kind}` : `loses ${title}`;
+  const sentence = `${subject} ${effect}: it asks for ${textOf(wanted)}.`;
+  if (first === undefined) return sentence;
   const hasMore = some(applied.matches(selection), (each) => each !== first);
-  return ` It still selects ${titleOf(first.object)}${hasMore ? ' and more' : ''}.`;
+  return `${sentence} It still selects ${titleOf(first.object)}${hasMore ? ' and more' : ''}.`;
 }

@@ -2,42 +2,50 @@
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { relatedTo, titleOf } from '../../language/across/places';
 import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { TARGETS, type ObjectSummary } from '../../language/manifest/summary';
+import { identityOf } from '../../language/manifest/foldOwned';
+import { isJob } from '../../language/manifest/roles';
+import type { ObjectSummary } from '../../language/manifest/summary';
 import type { AppliedIndex, OwnedSelection } from './appliedIndex';
-import { describeOwner } from './checkChange';
-import { textOf } from './checkImmutable';
+import { describeLoss } from './checkChange';
 
 interface Orphan extends OwnedSelection {
   readonly removed: ObjectSummary;
 }
 
-/** The selectors whose last match is deleted, if this object is the place to say so. */
+/** The selectors that lose a deleted object, if this object is the place to say so. */
 export function findOrphans(applied: AppliedIndex, object: ObjectSummary): Orphan[] {
-  const found = applied.unrendered
-    .filter(({ shownAt, isDeleted }) => shownAt === object && isDeleted)
+  const isBroken = ({ selection, removed }: Orphan): boolean => {
+    const isService = selection.purpose === 'service';
+    const isRenamed = applied.mayRename(object, removed);
+    // A policy, budget or monitor misses nothing if its workload is gone for good.
+    if (!applied.hasMatch(selection)) return isService || isRenamed;
+    const hasSuccessor = applied.hasMatch(selection, (each) => applied.mayRename(each, removed));
+    return isService && isRenamed && !hasSuccessor && !isJob(removed.kind);
+  };
+  return applied.unrendered
+    .filter(
+      ({ shownAt, isDeleted }) => shownAt === identityOf(object, object.namespace) && isDeleted,
+    )
     .flatMap(({ stored }) => applied.selectorsOf(stored).map((it) => ({ ...it, removed: stored })))
-    .filter(({ selection }) => !applied.hasMatch(selection));
-  // A policy, budget or monitor misses nothing if its workload is gone for good.
-  return found.filter(
-    ({ selection, removed }) =>
-      selection.purpose === 'service' || applied.mayRename(object, removed),
-  );
+    .filter(isBroken);
 }
 
 export function reportOrphan(
+  applied: AppliedIndex,
   { object, path }: IndexedObject,
   orphan: Orphan,
   isKnown: boolean,
 ): Diagnostic {
   const { owner, selection, removed } = orphan;
-  const message = `This upgrade deletes ${titleOf(removed)}. Then ${describeOwner(orphan, path)} ${isKnown ? 'selects' : 'may select'} no ${TARGETS[selection.target].kind}: it asks for ${textOf(selection.requirements)}.`;
+  const loss = { path, title: 'that match', wanted: selection.requirements, isKnown };
+  const message = `This upgrade deletes ${titleOf(removed)}. Then ${describeLoss(applied, orphan, loss)}`;
   const related = [relatedTo(owner, 'Selector')];
   return { ...diagnostic('breaks-selector', message, object.span), related };
 }
 
 export function notePartialRender(applied: AppliedIndex, object: ObjectSummary): Diagnostic[] {
   const [first, ...others] = applied.unrendered.filter(
-    ({ shownAt, isDeleted }) => shownAt === object && !isDeleted,
+    ({ shownAt, isDeleted }) => shownAt === identityOf(object, object.namespace) && !isDeleted,
   );
   if (first === undefined) return [];
   const more = others.length > 0 ? ` and ${others.length} more` : '';

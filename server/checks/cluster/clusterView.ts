@@ -47,10 +47,7 @@ export async function readCluster(
   if (entries.some(({ object }) => object.requiredNodes)) await reader.readNodes();
   const selections = entries.flatMap(({ object }) => object.selections);
   await reader.readNamespaces(selections.flatMap(namespacesOf).filter((each) => each !== ALL));
-  const { applied } = first;
-  const isRelabelled = entries.some(({ object }) => changedKeys(applied, object).length > 0);
-  if (isRelabelled || applied.unrendered.some(({ isDeleted }) => isDeleted))
-    await reader.readOuterSelectors();
+  if (first.changesLabels(subject)) await reader.readOuterSelectors();
   await reader.readPods(view().suspectNamespaces(subject));
   return view();
 }
@@ -74,6 +71,15 @@ export class ClusterView {
     return stored.filter(
       ({ object }) =>
         !object.stored?.controller && [ALL, object.namespace].includes(subject.namespace),
+    );
+  }
+
+  /** Whether a selector of another namespace may lose a match. */
+  changesLabels(subject: Subject): boolean {
+    const { applied } = this;
+    return (
+      applied.unrendered.some(({ isDeleted }) => isDeleted) ||
+      this.entriesOf(subject).some(({ object }) => changedKeys(applied, object).length > 0)
     );
   }
 
@@ -236,7 +242,7 @@ export class ClusterView {
       .map((each) => reportBroken(applied, entry, each, this.isDecided(path, each.selection)));
     const orphans = findOrphans(applied, object)
       .filter((each) => !this.isReported(each))
-      .map((each) => reportOrphan(entry, each, this.isDecided(path, each.selection)));
+      .map((each) => reportOrphan(applied, entry, each, this.isDecided(path, each.selection)));
     const dropped = object.selections.some((selection) =>
       this.isReported({ owner: entry, selection }),
     )

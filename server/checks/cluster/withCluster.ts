@@ -8,6 +8,9 @@ export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span
 export const isMiss = ({ code }: Diagnostic): boolean =>
   ruleOf(code).misses !== undefined && ruleOf(code).explainsNoMatch === true;
 
+const isSame = (a: Diagnostic, b: Diagnostic): boolean =>
+  a.code === b.code && startOf(a) === startOf(b);
+
 interface ComparedSelector {
   /** The offset of its anchor. */
   readonly start: number;
@@ -44,6 +47,13 @@ export function withCluster(
 ): Diagnostic[] {
   const kept = own.flatMap((found) => {
     if (!isMiss(found)) return repeated.includes(found.code) ? [] : found;
+    // The cluster may know a better near miss.
+    if (
+      diagnostics.some(
+        (it) => isSame(it, found) && it.message !== found.message && it.severity === found.severity,
+      )
+    )
+      return [];
     // A loop in a template prints several selectors from one line.
     const here = selectors.filter(({ start }) => start === startOf(found));
     const unmatched = here.find(({ isMatched }) => !isMatched);
@@ -51,7 +61,6 @@ export function withCluster(
     if (unmatched?.renamed === undefined) return found;
     return { ...found, advice: `Once the stored ${unmatched.renamed} is deleted:` };
   });
-  const isNew = (found: Diagnostic): boolean =>
-    !kept.some((each) => each.code === found.code && startOf(each) === startOf(found));
+  const isNew = (found: Diagnostic): boolean => !kept.some((each) => isSame(each, found));
   return sortByPosition([...kept, ...diagnostics.filter(isNew)]);
 }

@@ -84,5 +84,10 @@ export function clusterNote(cluster: OpenCluster, uri: string): string | undefin
   const waiting = [...view.suspectNamespaces({ paths: [path] })].filter(
     (each) => !view.stored.podNamespaces.has(each),
   );
-  return unknown || waiting.length > 0 ? `${notCompared}: save the file to read more` : undefined;
+  // Every cluster has this kind among those that select across namespaces.
+  const hasOuter = view.stored.hasList('networkpolicies.networking.k8s.io');
+  const needsOuter = !hasOuter && view.changesLabels({ paths: [path] });
+  return unknown || needsOuter || waiting.length > 0
+    ? `${notCompared}: save the file to read more`
+    : undefined;
 }
