@@ -14,7 +14,9 @@ import {
 } from '../lists/prepare';
 import { createStoreMetrics } from '../metrics/storeMetrics';
 import type { Cannot } from '../protocol/sources';
+import { isStoreError } from '../store/errors';
 import { createStore } from '../store/list';
+import { isRetryable } from '../store/watchErrors';
 import { definitionNames, MAX_DEFINITIONS, type StorageRead } from '../lists/targets/definitions';
 import { discoverPrefixes } from '../lists/targets/discover';
 import { toDiscoveredResource } from '../lists/targets/storedKeys';
@@ -55,6 +57,13 @@ export function etcdSource(
       const store = createStore(config);
       return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
     },
+    async *watch(list, options) {
+      const { watchEtcd } = await import('./etcdWatch');
+      const isSnapshot = cannot.changes !== undefined;
+      yield* watchEtcd(storeConfig(list, etcd, plainEngine()), list, options, isSnapshot);
+    },
+    isTransient: (error) =>
+      isStoreError(error) && isEtcdError(error.cause) && isRetryable(error.cause, false),
     readObject: (object, signal) => readObject(storage(signal), object),
     describeServer: async (signal) => {
       const { describeStoredServer } = await import('./describe/describeStoredServer');

@@ -76,6 +76,7 @@ async function openSnapshotSource(
   return etcdSource(
     { reader, root, encryption, features: createFeatureChecker(clock, log) },
     {
+      changes: 'a snapshot does not change',
       watchCache: 'a snapshot does not change, so it cannot be watched',
       timeEtcd: 'a snapshot shows the requests that etcd would get, with the time to read the file',
     },

@@ -3,6 +3,7 @@ import type { ScrapeOptions } from './apiServer/scrapeServers';
 import type { ServerCost, UnknownCost } from './apiServer/serverCost';
 import type { FeatureChecker } from '../etcd/features';
 import type { KeyValue } from '../etcd/interfaces';
+import type { WatchableSource } from '../lists/followList';
 import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
 import type { ListRequest } from '../lists/request';
 import type { SampleRequest, ServedSample } from '../lists/servedSample';
@@ -26,7 +27,8 @@ export interface EtcdAccess extends ListConnection {
   readonly features: FeatureChecker;
 }
 
-export interface Source extends Pick<ListConnection, 'root' | 'definitions' | 'servedBuiltIns'> {
+export interface Source
+  extends WatchableSource, Pick<ListConnection, 'root' | 'definitions' | 'servedBuiltIns'> {
   readonly cannot: Cannot;
   /** For jobs that need etcd's keys. Undefined if `cannot.keys` is set. */
   readonly etcd: EtcdAccess | undefined;

@@ -47,7 +47,7 @@ export function createFeedSource(config: FeedSourceConfig): FeedSource {
   return { open: (options = {}) => new ResourceFeed(config, options) };
 }
 
-class ResourceFeed implements Feed {
+export class ResourceFeed implements Feed {
   readonly #config: FeedSourceConfig;
   readonly #options: FeedOptions;
   readonly #stop = new AbortController();
@@ -69,7 +69,7 @@ class ResourceFeed implements Feed {
         position: this.#position,
         timing: config.timing ?? systemTiming,
         log: config.log,
-        hooks: options,
+        options,
       },
       this.#wantsSync,
     );
@@ -167,14 +167,14 @@ class ResourceFeed implements Feed {
 
 function readContext(
   config: FeedSourceConfig,
-  { onRequest }: FeedOptions,
+  { onRequest, range }: FeedOptions,
   signal: AbortSignal,
 ): ReadContext {
   const { etcd, resourcePrefix, groupResource, metrics, clock } = config;
   return {
     etcd,
-    keyPrefix: fullKey(config, resourcePrefix, true),
-    resourceKey: fullKey(config, resourcePrefix, false),
+    keyPrefix: range?.key ?? fullKey(config, resourcePrefix, true),
+    resourceKey: range ? range.key : fullKey(config, resourcePrefix, false),
     groupResource,
     metrics,
     receipt: new ReceiptBuilder(clock, onRequest),

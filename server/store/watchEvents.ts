@@ -8,8 +8,9 @@ export function syncedObject({ key, value, modRevision }: KeyValue): SyncedObjec
   return { type: 'synced', key, value, modRevision };
 }
 
-export function parseEvent({ type, kv }: WatchEvent): WatchChange {
+export function parseEvent({ type, kv, prevKv }: WatchEvent): WatchChange {
   const { key, value, createRevision, modRevision: revision } = kv;
-  if (type === 'delete') return { type: 'deleted', key, value, revision };
-  return { type: createRevision === revision ? 'created' : 'modified', key, value, revision };
+  const change = { key, value, revision, ...(prevKv && { previous: prevKv.value }) };
+  if (type === 'delete') return { type: 'deleted', ...change };
+  return { type: createRevision === revision ? 'created' : 'modified', ...change };
 }

@@ -36,6 +36,8 @@ export interface WatchChange {
   readonly key: Uint8Array;
   /** Empty for a deletion. */
   readonly value: Uint8Array;
+  /** The value before the change, if `previousValues` asked for it and etcd still has it. */
+  readonly previous?: Uint8Array;
   /** Revision of the change, also of a deletion. */
   readonly revision: bigint;
 }
@@ -60,6 +62,11 @@ export interface FeedOptions {
    * sync. If it is compacted, iteration fails with `StoreError` 410 Expired.
    */
   readonly afterRevision?: bigint;
+  /** An etcd key or prefix to watch in place of the whole resource. Needs `afterRevision`. */
+  readonly range?: { readonly key: Uint8Array; readonly recursive: boolean };
+  readonly previousValues?: boolean;
+  /** Pings etcd while the watch is quiet. That finds a hang sooner than gRPC's keepalive does. */
+  readonly detectsHangs?: boolean;
   /** Aborting ends the call and fails the iteration with `StoreError` `cancelled`. */
   readonly signal?: AbortSignal;
   /** Called for each etcd request except the watch itself, as for a list. */
@@ -67,6 +74,8 @@ export interface FeedOptions {
   /** Called each time the watch breaks, and each time an attempt to resume fails. */
   readonly onInterrupted?: (interruption: Interruption) => void;
   readonly onResumed?: () => void;
+  /** Called each time the server accepts the watch. */
+  readonly onOpened?: () => void;
 }
 
 /**

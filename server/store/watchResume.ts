@@ -12,6 +12,7 @@ import { historyChanged, tooLargeResourceVersion } from './errorTexts';
 import { readAndRecord } from './recordedRange';
 import { Backoff, type RetryTiming } from './watchBackoff';
 import { isRetryable, watchCancelled, watchError } from './watchErrors';
+import { ETCD_PING_MS, unlessHung } from './watchHangs';
 import type { FeedOptions } from './watchInterfaces';
 import type { WatchPosition } from './watchPosition';
 
@@ -22,12 +23,13 @@ export interface WatchContext {
   readonly position: WatchPosition;
   readonly timing: RetryTiming;
   readonly log: Log;
-  readonly hooks: Pick<FeedOptions, 'onInterrupted' | 'onResumed'>;
+  readonly options: FeedOptions;
 }
 
 interface OpenStream {
   readonly stream: WatchStream;
   readonly iterator: AsyncIterator<WatchBatch>;
+  readonly endpoint: string;
 }
 
 export class ResumingWatch {
@@ -56,8 +58,10 @@ export class ResumingWatch {
   async next(): Promise<WatchBatch> {
     for (;;) {
       try {
-        const { iterator } = this.#open ?? (await this.#begin());
-        const step = await iterator.next();
+        const { iterator, endpoint } = this.#open ?? (await this.#begin());
+        const step = await (this.#context.options.detectsHangs === true
+          ? unlessHung(iterator.next(), ETCD_PING_MS, () => this.#ping(endpoint))
+          : iterator.next());
         if (step.done === true) throw watchCancelled(this.#context.signal);
         this.#backoff.reset();
         return step.value;
@@ -84,12 +88,22 @@ export class ResumingWatch {
     this.#open = undefined;
   }
 
+  /** A refusal is an answer too. */
+  async #ping(endpoint: string): Promise<void> {
+    await this.#context.read.etcd
+      .ping?.(endpoint, { deadlineMs: ETCD_PING_MS })
+      .catch((error: unknown) => {
+        if (isEtcdError(error, 'unavailable')) throw error;
+      });
+  }
+
   async #begin(): Promise<OpenStream> {
-    const { read, position, hooks } = this.#context;
+    const { read, position, options } = this.#context;
     const stream = read.etcd.watch(
       {
         key: read.keyPrefix,
-        rangeEnd: prefixEnd(read.keyPrefix),
+        ...(options.range?.recursive !== false && { rangeEnd: prefixEnd(read.keyPrefix) }),
+        ...(options.previousValues === true && { prevKv: true }),
         startRevision: position.resume(),
         progressNotify: true,
         fragment: this.#useFragments,
@@ -102,10 +116,12 @@ export class ResumingWatch {
       stream.cancel();
       throw error;
     }
+    const { endpoint } = await stream.opened;
     this.#revisionExisted = true;
     if (this.#progressWanted) stream.requestProgress();
-    this.#open = { stream, iterator: stream[Symbol.asyncIterator]() };
-    if (this.#interrupted) hooks.onResumed?.();
+    this.#open = { stream, iterator: stream[Symbol.asyncIterator](), endpoint };
+    if (this.#interrupted) options.onResumed?.();
+    options.onOpened?.();
     this.#interrupted = false;
     return this.#open;
   }
@@ -132,7 +148,7 @@ export class ResumingWatch {
 
   /** Waits before the next attempt. Throws if a retry cannot help. */
   async #recover(error: unknown): Promise<void> {
-    const { signal, timing, log, hooks, read } = this.#context;
+    const { signal, timing, log, options, read } = this.#context;
     const established = this.#open !== undefined;
     this.close();
     if (signal.aborted) throw watchCancelled(signal);
@@ -144,7 +160,7 @@ export class ResumingWatch {
     this.#interrupted = true;
     const resource = qualifiedName(read.groupResource);
     log.debug(`the watch of ${resource} broke: ${error.message}; next try in ${retryInMs} ms`);
-    hooks.onInterrupted?.({ error, retryInMs });
+    options.onInterrupted?.({ error, retryInMs });
     await timing.wait(retryInMs, signal).catch(() => {
       throw watchCancelled(signal);
     });

@@ -10,7 +10,10 @@ import type { GetPath } from './client/kubectl';
 import type { JsonValue } from '../../kube/decode/jsonValue';
 
 export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
-  const reply = await text(get(path));
+  return parseReply(await text(get(path)), path);
+}
+
+export function parseReply(reply: string, path: string): JsonValue {
   try {
     return parseJsonValue(reply);
   } catch (error) {

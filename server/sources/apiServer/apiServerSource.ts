@@ -23,7 +23,12 @@ import type { ServerUsage } from '../../metrics/scrape/serverUsage';
 import type { StoredResource } from '../../protocol/explorer';
 import type { CustomDefinition } from '../../lists/targets/customDefinition';
 import { MAX_DEFINITIONS } from '../../lists/targets/definitions';
-import { customTarget, namesBuiltInVersion, type ListTarget } from '../../lists/targets/target';
+import {
+  customTarget,
+  namesBuiltInVersion,
+  type ListTarget,
+  type StoredValue,
+} from '../../lists/targets/target';
 import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../lists/targets/tokenOnEtcd';
 import type {
   ListedObject,
@@ -34,6 +39,7 @@ import type {
   Source,
 } from '../source';
 import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import type { ListWatchEvent, ListWatchOptions } from '../../store/watchList';
 import { describeScrape } from '../describe/describeScrape';
 import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery } from './discovery';
@@ -216,6 +222,20 @@ export class ApiServerSource implements Source {
       cost: () => readCost?.(store.served.lists) ?? Promise.resolve(NOT_COUNTED),
     };
     return { store, counters, servedFrom: 'apiServer' };
+  }
+
+  async *watch(
+    list: PreparedList,
+    options: ListWatchOptions,
+  ): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
+    const { watchServer } = await import('./serverWatch');
+    yield* watchServer(this.getter(options.signal), list, options, this.byteBudget);
+  }
+
+  isTransient(error: unknown): boolean {
+    if (error instanceof StatusError) return error.status === 429 || error.status >= 500;
+    if (!(error instanceof ClusterError) || error.duringLogin) return false;
+    return error.kind === 'unreachable' || error.kind === 'timeout';
   }
 
   private offeringNamespace(

@@ -87,7 +87,7 @@ const isMissingObject = ({ status, upstream }: StatusError): boolean =>
 const hasName = (value: JsonValue): value is JsonObject =>
   isObject(value) && textAt(value, 'metadata', 'name') !== '';
 
-function requireObject(reply: JsonValue, path: string): JsonObject {
+export function requireObject(reply: JsonValue, path: string): JsonObject {
   if (hasName(reply) && textAt(reply, 'kind') !== '') return reply;
   throw new ClusterError(`the reply to ${cellText(path)} is not a Kubernetes object`);
 }
@@ -160,7 +160,7 @@ export class MeasuredStore implements PageStore<StoredValue> {
 }
 
 /** `token` is the one that was sent. Errors with no etcd equivalent are returned unchanged. */
-function listError(error: StatusError, list: PreparedList, token: string): Error {
+export function listError(error: StatusError, list: PreparedList, token: string): Error {
   const { status, reason, upstream } = error;
   const storeError = (code: StoreErrorCode, more: { continueToken?: string } = {}): StoreError =>
     new StoreError({

@@ -16,6 +16,7 @@ import {
   type KubectlTarget,
 } from './kubectl';
 import { LoginWait } from './loginWait';
+import { shortOutput } from './runProgram';
 import type { SharedLoginOptions } from './sharedLogin';
 
 /** Stands for the current context, unless a context has this name. */
@@ -172,7 +173,7 @@ export class ContextClient {
       call.deadline.signal.throwIfAborted();
       for await (const piece of this.read(path, options, call)) {
         size += piece.length;
-        if (size > byteBudget.value) {
+        if (size > byteBudget.value && options.onStream === undefined) {
           throw new ClusterError(
             `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
             { kind: 'overBudget' },
@@ -236,10 +237,16 @@ export class ContextClient {
 
   private async *readWithKubectl(
     path: string,
-    { needsAccept }: GetOptions,
+    { needsAccept, onStream }: GetOptions,
     call: Call,
   ): AsyncGenerator<Uint8Array, void> {
     if (needsAccept === true) throw new ClusterError('kubectl can only ask for whole objects');
+    if (onStream) {
+      // kubectl does not show when a quiet watch begins, so check that it reaches the server.
+      await shortOutput(this.readWithKubectl('/version', {}, call));
+      call.deadline.lift();
+      onStream();
+    }
     const target = this.target ?? (await this.targeting.join(call));
     const { canPrompt, showLogin } = this.options;
     // We cannot see when kubectl's login ends, so only wait if somebody can cancel.

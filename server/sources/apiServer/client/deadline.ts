@@ -32,6 +32,12 @@ export class Deadline {
     this.timer = setTimeout(expire, Math.max(this.leftMs, 0));
   }
 
+  /** Removes the limit for good. */
+  lift(): void {
+    this.pause();
+    this.leftMs = Infinity;
+  }
+
   pause(): void {
     if (this.timer === undefined) return;
     clearTimeout(this.timer);

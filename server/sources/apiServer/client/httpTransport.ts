@@ -86,6 +86,8 @@ export class HttpTransport {
       if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
       }
+      if (options.onStream) call.deadline.lift();
+      options.onStream?.();
       yield* body;
     } catch (error) {
       signal.throwIfAborted();

@@ -16,6 +16,8 @@ export interface GetOptions {
   readonly alsoStatus?: number;
   /** Called when the login is done and the wait for the server begins. kubectl does not show that. */
   readonly onSend?: () => void;
+  /** For a watch. Called when the reply begins; from then on, its time and size have no limit. */
+  readonly onStream?: () => void;
 }
 
 /** Reads a path of one API server, in pieces. Throws `ClusterError`. */
@@ -40,6 +42,7 @@ export interface KubectlTarget {
 const KIND_BY_LINE: readonly (readonly [RegExp, ClusterErrorKind])[] = [
   [/getting credentials: |You must be logged in/, 'login'],
   [/^(?:Unable to connect|The connection) to the server/, 'unreachable'],
+  [/^error: (?:unexpected EOF|http2: |stream error: |read tcp )/, 'unreachable'],
   [
     /^(?:Error in configuration|error: invalid configuration|error: error loading config)/,
     'config',
