@@ -50,6 +50,7 @@ const compares: Readonly<Record<string, Compare>> = {
   age: (a, b) => byText(b.created, a.created),
   version: (a, b) => byDigits(a.version, b.version),
   size: (a, b) => a.size - b.size,
+  value: (a, b) => byCell(a.value ?? '', b.value ?? ''),
 };
 
 function compareOf({ column, cell }: GridSort): Compare {
@@ -57,12 +58,15 @@ function compareOf({ column, cell }: GridSort): Compare {
   return (a, b) => byCell(a.cells?.[cell] ?? '', b.cells?.[cell] ?? '');
 }
 
-/** Whether namespace, name, a cell or a label holds the text, without regard to case. */
+/** Whether the row has each word of the filter, and no `!word`, without regard to case. */
 export function matchesFilter(row: ListRow, lowerCaseText: string): boolean {
-  if (row.name.toLowerCase().includes(lowerCaseText)) return true;
-  if (row.namespace.toLowerCase().includes(lowerCaseText)) return true;
-  if (row.cells?.some((cell) => cell.toLowerCase().includes(lowerCaseText))) return true;
-  return row.labels.some(([key, value]) => `${key}=${value}`.toLowerCase().includes(lowerCaseText));
+  const { namespace, name, cells = [], value = '' } = row;
+  const text = [namespace, name, ...cells, firstLabels(row), value].join(' ').toLowerCase();
+  return lowerCaseText.split(/\s+/).every((word) => {
+    // The word after it is not typed yet.
+    if (word === '!') return true;
+    return word.startsWith('!') ? !text.includes(word.slice(1)) : text.includes(word);
+  });
 }
 
 /** Rows between two yields: well below a frame's time. */

@@ -8,7 +8,14 @@ import { scaleFor, sizesText } from './chartLayout';
 import { derivePages } from './derivedPages';
 import type { PinnedFigures } from './pinnedRun';
 import { isRunning, requestsOf, type Run } from './run';
-import { pagesOf, requestsMade, selectorsOf, timeBars, type RunPages } from './runPages';
+import {
+  clientPagesOf,
+  pagesOf,
+  requestsMade,
+  selectorsOf,
+  timeBars,
+  type RunPages,
+} from './runPages';
 import type { Drawing } from './views/pageBars';
 
 export interface ChartContent {
@@ -92,6 +99,7 @@ function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefi
       scale: scaleFor([...pages, ...pinned], mayDouble(run) ? growth : 1),
       sizeTitle: unit === 'chunk' ? 'keys sent' : 'keys asked for',
       hasMatches: true,
+      clientPages: clientPagesOf(run),
       omitted: omittedFrom(run),
       titleOf: (index, isCut) => barTitle(shown, index, isCut),
     },
@@ -118,6 +126,7 @@ function derivedSizes(run: Run, pinned: readonly PageRead[]): ChartContent | und
       scale: scaleFor([...pages, ...pinned]),
       sizeTitle: 'keys asked for',
       hasMatches: false,
+      clientPages: pages.map(({ request }) => request),
       titleOf: (index) =>
         `Request ${thousands(index + 1)} to etcd: ${counted(pages[index]?.keys ?? 0, 'key')}, ${DERIVED}`,
     },

@@ -67,17 +67,25 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   return [...before, ...own, ...rest];
 }
 
+const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = '' }) => value };
+
+export const withValueColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, valueColumn);
+
+export const isPlainValue = ({ value }: ListRow): boolean => value !== undefined;
+
 /** Columns that show an object's status, best first. */
 const states = ['=STATUS', '=PHASE', '=READY'];
 
-/** The columns shown at any width: name, status, and the namespace if it is wanted, or else the age. */
+/** The columns shown at any width: name, status, and the first of namespace and age that is wanted. */
 function essentialColumns(
   columns: readonly GridColumn[],
-  hasNamespace: boolean,
+  wanted: readonly string[],
 ): readonly string[] {
   const has = (id: string): boolean => columns.some((column) => column.id === id);
   const state = states.find(has) ?? columns.find(({ cell }) => cell !== undefined)?.id;
-  return ['name', ...(state === undefined ? [] : [state]), hasNamespace ? 'namespace' : 'age'];
+  const last = ['namespace', 'age'].find((id) => wanted.includes(id));
+  return ['name', 'value', state, last].filter((id) => id !== undefined).filter(has);
 }
 
 const hasValue = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
@@ -92,9 +100,8 @@ export function wantedColumns(
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
   const all = columns.filter(saying).map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
-  const first = ['=NODE', 'size'].filter((id) => ids.includes(id));
-  const least = essentialColumns(columns, ids.includes('namespace'));
-  return [...new Set([...least, 'age', ...first, ...ids])];
+  const first = ['age', '=NODE', 'size'].filter((id) => ids.includes(id));
+  return [...new Set([...essentialColumns(columns, ids), ...first, ...ids])];
 }
 
 /** Pixels that a column takes at most before the others have their room. */
@@ -156,10 +163,10 @@ function shownIds(
 ): ReadonlySet<string> {
   const always = essentialColumns(
     sized.map(({ column }) => column),
-    wanted.includes('namespace'),
+    wanted,
   );
   if (room.isNarrow) return new Set(always);
-  if (choice?.shown) return new Set(choice.shown);
+  if (choice?.shown) return new Set([...choice.shown, 'value']);
   let left = room.width;
   const shown = new Set<string>();
   for (const id of wanted) {
@@ -171,22 +178,28 @@ function shownIds(
   return shown;
 }
 
-/** The name shrinks when room is short, then a narrow grid's status. The name grows first when there is more. */
+/**
+ * The name shrinks when room is short, then a narrow grid's status or value. Free width goes to the
+ * name, since later rows may have longer names than those measured, unless values are shown.
+ */
 function spread(shown: readonly Sized[], { width, isNarrow, needs }: Room): ColumnsLayout {
   const taken = shown.reduce((sum, each) => sum + each.width, 0);
   const left = width - taken;
   const name = shown.find(({ column, isFixed }) => column.id === 'name' && !isFixed);
   const lacking = Math.max(0, -left - (name ? name.width - MIN_NAME_WIDTH : 0));
+  const spare = Math.max(0, left - (name ? needs(name.column) - name.width : 0));
   const widths = shown.map(({ column, isFixed, width: own }) => {
-    if (column.cell !== undefined && !isFixed && isNarrow) return Math.max(least, own - lacking);
-    if (column.id !== 'name' || isFixed) return own;
+    if (isFixed) return own;
+    const mayShrink = column.cell !== undefined || column === valueColumn;
+    if (mayShrink && isNarrow) return Math.max(least, own - lacking);
+    if (column.id === 'labels') return Math.min(own + Math.floor(spare / 2), needs(column));
+    if (column.id !== 'name') return own;
     return left < 0
       ? Math.max(MIN_NAME_WIDTH, own + left)
       : Math.min(own + left, Math.max(own, needs(column)));
   });
-  const grows = shown.findIndex(
-    ({ column, isFixed }) => !isFixed && column.id === (isNarrow ? 'name' : 'labels'),
-  );
+  const flexible = shown.map(({ column, isFixed }) => (isFixed ? '' : column.id));
+  const grows = flexible.indexOf(flexible.includes('value') ? 'value' : 'name');
   const tracks = widths.map((each, index) =>
     index === grows ? `minmax(${each}px, 1fr)` : `${each}px`,
   );

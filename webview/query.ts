@@ -1,4 +1,5 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
+import type { QueryField, QueryFix } from '../server/protocol/check';
 import { defaultQuery, queryFilters, type ListQuery } from '../server/protocol/model';
 import type { Ability } from '../server/protocol/sources';
 import type { ConnectionStatus } from '../server/protocol/status';
@@ -15,7 +16,15 @@ export function sameSelection(a: ListQuery, b: ListQuery): boolean {
   return names.every((name) => a[name] === b[name]);
 }
 
-/** The label selector is always visible; the other filters are behind ⋯. */
+export const fixEdit = (
+  field: QueryField,
+  { text, fieldSelector }: QueryFix,
+): Partial<ListQuery> => ({
+  [field]: text,
+  ...(fieldSelector !== undefined && { fieldSelector }),
+});
+
+/** The label selector is always visible; a narrow panel has the other filters behind ⋯. */
 export const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
 
 /** An option behind ⋯ that is set, and the edit that resets it. */

@@ -27,6 +27,19 @@ export function pagesOf(run: Pick<Run, 'requests'>): RunPages {
   return { unit: 'request', pages, reads };
 }
 
+/** For each read, the page of the client that it belongs to, from 1. Empty if that is unknown. */
+export function clientPagesOf(run: Run): number[] {
+  const limit = Number(run.query.limit);
+  if (!(limit > 0) || requestsMade(run) !== null) return [];
+  const interrupted = new Set(run.interrupted);
+  let rows = 0;
+  return listReads(run).map(({ n, matched }) => {
+    const page = Math.floor(rows / limit) + 1;
+    if (!interrupted.has(n)) rows += matched;
+    return page;
+  });
+}
+
 /** The number of requests that the run made, if the history kept only some of them. */
 export function requestsMade(run: Run): number | null {
   const { past, total } = run;

@@ -3,3 +3,6 @@ export const isConnectedContext = 'etcdList.connected';
 
 /** Set while the active editor shows a manifest. */
 export const isManifestContext = 'etcdList.isManifest';
+
+/** Set while the active editor shows an object whose values can be revealed. */
+export const isMaskedContext = 'etcdList.isMasked';

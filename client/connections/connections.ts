@@ -144,7 +144,7 @@ export class Connections {
     const changes = root === undefined ? {} : { root };
     switch (kind) {
       case 'etcd':
-        return this.openEtcd({ ...this.written(id), ...changes }, token);
+        return this.openSaved(this.written(id), changes, token);
       case 'snapshot':
         return this.openSnapshot({ ...this.snapshots.params(id), ...changes }, token);
       case 'context':
@@ -354,6 +354,27 @@ export class Connections {
     this.noteSettings();
   }
 
+  /** Asks for a user if etcd now requires one, and saves it once it connects. */
+  private async openSaved(
+    saved: ConnectionSetting,
+    changes: Pick<ConnectionSetting, 'root'>,
+    token?: CancellationToken,
+  ): Promise<ConnectionStatus> {
+    const { status, failure } = await tryToConnect(
+      () => this.openEtcd({ ...saved, ...changes }, token),
+      ({ needs }) => needs === 'user',
+    );
+    if (failure?.needs !== 'user') return status;
+    const { prompts, settings } = this.setup;
+    const why = 'This etcd requires a user. Enter its name; you enter the password next.';
+    const user = (await prompts.text('user', '', why))?.trim();
+    if (!user) throw new FailureError(failure);
+    const opened = await this.openEtcd({ ...saved, ...changes, user }, token);
+    if (opened.state === 'connected')
+      await settings.changeConnection(saved.name, { ...saved, user });
+    return opened;
+  }
+
   private async openEtcd(
     written: ConnectionSetting,
     token?: CancellationToken,
@@ -364,10 +385,10 @@ export class Connections {
     for (;;) {
       const { status, failure } = await tryToConnect(
         () => this.setup.lsp.request('etcdList/connect', { connection, ...given }, token),
-        ({ needs }) => needs !== undefined,
+        ({ needs }) => needs !== undefined && needs !== 'user',
       );
       const wanted = failure?.needs;
-      if (wanted === undefined) {
+      if (wanted === undefined || wanted === 'user') {
         if (status.state === 'connected') await this.succeeded(connection, given, asked);
         return status;
       }

@@ -20,6 +20,7 @@ import {
   objectScheme,
   objectUri,
 } from '../../server/protocol/storedObject';
+import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
@@ -57,7 +58,13 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       workspace.registerTextDocumentContentProvider(objectScheme, this),
       languages.registerCodeLensProvider({ scheme: objectScheme }, this),
       workspace.onDidCloseTextDocument(({ uri }) => this.shown.delete(uri.toString())),
+      window.onDidChangeActiveTextEditor(() => this.noteMasked()),
     ];
+  }
+
+  private noteMasked(): void {
+    const isMasked = this.named(undefined)?.object.masked === true;
+    void vscodeCommands.executeCommand('setContext', isMaskedContext, isMasked);
   }
 
   provideTextDocumentContent(uri: Uri): string | Promise<string> {
@@ -213,6 +220,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     if (!isMasked()) return;
     const isWhole = this.shown.get(name)?.isWhole ?? false;
     this.shown.set(name, { uri, object: open, params: again, isWhole });
+    this.noteMasked();
     this.changed.fire(uri);
     this.lensesChanged.fire();
   }

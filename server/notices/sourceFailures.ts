@@ -36,6 +36,7 @@ export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
     code: ETCD_CODES[error.code] ?? 'etcd',
     text: advice === undefined ? `${problem}.` : `${problem}: ${advice}.`,
     ...(error.code === 'authentication' && { needs: 'password' }),
+    ...(error.code === 'userEmpty' && { needs: 'user' }),
   };
 }
 

@@ -51,7 +51,7 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   expiredWithContinue: {
     code: 'expiredWithContinue',
     text: () =>
-      'the continue token has expired (410 Gone). Run the list again, or continue at the latest revision, which may miss changes to the earlier pages',
+      'the continue token has expired (410 Gone): etcd compacted its revision. Run the list again, or continue at the latest revision, which may miss changes to the earlier pages',
   },
   tooLargeResourceVersion: {
     code: 'tooLargeResourceVersion',

@@ -18,6 +18,8 @@ export interface QueryFix {
   readonly title: string;
   /** The whole text of the field after the fix. */
   readonly text: string;
+  /** The whole field selector, if the fix moves something there. */
+  readonly fieldSelector?: string;
 }
 
 export interface QueryProblem {

@@ -47,7 +47,7 @@ export const Failure = record({
   contextNamespace: v.exactOptional(text()),
   /** The language server ended before it answered, or no longer starts. */
   isUnanswered: v.exactOptional(flag),
-  /** A secret to ask the person for before trying again: none was given, or a wrong one. */
-  needs: v.exactOptional(oneOf(['password', 'passphrase'])),
+  /** What to ask the person for before trying again: none was given, or a wrong one. */
+  needs: v.exactOptional(oneOf(['user', 'password', 'passphrase'])),
 });
 export type Failure = TypeOf<typeof Failure>;

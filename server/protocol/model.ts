@@ -150,6 +150,8 @@ export interface ListRow {
   readonly size: number;
   /** One text for each column header. Sent only if `ListParams.cells` is set. */
   readonly cells?: readonly string[];
+  /** The start of a value that is not an object. It may be a password: never store or log it. */
+  readonly value?: string;
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */

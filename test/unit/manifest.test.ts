@@ -5,7 +5,11 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import rawManifest from '../../package.json';
 import texts from '../../package.nls.json';
-import { isConnectedContext, isManifestContext } from '../../client/commands/contextKeys';
+import {
+  isConnectedContext,
+  isManifestContext,
+  isMaskedContext,
+} from '../../client/commands/contextKeys';
 import { menuItems } from '../../client/status/menu';
 import { commands } from '../../server/protocol/names';
 import { settingsOf, withTexts } from '../support/manifest';
@@ -27,7 +31,7 @@ const paletteCondition = (id: string): string =>
 describe('package.json', () => {
   it('shows palette entries only under known conditions', () => {
     const known = new Set<string>(Object.values(commands));
-    const contexts = [isConnectedContext, isManifestContext, inQueries, inObjects];
+    const contexts = [isConnectedContext, isManifestContext, isMaskedContext, inQueries, inObjects];
     const whens = [
       ...contexts,
       'false',
@@ -45,7 +49,7 @@ describe('package.json', () => {
   });
 
   it('has at most 17 commands in the palette, besides those of an open file', () => {
-    const elsewhere = ['false', inQueries, inObjects, isManifestContext];
+    const elsewhere = ['false', inQueries, inObjects, isManifestContext, isMaskedContext];
     const offered = manifest.contributes.commands.filter(
       ({ command }) => !elsewhere.includes(paletteCondition(command)),
     );

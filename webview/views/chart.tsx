@@ -55,7 +55,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
 }
 
 function legendOf({ name: chart, drawing }: ChartContent): VNode | null {
-  const { hasMatches, pages, pinned = [] } = drawing;
+  const { hasMatches, pages, pinned = [], clientPages = [] } = drawing;
   const showsKeys = chart === 'Page sizes';
   if (!showsKeys && pinned.length === 0) return null;
   const item = (name: string, text: string): VNode => (
@@ -68,6 +68,7 @@ function legendOf({ name: chart, drawing }: ChartContent): VNode | null {
     <p class="legend quiet" aria-hidden="true">
       {showsKeys && hasMatches && item('matched', 'matched')}
       {showsKeys && item('fetched', hasMatches ? 'read and dropped' : 'read')}
+      {clientPages.includes(2) && item('page-start', 'next page of the client')}
       {pinned.length > 0 && item('outline', 'pinned run')}
       {showsKeys && hasMatches && findCutPages(pages).includes(true) && (
         <span>+ the limit was reached</span>

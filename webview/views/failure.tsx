@@ -54,7 +54,7 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
     ],
     untrusted: () => [trustAction(controller)],
     timeout: () => [...here, again('Run again'), log],
-    etcd: () => [...here, again('Run again'), log],
+    etcd: () => [...loginActions(controller, run, failure), ...here, again('Run again'), log],
     // Run again appears once the server has restarted.
     internal: () => (isGone ? [log] : [...here, again('Run again'), log]),
     cancelled: () => [...here, again('Run again')],
@@ -65,6 +65,13 @@ function actionsFor(controller: Controller, run: Run, failure: Failure): readonl
       ? [again(`List in ${cellText(namespace)}`, { ...firstPage, namespace })]
       : [];
   return [...offered, ...actions[failure.code](), ...settingActions(controller, failure.sentence)];
+}
+
+/** Connecting again asks for the user. */
+function loginActions(controller: Controller, run: Run, { needs }: Failure): readonly Action[] {
+  const { source } = run;
+  if (needs !== 'user' || !source || isElsewhere(run, controller.store.state.status)) return [];
+  return [{ text: 'Enter a user…', act: () => void controller.connect({ source }) }];
 }
 
 /** Opens the setting that a message names, if it names one. */

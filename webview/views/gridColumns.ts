@@ -5,6 +5,7 @@ import {
   columnText,
   layoutColumns,
   wantedColumns,
+  withValueColumn,
   type ColumnsLayout,
   type GridColumn,
 } from '../columns';
@@ -26,6 +27,8 @@ const noChoice: ColumnChoice = { widths: [] };
 
 export class GridColumns {
   columns: readonly GridColumn[] = [];
+  /** Values may be passwords, so this is never saved, and ends with the prefix or the connection. */
+  showsValues = false;
   private readonly textWidth: TextWidth;
   private all: readonly GridColumn[] = allColumns(null);
   private run: Run | null = null;
@@ -62,11 +65,18 @@ export class GridColumns {
   /** Keeps the previous columns of the same resource until the new ones arrive. */
   private takeList(run: Run | null): boolean {
     const isSameResource = run?.query.resource === this.run?.query.resource;
+    if (!isSameResource || run?.connectionNumber !== this.run?.connectionNumber)
+      this.showsValues = false;
     const list = run?.columns ?? (isSameResource ? this.list : null);
     if (run?.served === this.run?.served && isSameList(list, this.list)) return false;
     this.list = list;
     this.all = allColumns(list, run?.served);
     return true;
+  }
+
+  toggleValues(): void {
+    this.showsValues = !this.showsValues;
+    this.layOut();
   }
 
   /** Null for the width that the texts need. */
@@ -98,7 +108,7 @@ export class GridColumns {
   }
 
   entries(): readonly MenuEntry[] {
-    const shown = this.columns.map(({ id }) => id);
+    const shown = this.columns.map(({ id }) => id).filter((id) => id !== 'value');
     const reset: MenuEntry = {
       text: 'Reset columns',
       act: () => this.choose(noChoice),
@@ -123,7 +133,8 @@ export class GridColumns {
   private layOut(): void {
     const { clientWidth } = this.grid;
     if (clientWidth === 0) return;
-    const { all, sample, run, choice } = this;
+    const { sample, run, choice } = this;
+    const all = this.showsValues ? withValueColumn(this.all) : this.all;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
     const room = {
       width: clientWidth,

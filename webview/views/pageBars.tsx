@@ -19,6 +19,8 @@ export interface Drawing {
   readonly hasMatches: boolean;
   /** Pages that were not kept; they count among those without a label. */
   readonly omitted?: number;
+  /** For each bar, the number of the client's page that it was read for. */
+  readonly clientPages?: readonly number[];
   readonly titleOf?: (index: number, isCut: boolean) => string;
   /** For bars that are not page sizes: the title of the second row, and both labels of a bar. */
   readonly labels?: {
@@ -72,6 +74,20 @@ function capOf({ pages, scale }: Drawing, { extent }: ChartLayout): VNode | null
   );
 }
 
+/** A line before the first bar of each later page of the client. */
+function pageStarts({ clientPages = [] }: Drawing, { bars }: ChartLayout): VNode[] {
+  return bars.flatMap(({ index, x, width, isLabelled }, at) => {
+    const page = clientPages[index];
+    if (page === undefined || page === clientPages[bars[at - 1]?.index ?? index]) return [];
+    const left = LEFT + x - (isLabelled ? GAP / 2 : width / 6);
+    return (
+      <line class="page-start" x1={left} x2={left} y1={0} y2={BASE}>
+        <title>{`Page ${thousands(page)} of the client begins`}</title>
+      </line>
+    );
+  });
+}
+
 interface PageBarsProps {
   readonly drawing: Drawing;
   /** A text alternative to the chart. */
@@ -119,6 +135,7 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
         unused.length === 0 &&
         label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)}
       <line class="base" x1={LEFT} x2={LEFT + extent} y1={BASE + 0.5} y2={BASE + 0.5} />
+      {pageStarts(drawing, layout)}
       {capOf(drawing, layout)}
     </svg>
   );

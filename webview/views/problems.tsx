@@ -1,6 +1,6 @@
 /** What is wrong with what was typed, under the input, with the offending characters marked. */
 import type { VNode } from 'preact';
-import type { QueryField, QueryProblem } from '../../server/protocol/check';
+import type { QueryField, QueryFix, QueryProblem } from '../../server/protocol/check';
 import { sameSelection } from '../query';
 import { shortExcerpt } from '../texts';
 import type { FieldProblem } from '../toolkit';
@@ -27,7 +27,7 @@ export function problemsOf(
 interface ProblemsProps {
   readonly state: PanelState;
   readonly fields: readonly QueryField[];
-  readonly onFix: (field: QueryField, text: string) => void;
+  readonly onFix: (field: QueryField, fix: QueryFix) => void;
 }
 
 export function Problems({ state, fields, onFix }: ProblemsProps): VNode {
@@ -55,7 +55,7 @@ export function Problems({ state, fields, onFix }: ProblemsProps): VNode {
             type="button"
             class="fix"
             aria-keyshortcuts={fix === firstFix ? 'Control+. Meta+.' : undefined}
-            onClick={() => onFix(field, fix.text)}
+            onClick={() => onFix(field, fix)}
           >
             {fix.title}
             {fix === firstFix && (
@@ -70,6 +70,18 @@ export function Problems({ state, fields, onFix }: ProblemsProps): VNode {
     <ul class="problems" hidden={problems.length === 0}>
       {problems.map(line)}
     </ul>
+  );
+}
+
+/** People select by phase to find broken Pods, and miss those in CrashLoopBackOff. */
+export function PhaseHint({ state: { query } }: Pick<ProblemsProps, 'state'>): VNode | null {
+  const isPods = /^(?:po|pods?)(?:\.v1\.?)?$/i.test(query.resource.trim());
+  if (!isPods || !query.fieldSelector.includes('status.phase')) return null;
+  return (
+    <p class="quiet">
+      A crashing Pod counts as Running in <code>status.phase</code>. To find it, list without the
+      phase and type <code>!Running</code> into Filter.
+    </p>
   );
 }
 

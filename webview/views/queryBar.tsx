@@ -1,10 +1,11 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import type { VNode } from 'preact';
-import type { QueryField } from '../../server/protocol/check';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { QueryField, QueryFix } from '../../server/protocol/check';
 import { queryFilters } from '../../server/protocol/model';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
-import { emptyQuery, lacks, moreFilters, optionNeeds, setOptions } from '../query';
+import { emptyQuery, fixEdit, lacks, moreFilters, optionNeeds, setOptions } from '../query';
 import { isRunning } from '../run';
 import { whyNoRun } from '../texts';
 import { Button, Checkbox, Dropdown, TextField } from '../toolkit';
@@ -12,7 +13,7 @@ import { Combobox, type Suggestion } from './combobox';
 import { Connection } from './connection';
 import { historyEntries } from './history';
 import { Menu } from './menu';
-import { Problems, problemOf } from './problems';
+import { PhaseHint, Problems, problemOf } from './problems';
 import { SelectorInput } from './selectorInput';
 import { focusById, type ViewProps } from './view';
 import type { PanelState } from '../panelState';
@@ -32,19 +33,26 @@ const SOURCES = [
   ['watchCache', 'watch cache'],
 ] as const;
 
-const ALWAYS_VISIBLE: ReadonlySet<QueryField> = new Set([
-  'resource',
-  'namespace',
-  'labelSelector',
-  'limit',
-]);
+const ROOM_FOR_FIELDS = '(min-width: 720px)';
+
+function useMediaQuery(query: string): boolean {
+  const [matches, setMatches] = useState(() => matchMedia(query).matches);
+  useLayoutEffect(() => {
+    const media = matchMedia(query);
+    const update = (): void => setMatches(media.matches);
+    media.addEventListener('change', update);
+    return () => media.removeEventListener('change', update);
+  }, [query]);
+  return matches;
+}
 
 export function QueryBar(view: ViewProps): VNode {
   const { state, controller } = view;
   const { store } = controller;
-  const fix = (field: QueryField, text: string): void => {
-    controller.edit({ [field]: text });
-    focusField(field, controller);
+  const showsFields = useMediaQuery(ROOM_FOR_FIELDS);
+  const fix = (field: QueryField, chosen: QueryFix): void => {
+    controller.edit(fixEdit(field, chosen));
+    focusField(chosen.fieldSelector === undefined ? field : 'fieldSelector', controller);
   };
   const problems = (...fields: QueryField[]): VNode => (
     <Problems state={state} fields={fields} onFix={fix} />
@@ -74,6 +82,7 @@ export function QueryBar(view: ViewProps): VNode {
         {nameInput('namespace', 'all namespaces', 'in')}
         <div class="query-run">
           <SelectorInput {...view} {...queryFilters[0]} />
+          {showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
           {textField(view, 'limit', 'limit', 'none')}
           <Button
             id="run"
@@ -105,9 +114,10 @@ export function QueryBar(view: ViewProps): VNode {
       </div>
       {problems('resource', 'namespace')}
       {problems('labelSelector', 'limit')}
-      <Chips {...view} />
-      <MoreOptions {...view} />
+      <Chips {...view} showsFields={showsFields} />
+      <MoreOptions {...view} showsFields={showsFields} />
       {problems(...moreFilters.map(({ name }) => name))}
+      <PhaseHint state={state} />
       {problems('resourceVersion', 'resourceVersionMatch', 'continueToken')}
     </section>
   );
@@ -127,9 +137,14 @@ const namespacesOf = ({ namespaces }: PanelState): Suggestion[] => [
   ...namespaces.map((value) => ({ value })),
 ];
 
+interface OptionsProps extends ViewProps {
+  /** Fields is beside Labels, and so not among the options. */
+  readonly showsFields: boolean;
+}
+
 /** A removable chip for each option that is set while the options are folded. */
-function Chips({ state: { query, moreOpen }, controller }: ViewProps): VNode {
-  const options = moreOpen ? [] : setOptions(query);
+function Chips({ state: { query, moreOpen }, controller, showsFields }: OptionsProps): VNode {
+  const options = moreOpen ? [] : setOptions(showsFields ? { ...query, fieldSelector: '' } : query);
   return (
     <div class="chips" role="group" aria-label="Active options" hidden={options.length === 0}>
       {options.map(({ text, clear }) => (
@@ -168,7 +183,7 @@ const textField = (
   />
 );
 
-function MoreOptions(view: ViewProps): VNode {
+function MoreOptions({ showsFields, ...view }: OptionsProps): VNode {
   const { state, controller } = view;
   const { query, status } = state;
   // A control that is set stays, so that the user can reset it.
@@ -176,9 +191,11 @@ function MoreOptions(view: ViewProps): VNode {
     lacks(status, optionNeeds[name]) && query[name] === emptyQuery[name];
   return (
     <div class="query-row more" id="more" hidden={!state.moreOpen}>
-      {moreFilters.map((filter) => (
-        <SelectorInput {...view} {...filter} />
-      ))}
+      {moreFilters
+        .filter(({ name }) => !showsFields || name !== 'fieldSelector')
+        .map((filter) => (
+          <SelectorInput {...view} {...filter} />
+        ))}
       <Labelled text="Read mode" hidden={isUnsupported('readMode')}>
         <Dropdown
           label="Read mode"
@@ -274,7 +291,7 @@ export function focusQuery(target: Exclude<FocusTarget, 'banner'>, controller: C
 }
 
 function focusField(field: QueryField, { store }: Controller): void {
-  if (!ALWAYS_VISIBLE.has(field)) {
+  if (document.getElementById(idOf(field))?.closest('#more')) {
     store.dispatch({ type: 'more', open: true });
     store.show();
   }

@@ -5,6 +5,7 @@ import { counted, thousands } from '../../server/common/text/numbers';
 import { isRunning, type Run } from '../run';
 import { TextField } from '../toolkit';
 import { Actions, rootAction } from './failure';
+import { FilterExtras } from './filterExtras';
 import type { Grid, Point } from './grid';
 import { laterText } from './gridRow';
 import { Menu } from './menu';
@@ -36,12 +37,13 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
         <TextField
           class="field filter"
           label="Filter"
-          placeholder="name, status, label…"
+          placeholder="words, or !word to exclude"
           onInput={(text) => grid.setFilter(text)}
         />
         <span class="quiet count">
           {filter !== '' && `${thousands(model.rowCount)} of ${counted(model.rows.length, 'row')}`}
         </span>
+        {run && <FilterExtras run={run} grid={grid} />}
         <Menu text="Columns" side="at-end" entries={() => grid.columns.entries()} />
       </div>
       {/* Sorted rows have no divider between revisions, so a caption explains their marks. */}

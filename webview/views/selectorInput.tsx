@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { upperFirst } from '../../server/common/text/sentences';
 import type { SelectorCompletion, SelectorField } from '../../server/protocol/check';
+import { fixEdit } from '../query';
 import { Combobox, type Suggestion } from './combobox';
 import { problemOf, problemsOf } from './problems';
 import type { ViewProps } from './view';
@@ -24,7 +25,7 @@ export function SelectorInput({
     if (event.key !== '.' || !(event.ctrlKey || event.metaKey)) return;
     event.preventDefault();
     const [fix] = problemsOf(controller.store.state, [name]).flatMap(({ fixes = [] }) => fixes);
-    if (fix) controller.edit({ [name]: fix.text });
+    if (fix) controller.edit(fixEdit(name, fix));
   };
   return (
     <Combobox

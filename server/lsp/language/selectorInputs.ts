@@ -27,6 +27,7 @@ import { knownTarget, type KnownTarget } from '../knownTargets';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { Router } from '../router';
 import { mergedItems, usesWorkspace, WAIT_MS, waitForWorkspace } from './completion';
+import { moveToFields } from './moveToFields';
 import type { Workspace } from './registerLanguage';
 
 /** Problems shown for one input. Each fix holds a copy of the whole selector. */
@@ -65,10 +66,13 @@ export function checkSelectorInput(
   known: KnownTarget,
 ): CheckedInput {
   const { diagnostics, requirements, isSound } = checkText(query, field, known);
-  return {
-    problems: toProblems(diagnostics, field, query[field]),
-    requirements: isSound ? requirements.length : 0,
-  };
+  const problems = toProblems(diagnostics, field, query[field]);
+  const [first] = problems;
+  if (first && field === 'labelSelector') {
+    const move = moveToFields(query, selectableFields(known)?.names ?? []);
+    if (move) problems[0] = { ...first, fixes: [move, ...(first.fixes ?? [])] };
+  }
+  return { problems, requirements: isSound ? requirements.length : 0 };
 }
 
 function checkText(query: ListQuery, field: SelectorField, known: KnownTarget): CheckedSelector {

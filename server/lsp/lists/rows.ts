@@ -1,8 +1,10 @@
 /** Converts the engine's items to rows of the grid. */
-import { toHex } from '../../common/bytes';
+import { toHex, utf8Strict } from '../../common/bytes';
 import { truncate } from '../../common/text/escape';
+import { detectEncoding } from '../../kube/decode/encoding';
 import { keyText } from '../../kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
+import { mayBeSecret } from '../../kube/print/secrets';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import type { ListRow, KindNames } from '../../protocol/model';
 import type { ListItem } from '../../store/interfaces';
@@ -24,17 +26,25 @@ export function createCellReader({ cells }: TableColumns, now: number): CellRead
 
 /** A value that is not an object uses its key as its name. */
 export function toRow(
-  { key, modRevision, size, object: { object } }: ListItem<StoredValue>,
+  { key, modRevision, size, object: stored }: ListItem<StoredValue>,
   cells?: CellReader,
 ): ListRow {
+  const { object } = stored;
   const cellsField = cells && { cells: object ? shownCells(object, key, cells) : [] };
   const shared = { key: toHex(key), version: modRevision.toString(), size, ...cellsField };
   if (object === undefined) {
-    return { ...shared, namespace: '', name: keyText(key), labels: [], created: '' };
+    const value = shownValue(key, stored.value);
+    return { ...shared, namespace: '', name: keyText(key), labels: [], created: '', value };
   }
   const { namespace, name, creationTimestamp } = object.metadata;
   const labels = shownLabels(object, key);
   return { ...shared, namespace, name, labels, created: creationTimestamp ?? '' };
+}
+
+function shownValue(key: Uint8Array, value: Uint8Array): string {
+  if (mayBeSecret(key, value)) return MASK;
+  if (detectEncoding(value).kind === 'encrypted') return '(encrypted)';
+  return truncate(utf8Strict(value) ?? '(binary)', MAX_CELL_LENGTH);
 }
 
 function shownCells(object: StoredObject, key: Uint8Array, cells: CellReader): readonly string[] {

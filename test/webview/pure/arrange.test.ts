@@ -20,6 +20,21 @@ describe('the order of rows', () => {
     expect(arranged(data.rows(0, 3), '', null).order).toBeNull();
   });
 
+  it.each([
+    ['node-1  WEB', [0, 1]],
+    ['!running', [1, 2]],
+    ['node-1 !Running', [1]],
+    ['node-1 !', [0, 1]],
+    ['!node-1 !pending', []],
+  ])('keeps the rows that fit every word of "%s"', (filter, kept) => {
+    const rows = [
+      ['Running', 'node-1'],
+      ['CrashLoopBackOff', 'node-1'],
+      ['Pending', 'node-2'],
+    ].map((cells) => data.row(0, { cells }));
+    expect([...arranged(rows, filter, null).order!]).toEqual(kept);
+  });
+
   it('matches a stable sort by any column', () => {
     const columns = ['namespace', 'name', 'labels', 'age', 'version', 'size'] as const;
     fc.assert(

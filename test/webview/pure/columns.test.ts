@@ -33,7 +33,7 @@ describe('the columns of a list', () => {
   it('falls back to READY or TYPE in a narrow grid when there is no STATUS', () => {
     const narrow = { width: 300, isNarrow: true, needs };
     const of = (headers: readonly string[]) =>
-      titles(layoutColumns(allColumns({ resource: 'x', headers }), [], undefined, narrow));
+      titles(layoutColumns(allColumns({ resource: 'x', headers }), ['age'], undefined, narrow));
     expect(of(['UP-TO-DATE', 'READY'])).toEqual(['NAME', 'READY', 'AGE']);
     expect(of(['TYPE', 'DATA'])).toEqual(['NAME', 'TYPE', 'AGE']);
     expect(of([])).toEqual(['NAME', 'AGE']);
@@ -45,6 +45,12 @@ describe('the columns of a list', () => {
     const layout = layoutColumns(pods, ['name', 'size'], choice, room);
     expect(titles(layout)).toEqual(['NAME', 'IP']);
     expect(layout.tracks).toBe('333px 100px minmax(0, 1fr)');
+  });
+
+  it('gives the free width to the name', () => {
+    const room = { width: 800, isNarrow: false, needs };
+    const { tracks } = layoutColumns(pods, ['name', 'labels'], undefined, room);
+    expect(tracks).toBe('minmax(100px, 1fr) 100px');
   });
 
   it('gives two headers with the same name different IDs', () => {

@@ -149,6 +149,23 @@ describe('Connections', () => {
     expect(sent()).toEqual([{ connection: { ...plain, root: '/kubernetes.io' } }]);
   });
 
+  it('asks for a user when etcd now requires one, and saves it only after it connects', async () => {
+    const { service, text, sent, connections } = setup(
+      ({ connection }) => {
+        if (connection.user) return connected;
+        throw new FailureError({ code: 'etcd', sentence: 'etcd requires a user.', needs: 'user' });
+      },
+      [undefined, 'hunter2'],
+    );
+    await expect(service.open(etcd('dev'))).rejects.toThrow('requires a user');
+    text.mockResolvedValue(' reader ');
+    await expect(service.open(etcd('dev'))).rejects.toThrow('password missing');
+    expect(connections[0]).toEqual(plain);
+    expect(await service.open(etcd('dev'))).toEqual(connected);
+    expect(connections[0]).toEqual({ ...plain, user: 'reader' });
+    expect(sent().at(-1)).toEqual({ connection: connections[0], password: 'hunter2' });
+  });
+
   it('asks for a password once, and stores it if the user agrees', async () => {
     const { service, ask, sent, kept, remember } = setup(() => connected, ['hunter2']);
     await service.open(etcd('prod'));

@@ -11,6 +11,8 @@ const vscode = vi.hoisted(() => ({
   showInformationMessage: vi.fn<(text: string, action: string) => Promise<string | undefined>>(),
   showErrorMessage: vi.fn<(text: string) => Promise<undefined>>(),
   executeCommand: vi.fn<(command: string, left: Uri, right: Uri, title: string) => void>(),
+  editor: { document: { uri: '' } },
+  onEditor: vi.fn((_listener: () => void) => ({ dispose: () => undefined })),
   busy: [] as string[],
 }));
 
@@ -38,6 +40,8 @@ vi.mock('vscode', () => ({
   },
   ViewColumn: { Beside: -2 },
   window: {
+    activeTextEditor: vscode.editor,
+    onDidChangeActiveTextEditor: vscode.onEditor,
     showTextDocument: vscode.showTextDocument,
     showInformationMessage: vscode.showInformationMessage,
     showErrorMessage: vscode.showErrorMessage,
@@ -164,6 +168,23 @@ describe('ObjectDocuments', () => {
     expect(documents.provideCodeLenses({ uri })).toEqual([]);
     await expect(documents.reveal(String(uri))).rejects.toThrow('Open a Secret from a list');
     await expect(documents.reveal(undefined)).rejects.toThrow('Open a Secret from a list');
+  });
+
+  it('offers the command that reveals values only while the active editor masks some', async () => {
+    const { documents, open } = setup(({ reveal }: { reveal: boolean }) => ({
+      ...object,
+      masked: !reveal,
+    }));
+    vscode.showInformationMessage.mockResolvedValue(undefined);
+    await open();
+    for (const uri of ['file:///a.yaml', String(opened()[0])]) {
+      vscode.editor.document.uri = uri;
+      vscode.onEditor.mock.lastCall![0]();
+    }
+    await documents.reveal(undefined);
+    expect(vscode.executeCommand.mock.calls).toEqual(
+      [false, true, false].map((isMasked) => ['setContext', 'etcdList.isMasked', isMasked]),
+    );
   });
 
   it('toggles managedFields from a code lens', async () => {

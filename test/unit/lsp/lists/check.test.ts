@@ -18,3 +18,20 @@ it('says to remove the text around a pasted token', () => {
   }
   expect(problems('"abc"')).toEqual([expect.not.stringContaining('remove the text around')]);
 });
+
+const firstFix = (labelSelector: string, fieldSelector = '') =>
+  checkQuery({ ...query, labelSelector, fieldSelector }, knownTarget('pods', undefined)).problems[0]
+    ?.fixes?.[0];
+
+it.each([
+  ['status.phase!=Running', '', '', 'status.phase!=Running'],
+  ['a in (b,c), spec.nodename = n1,d', '', 'a in (b,c),d', 'spec.nodeName=n1'],
+  ['status.podIP=fd00::1', 'spec.nodeName=n1', '', 'spec.nodeName=n1,status.podIP=fd00::1'],
+])('offers to move the fields of "%s" out of Labels', (labels, fields, text, fieldSelector) => {
+  expect(firstFix(labels, fields)).toEqual({ title: 'Move to Fields', text, fieldSelector });
+});
+
+it('does not move a label with a dot, or a set that Fields cannot hold', () => {
+  expect(firstFix('app.name=web')).toBeUndefined();
+  expect(firstFix('status.phase in (Failed,Pending)')).toBeUndefined();
+});

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { utf8 } from '../../../../server/common/bytes';
+import { toRow } from '../../../../server/lsp/lists/rows';
+
+it.each([
+  ['config/text', utf8('on'), 'on'],
+  ['config/empty', utf8(''), ''],
+  ['config/long', utf8('x'.repeat(5000)), `${'x'.repeat(1000)}…`],
+  ['config/bytes', Uint8Array.of(0xff, 0), '(binary)'],
+  ['/registry/configmaps/a/b', utf8('k8s:enc:aescbc:v1:k:abc'), '(encrypted)'],
+  ['/registry/secrets/a/b', utf8('hunter2'), '(masked)'],
+  ['backup/damaged', utf8('{"kind":"Secret","data":'), '(masked)'],
+])('gives the row of %s the value that may be shown', (key, value, shown) => {
+  const object = { object: undefined, value };
+  expect(toRow({ key: utf8(key), modRevision: 1n, size: value.length, object }).value).toBe(shown);
+});
