@@ -4,6 +4,7 @@ import { shellWord } from '../../common/shellWord';
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
 import { startDemoEtcd, type DemoEtcd } from '../../sources/demo/demoEtcd';
+import { replaceWatchedPods } from '../../sources/demo/replacePods';
 import { seedCluster, type SeedSummary } from '../../sources/demo/seed';
 import type { DemoPlan } from '../args/demo';
 import type { Context } from '../context';
@@ -26,6 +27,7 @@ export async function runDemo(
   const etcd = await startEtcd(plan, async () => {
     await Promise.allSettled([seeding]);
   });
+  let stopReplacing: (() => void) | undefined;
   try {
     context.notes.status(`seeding ${thousands(plan.pods)} pods …`);
     const { pods, seed } = plan;
@@ -33,6 +35,7 @@ export async function runDemo(
     const runStep = interruptibleSteps(signal);
     seeding = seedCluster(etcd.store, { pods, seed, withHistory: true, signal, runStep });
     const summary = await seeding;
+    stopReplacing = replaceWatchedPods(etcd);
     context.notes.clearStatus();
     if (plan.run.length > 0) {
       context.notes.line(context.style.dim(introduction(etcd, summary, plan)));
@@ -43,6 +46,7 @@ export async function runDemo(
     context.notes.line('stopped');
     return ExitCode.done;
   } finally {
+    stopReplacing?.();
     await etcd.stop();
   }
 }

@@ -1,9 +1,11 @@
 /** An etcd inside this process, reachable over gRPC on the loopback interface only. */
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { promisify } from 'node:util';
+import type { WatchCreateRequest } from '../../etcd/rpc/messages';
 import type { CallRecord, OnCall } from './calls';
 import { MvccStore } from './mvcc';
 import { addServices, grpcOverheadBytes } from './services';
+import type { DemoWatchStream } from './watchStream';
 
 export interface DemoEtcdOptions {
   /** 0, the default, picks a free port. */
@@ -29,6 +31,8 @@ export interface DemoEtcd {
   readonly store: MvccStore;
   /** Every call so far, in the order of arrival. */
   readonly calls: readonly CallRecord[];
+  /** The watches that are open now. */
+  watches(): WatchCreateRequest[];
   /** Ends all connections at once. */
   stop(): Promise<void>;
 }
@@ -46,6 +50,7 @@ export async function startDemoEtcd(options: DemoEtcdOptions = {}): Promise<Demo
     'grpc.max_receive_message_length': maxRequestBytes + grpcOverheadBytes,
     'grpc.max_send_message_length': -1,
   });
+  const openStreams = new Set<DemoWatchStream>();
   let endpoint = '';
   addServices({
     server,
@@ -56,6 +61,7 @@ export async function startDemoEtcd(options: DemoEtcdOptions = {}): Promise<Demo
     rangeStream,
     maxRequestBytes,
     progressNotifyMs: options.progressNotifyMs ?? tenMinutesMs,
+    openStreams,
     endpoint: () => endpoint,
   });
   const bind = promisify(server.bindAsync.bind(server));
@@ -65,6 +71,7 @@ export async function startDemoEtcd(options: DemoEtcdOptions = {}): Promise<Demo
     endpoint,
     store,
     calls,
+    watches: () => [...openStreams].flatMap(({ requests }) => requests),
     stop: () => {
       server.forceShutdown();
       return Promise.resolve();

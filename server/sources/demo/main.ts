@@ -1,6 +1,7 @@
 /** Runs the demo cluster as a child process. Its argument is the number of pods. */
 import '../../common/quiet';
 import { startDemoEtcd } from './demoEtcd';
+import { replaceWatchedPods } from './replacePods';
 import { defaultPods, seedCluster } from './seed';
 
 function send(message: object): void {
@@ -11,6 +12,7 @@ async function main(): Promise<void> {
   const pods = Number(process.argv[2] ?? defaultPods);
   const etcd = await startDemoEtcd({ logCalls: false });
   await seedCluster(etcd.store, { pods, withHistory: true });
+  replaceWatchedPods(etcd);
   send({ kind: 'ready', endpoint: etcd.endpoint });
 }
 

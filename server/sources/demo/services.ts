@@ -28,6 +28,7 @@ export interface ServiceOptions extends CallContext {
   readonly maxRequestBytes: number;
   /** Milliseconds between the progress notices of watches. */
   readonly progressNotifyMs: number;
+  readonly openStreams: Set<DemoWatchStream>;
   readonly endpoint: () => string;
 }
 
@@ -120,11 +121,11 @@ function isReadOnly(request: m.TxnRequest): boolean {
 }
 
 function addWatch(options: ServiceOptions): void {
-  const { store, progressNotifyMs } = options;
+  const { store, progressNotifyMs, openStreams } = options;
   const codecs = { request: rpc.watchRequest, response: rpc.watchResponse };
   serveDuplex(options, methods.watch, codecs, (send) => {
     const fragmentBytes = options.maxRequestBytes + grpcOverheadBytes;
-    return new DemoWatchStream({ store, send, fragmentBytes, progressNotifyMs });
+    return new DemoWatchStream({ store, send, fragmentBytes, progressNotifyMs, openStreams });
   });
 }
 

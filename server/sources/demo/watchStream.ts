@@ -26,6 +26,8 @@ export interface WatchStreamOptions {
   /** Responses of watches that accept fragments are cut at this size. */
   readonly fragmentBytes: number;
   readonly progressNotifyMs: number;
+  /** The stream is in this set until it closes. */
+  readonly openStreams?: Set<DemoWatchStream>;
 }
 
 export class DemoWatchStream {
@@ -38,6 +40,11 @@ export class DemoWatchStream {
   constructor(private readonly options: WatchStreamOptions) {
     this.stopListening = options.store.onChange(() => this.pump());
     this.timer = setInterval(() => this.tick(), options.progressNotifyMs).unref();
+    options.openStreams?.add(this);
+  }
+
+  get requests(): m.WatchCreateRequest[] {
+    return Array.from(this.watchers.values(), ({ request }) => request);
   }
 
   /** Ends all watches; nothing is sent any more. */
@@ -45,6 +52,7 @@ export class DemoWatchStream {
     clearInterval(this.timer);
     this.stopListening();
     this.watchers.clear();
+    this.options.openStreams?.delete(this);
   }
 
   resume(): void {
