@@ -1,4 +1,5 @@
-/** Names to offer while typing: of resources and namespaces. */
+/** Names to offer while typing: of resources, namespaces and keys. */
+import type { KeyEntry } from '../server/protocol/explorer';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import type { Store } from './store';
 
@@ -34,6 +35,12 @@ export class NameSuggestions {
       // Keep the suggestions as they are.
       if (current()) failed.add(what);
     }
+  }
+
+  /** Empty if the keys cannot be read. */
+  async keysBelow(prefix: string): Promise<readonly KeyEntry[]> {
+    const level = await this.rpc.call('keyLevel', { prefix }).catch(() => undefined);
+    return level?.entries ?? [];
   }
 
   private async ask(what: NameKind, current: () => boolean): Promise<void> {

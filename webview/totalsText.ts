@@ -1,4 +1,5 @@
 /** What a list cost, in the texts of the totals. */
+import { isKeyPrefix } from '../server/common/text/keyPrefix';
 import { cellText } from '../server/common/text/escape';
 import { bytesText, counted, thousands } from '../server/common/text/numbers';
 import { rowCountText } from '../server/common/text/rows';
@@ -40,7 +41,7 @@ export const ownReadsText = (run: Run): string => notCountedText(ownReadsOf(run)
 /** `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */
 export function objectsText(count: number, { columns, kind, query }: Run): string {
   if (kind) return cellText(counted(count, kind.one, kind.many));
-  if (query.resource.startsWith('/')) return counted(count, 'key');
+  if (isKeyPrefix(query.resource)) return counted(count, 'key');
   const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');
   return count === 1 || resource === ''
     ? counted(count, 'object')

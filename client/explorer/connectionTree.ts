@@ -7,9 +7,16 @@ import type { KubeContexts } from '../connections/kubeContexts';
 import { failureOfRequest } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
-import { connectionNodes, resourceNodes } from './nodes';
+import { connectionNodes, resourceNodes, keyNodes } from './nodes';
 import type { ConnectionNode, ExplorerNode, StoredNode } from './nodes';
-import { connectionItem, connectItem, messageItem, moreItem, storedItem } from './treeItems';
+import {
+  connectionItem,
+  connectItem,
+  messageItem,
+  moreItem,
+  storedItem,
+  otherKeysItem,
+} from './treeItems';
 
 export interface ConnectionTreeSetup {
   readonly lsp: Pick<LspClient, 'request'>;
@@ -60,6 +67,8 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
         return connectItem(node);
       case 'more':
         return moreItem(node);
+      case 'otherKeys':
+        return otherKeysItem();
       case 'message':
         return messageItem(node);
       default:
@@ -75,6 +84,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       case 'more':
         this.measure(node.nodes);
         return [...node.nodes];
+      case 'otherKeys':
+        return this.keysBelow('');
+      case 'prefix':
+        return this.keysBelow(node.resource);
       case 'resource':
         return this.namespacesOf(node);
       default:
@@ -155,9 +168,18 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
 
   private async requestStored(hasKeys: boolean): Promise<ExplorerNode[]> {
     const stored = await this.setup.lsp.request('etcdList/storedResources', null);
+    if (hasKeys && stored.length === 0) return this.keysBelow('');
     const nodes = resourceNodes(stored, hasKeys);
     this.measure(nodes.filter((each): each is StoredNode => each.kind === 'resource'));
-    return nodes;
+    return hasKeys ? [...nodes, { kind: 'otherKeys' }] : nodes;
+  }
+
+  private keysBelow(prefix: string): Promise<ExplorerNode[]> {
+    return this.setup.lsp
+      .request('etcdList/keyLevel', { prefix })
+      .then(keyNodes, (error: unknown) => [
+        { kind: 'message', text: failureOfRequest(error).sentence },
+      ]);
   }
 
   /** Estimates sizes one after the other, and shows each. Stops at the first that fails. */

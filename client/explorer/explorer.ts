@@ -127,8 +127,8 @@ export class Explorer {
 }
 
 function storedNode(node: unknown): StoredNode {
-  const { kind, prefix } = (node ?? {}) as Partial<StoredNode>;
-  const isStored = (kind === 'resource' || kind === 'namespace') && typeof prefix === 'string';
+  const { resource, prefix } = (node ?? {}) as Partial<StoredNode>;
+  const isStored = typeof resource === 'string' && typeof prefix === 'string';
   if (isStored) return node as StoredNode;
   throw refused('Choose a resource in the Connections view first.');
 }

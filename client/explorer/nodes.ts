@@ -1,7 +1,12 @@
 /** What the explorer view shows, without a tie to VS Code. */
+import { withoutQuotes } from '../../server/common/text/keyPrefix';
 import { plainText } from '../../server/common/text/escape';
-import { bytesText, thousands } from '../../server/common/text/numbers';
-import type { StoredResource } from '../../server/protocol/explorer';
+import { bytesText, thousands, counted } from '../../server/common/text/numbers';
+import {
+  MAX_LEVEL_ENTRIES,
+  type KeyLevel,
+  type StoredResource,
+} from '../../server/protocol/explorer';
 import { defaultQuery, type ListQuery } from '../../server/protocol/model';
 import type { QueryToExplain } from '../../server/protocol/queryToExplain';
 import { sameSource, type SourceId } from '../../server/protocol/sources';
@@ -17,7 +22,7 @@ export interface ConnectionNode extends KnownSource {
 }
 
 export interface StoredNode {
-  readonly kind: 'resource' | 'namespace';
+  readonly kind: 'resource' | 'namespace' | 'prefix' | 'key';
   readonly resource: string;
   /** Empty for all. */
   readonly namespace: string;
@@ -35,6 +40,11 @@ export interface MoreNode {
   readonly nodes: readonly StoredNode[];
 }
 
+/** Holds the keys outside the storage root. */
+export interface OtherKeysNode {
+  readonly kind: 'otherKeys';
+}
+
 /** Stands in for the resources of a source that is not open. */
 export interface ConnectNode {
   readonly kind: 'connect';
@@ -49,7 +59,8 @@ export interface MessageNode {
   readonly failed?: SourceId;
 }
 
-export type ExplorerNode = ConnectionNode | StoredNode | MoreNode | ConnectNode | MessageNode;
+export type ExplorerNode =
+  ConnectionNode | StoredNode | MoreNode | OtherKeysNode | ConnectNode | MessageNode;
 
 /** Resources shown before the rest is folded. */
 const MAX_SHOWN = 12;
@@ -122,6 +133,19 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   return isCounted ? rows : [note, ...rows];
 }
 
+export function keyNodes({ entries, keysLeft }: KeyLevel): ExplorerNode[] {
+  if (entries.length === 0) return [{ kind: 'message', text: 'No keys were found.' }];
+  const nodes = entries.map((entry): StoredNode => ({
+    ...entry,
+    kind: entry.keys === undefined ? 'key' : 'prefix',
+    prefix: withoutQuotes(entry.resource),
+    namespace: '',
+    namespaced: false,
+  }));
+  const text = `${counted(keysLeft, 'more key')}: a level shows ${MAX_LEVEL_ENTRIES} rows. List the prefix to see all.`;
+  return keysLeft === 0 ? nodes : [...nodes, { kind: 'message', text }];
+}
+
 /** Resources that API servers keep out of their watch caches by default. */
 const WITHOUT_CACHE: ReadonlySet<string> = new Set(['events', 'events.events.k8s.io']);
 
@@ -130,6 +154,10 @@ export function storedTexts(node: StoredNode): { label: string; description: str
   const { kind, resource, namespace, keys, bytes } = node;
   const figures = [keys === undefined ? '?' : thousands(keys)];
   if (bytes !== undefined) figures.push(`~${bytesText(bytes)}`);
+  if (kind === 'prefix' || kind === 'key') {
+    const lastPart = node.prefix.replace(/^.+\/(?=.)/, '');
+    return { label: plainText(lastPart), description: kind === 'key' ? '' : figures.join(' · ') };
+  }
   if (kind === 'namespace')
     return { label: plainText(namespace), description: figures.join(' · ') };
   if (WITHOUT_CACHE.has(resource)) figures.push('no watch cache');

@@ -1,5 +1,6 @@
 /** How each row of the Connections view looks, and what a click on it does. */
 import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
+import { isKeyPrefix } from '../../server/common/text/keyPrefix';
 import { cellText, plainText } from '../../server/common/text/escape';
 import { commands, settingIn } from '../../server/protocol/names';
 import { sourceIcon, sourceKey } from '../connections/knownSource';
@@ -51,17 +52,28 @@ export function moreItem({ nodes }: MoreNode): TreeItem {
   return item;
 }
 
+export function otherKeysItem(): TreeItem {
+  const item = new TreeItem('Other keys', Collapsed);
+  item.description = 'outside the storage root';
+  item.iconPath = new ThemeIcon('key');
+  return item;
+}
+
+function storedIcon({ kind, resource }: StoredNode): string {
+  if (kind === 'namespace' || kind === 'prefix') return 'symbol-namespace';
+  return isKeyPrefix(resource) ? 'key' : 'package';
+}
+
 export function storedItem(node: StoredNode): TreeItem {
-  const { kind, resource, namespaced, prefix, keys } = node;
+  const { kind, namespaced, prefix, keys } = node;
   const { label, description } = storedTexts(node);
-  const hasChildren = kind === 'resource' && namespaced && prefix !== '';
+  const hasChildren = kind === 'prefix' || (kind === 'resource' && namespaced && prefix !== '');
   const item = new TreeItem(label, hasChildren ? Collapsed : None);
   item.description = description;
   const counter = keys === undefined ? 'The count is unknown' : 'Estimated by the API server';
   // Screen readers read it in place of the label.
   item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
-  const icon = resource.startsWith('/') ? 'key' : 'package';
-  item.iconPath = new ThemeIcon(kind === 'namespace' ? 'symbol-namespace' : icon);
+  item.iconPath = new ThemeIcon(storedIcon(node));
   item.contextValue = prefix === '' ? 'stored' : 'stored.keys';
   if (!hasChildren)
     item.command = { command: commands.listStored, title: 'List', arguments: [node] };

@@ -2,6 +2,7 @@ import { truncate } from '../../server/common/text/escape';
 import type { OpenedObject } from '../../server/protocol/model';
 
 const MAX_TITLE_LENGTH = 120;
+const EXTENSION = /\.(?:yaml|json|txt)$/;
 
 /** The warning, as comments above the text, and whether values are masked or were revealed. */
 export function objectText(
@@ -23,9 +24,9 @@ export function objectPath(title: string): string {
     .replace(/[\p{C}\p{Z}\\:?*"<>|#%]+/gu, ' ')
     .trim();
   const short = truncate(name, MAX_TITLE_LENGTH);
-  return `/${short.replace(/^\/+/, '') || 'object'}.yaml`;
+  return `/${short.replace(/^\/+/, '') || 'object'}${EXTENSION.exec(title)?.[0] ?? '.yaml'}`;
 }
 
 export function objectName(title: string): string {
-  return title.replace(/\.yaml$/, '');
+  return title.replace(EXTENSION, '');
 }

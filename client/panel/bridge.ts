@@ -195,6 +195,7 @@ export class Bridge {
       addConnection: () => connections.add(),
       disconnect: () => connections.disconnect(),
       resources: ask('etcdList/resources'),
+      keyLevel: ask('etcdList/keyLevel'),
       namespaces: ask('etcdList/namespaces'),
       check: ask('etcdList/check'),
       checkMatches: ask('etcdList/checkMatches'),

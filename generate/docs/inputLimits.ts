@@ -1,4 +1,5 @@
 /** What docs/limits.md says of the inputs and of what the commands read, from the code's constants. */
+import { MAX_LEVEL_ENTRIES } from '../../server/protocol/explorer';
 import { MAX_ROUNDS } from '../../server/cli/args/compare';
 import { MAX_PODS } from '../../server/cli/args/demo';
 import { MAX_TEXT_BYTES } from '../../server/cli/readText';
@@ -76,6 +77,10 @@ const OF_COMMANDS: readonly Row[] = [
   ],
   ['`compare`', `${MAX_ROUNDS} rounds`],
   ['`demo`', `${count(MAX_PODS)} Pods`],
+  [
+    'one level of keys in the tree or the query bar',
+    `${count(MAX_LEVEL_ENTRIES)} keys and prefixes`,
+  ],
   ['`resources`', `${count(MAX_PREFIXES)} prefixes`],
   ['`audit`', `${count(MAX_GROUPS)} rows, each with ${count(MAX_ROW_NAMESPACES)} namespaces`],
   ['namespaces that `audit` counts on etcd', `the ${MAX_COUNTED_NAMESPACES} most listed`],

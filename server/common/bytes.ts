@@ -61,6 +61,10 @@ export function nextKey(key: Uint8Array): Uint8Array {
   return concatBytes(key, Uint8Array.of(0));
 }
 
+/** The first possible key with this prefix. etcd refuses an empty key. */
+export const prefixStart = (prefix: Uint8Array): Uint8Array =>
+  prefix.length === 0 ? Uint8Array.of(0) : prefix;
+
 /**
  * The range end that covers every key with this prefix: the prefix with its last byte below 0xff
  * incremented. All 0xff or empty gives a single NUL, etcd's "to the end of the key space".

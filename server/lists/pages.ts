@@ -116,11 +116,11 @@ async function readPage<T>(
 }
 
 function checkToken<T>(
-  { keyPrefix, toEnd }: PagedList<T>,
+  { keyPrefix, toEnd, options }: PagedList<T>,
   { continueToken, lastKey }: ListPage<T>,
   { onInexactToken }: PageHooks<T>,
 ): void {
-  if (continueToken === '' || lastKey === undefined) return;
+  if (continueToken === '' || lastKey === undefined || options.isRaw) return;
   if (tokenCarriesKey(continueToken, keyPrefix, lastKey)) return;
   const start = tokenStart(continueToken, keyPrefix);
   const effect = start && compareBytes(start, lastKey) > 0 ? 'skipsKeys' : 'repeatsKeys';

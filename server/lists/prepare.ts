@@ -95,7 +95,7 @@ export async function resolveTarget(
   lookup: Omit<Lookup, 'notice'> & Pick<PrepareOptions, 'notice'>,
 ): Promise<ListTarget> {
   if (word === '') throw new RequestError({ kind: 'noResource' });
-  if (/^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
+  if (word !== '/' && /^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
   if (isPrefix({ resource: word })) {
     if (namespace !== '') throw new RequestError({ kind: 'namespaceOfPrefix' });
     return prefixTarget(word);
@@ -121,8 +121,10 @@ function listOptions(request: ListRequest, target: ListTarget): ListOptions {
   const version = { resourceVersion, resourceVersionMatch };
   const predicate = { ...parseFilters(request, target.fieldTransform), limit, continueToken };
   const { path: resourcePath, namespaced } = target;
-  if (target.kind === 'values')
-    return { key: resourcePath, recursive: true, predicate, ...version };
+  if (target.kind === 'values') {
+    const isRaw = target.rawPrefix !== undefined;
+    return { key: resourcePath, recursive: true, isRaw, predicate, ...version };
+  }
   if (name === undefined) {
     return narrowedOptions({ resourcePath, namespaced, namespace, predicate }, version);
   }
@@ -145,7 +147,7 @@ function objectPath(target: ListTarget, namespace: string, name: string): string
 
 /** Throws `StoreError` `invalidKey`. */
 export const keyPrefixOf = (target: ListTarget, key = target.path): Uint8Array =>
-  etcdKey(storePathPrefix(target.root), prepareKey(target.path, key, true));
+  target.rawPrefix ?? etcdKey(storePathPrefix(target.root), prepareKey(target.path, key, true));
 
 /** Shared by all lists of a process. */
 export interface ListEngine {
@@ -182,6 +184,7 @@ export function storeConfig(
     streamSupport: features,
     root: target.root,
     resourcePrefix: target.path,
+    rawPrefix: target.rawPrefix,
     groupResource: target.groupResource,
     decoder: target.decoder({
       readsFields: options.predicate.field?.empty() === false,

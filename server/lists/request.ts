@@ -1,4 +1,5 @@
 /** A list request, from flags, the query bar or a query file. */
+import { isKeyPrefix } from '../common/text/keyPrefix';
 import { FILTERS, type Filter, type Filters } from '../common/listFilters';
 import {
   parseFieldSelector,
@@ -11,7 +12,7 @@ import { requestProblems } from '../store/requestOptions';
 import { RequestError } from './errors';
 
 export interface ListRequest extends Filters {
-  /** As kubectl names it, such as `pods`; a prefix of etcd keys begins with a slash. */
+  /** As kubectl names it, such as `pods`, or a prefix of etcd keys (`isKeyPrefix`). */
   readonly resource: string;
   /** Gets this one object instead of a list. */
   readonly name?: string | undefined;
@@ -43,7 +44,7 @@ export const readingFlags = ({ stream, skipUnreadable }: ListRequest): string[] 
 ];
 
 export const isPrefix = ({ resource }: Pick<ListRequest, 'resource'>): boolean =>
-  resource.startsWith('/');
+  isKeyPrefix(resource);
 
 /** With a name, turns the list into a get of that object. */
 export const withName = (request: ListRequest, name: string | undefined): ListRequest =>

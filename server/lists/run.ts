@@ -112,8 +112,11 @@ function createPageHooks(
 }
 
 /** A prefix with no trailing slash and no keys below it may itself be a key. */
-function mayBeKey({ request }: PreparedList, { last, totals }: PagesOutcome<StoredValue>): boolean {
-  if (!isPrefix(request) || request.resource.endsWith('/')) return false;
+function mayBeKey(
+  { request, options }: PreparedList,
+  { last, totals }: PagesOutcome<StoredValue>,
+): boolean {
+  if (!isPrefix(request) || options.isRaw || request.resource.endsWith('/')) return false;
   return last?.continueToken === '' && totals.total?.fetched === 0;
 }
 

@@ -1,4 +1,5 @@
 /** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
+import { isKeyPrefix } from '../common/text/keyPrefix';
 import type { ListEstimate } from '../protocol/estimate';
 import { explainRequestOf, type ExplainRequest } from '../reports/serving/explainRequest';
 import { estimateOf } from '../reports/explain/estimate';
@@ -70,7 +71,7 @@ function parseRequest(
 /** Adds the full name and scope if the connection knows the resource. */
 function knownResource(word: string, connection: OpenConnection | undefined): ServedResource {
   const { name, isCustom, mayBeCustom } = requestedResourceOf({ resource: word });
-  if (connection === undefined || word.startsWith('/') || !(isCustom || mayBeCustom)) {
+  if (connection === undefined || isKeyPrefix(word) || !(isCustom || mayBeCustom)) {
     return { resource: word };
   }
   const target = listedTarget(word, connection);

@@ -1,4 +1,6 @@
 /** Requests of the explorer view: what is stored, how many keys and how large. */
+import { parseRawPrefix } from '../common/rawPrefix';
+import { readKeyLevel } from '../sources/keyLevel';
 import { prefixEnd, utf8, nextKey } from '../common/bytes';
 import { cellText } from '../common/text/escape';
 import { countNamespaces } from '../sources/usage/namespaces';
@@ -22,6 +24,12 @@ export function registerExplorer(router: Router, holder: ConnectionHolder): void
         })),
         truncated,
       };
+    }),
+  );
+  router.handle('etcdList/keyLevel', ({ prefix }, call) =>
+    onConnection(holder.required(), call.signal, (signal, connection) => {
+      const { reader: etcd, root } = connection.requireEtcd('keys');
+      return readKeyLevel({ etcd, root, signal }, parseRawPrefix(prefix) ?? utf8(prefix));
     }),
   );
   router.handle('etcdList/storedSize', ({ prefix }, call) =>

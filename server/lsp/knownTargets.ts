@@ -1,4 +1,5 @@
 /** Resolves resource names from what the connection already knows, without asking etcd. */
+import { isKeyPrefix } from '../common/text/keyPrefix';
 import { qualifiedName } from '../common/groupResource';
 import {
   customResource,
@@ -32,7 +33,7 @@ export type KnownTarget =
 /** Resolves a resource name from what is already known, without a request. */
 export function knownTarget(word: string, connection: OpenConnection | undefined): KnownTarget {
   const root = connection?.root ?? DEFAULT_ROOT;
-  if (word.startsWith('/')) return { kind: 'target', target: prefixTarget(word) };
+  if (isKeyPrefix(word)) return { kind: 'target', target: prefixTarget(word) };
   const builtIn = findResource(word);
   if (builtIn !== undefined && !builtIn.resource.custom) {
     const rival =

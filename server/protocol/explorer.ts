@@ -43,3 +43,20 @@ export interface StoredSize {
   /** The size of all keys and values, estimated from a sample of at most 500 objects. */
   readonly bytes: number;
 }
+
+export const MAX_LEVEL_ENTRIES = 500;
+
+/** A key, or the keys that are equal up to their next slash. */
+export interface KeyEntry {
+  /** The raw prefix as a query names it, such as `"config/db/"`. */
+  readonly resource: string;
+  /** Absent for a single key. */
+  readonly keys?: number;
+}
+
+/** One level of the keys outside the storage root, in key order. */
+export interface KeyLevel {
+  readonly entries: readonly KeyEntry[];
+  /** The number of keys after the first `MAX_LEVEL_ENTRIES` entries. */
+  readonly keysLeft: number;
+}

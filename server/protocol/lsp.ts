@@ -25,6 +25,7 @@ import {
   type StoredNamespaces,
   type StoredResource,
   type StoredSize,
+  type KeyLevel,
 } from './explorer';
 import { HoverPlace, type HoverText } from './hover';
 import { HoverMetricParams, ReadMetricsParams, ScrapePart, type MetricsRead } from './metrics';
@@ -86,6 +87,7 @@ export const requestParams = {
   'etcdList/resources': nothing,
   'etcdList/namespaces': nothing,
   'etcdList/storedResources': nothing,
+  'etcdList/keyLevel': PrefixParams,
   'etcdList/storedNamespaces': PrefixParams,
   'etcdList/storedSize': PrefixParams,
   'etcdList/usage': UsageParams,
@@ -151,6 +153,7 @@ interface Results {
   /** Largest first: two keys-only or count-only reads for each. */
   'etcdList/storedResources': readonly StoredResource[];
   /** Keys-only reads of one key for each namespace. */
+  'etcdList/keyLevel': KeyLevel;
   'etcdList/storedNamespaces': StoredNamespaces;
   'etcdList/storedSize': StoredSize;
   'etcdList/usage': UsageReport;

@@ -1,4 +1,5 @@
 /** Messages between the panel's page and the extension host, which `panelRpc.ts` carries. */
+import type { KeyLevel, PrefixParams } from './explorer';
 import type { TextFindings } from './errorAdvice';
 import type { Failure } from './errors';
 import type { ExplainedList, ExplainParams } from './explain';
@@ -74,6 +75,7 @@ export interface PanelRequests {
   addConnection: { params: null; result: ConnectionStatus };
   disconnect: { params: null; result: ConnectionStatus };
   resources: { params: null; result: readonly ResourceEntry[] };
+  keyLevel: { params: PrefixParams; result: KeyLevel };
   namespaces: { params: null; result: readonly string[] };
   pastedRequest: { params: { readonly text: string }; result: PastedRequest };
   examineText: { params: { readonly text: string }; result: TextFindings };

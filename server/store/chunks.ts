@@ -2,6 +2,7 @@
 import type { Clock } from '../common/clock';
 import type { EtcdReader, KeyValue } from '../etcd/interfaces';
 import type { StoreMetrics } from '../metrics/storeMetrics';
+import type { encodeContinue } from './continueToken';
 import type { GroupResource } from './interfaces';
 import type { OpenRequest, ReceiptBuilder } from './receipt';
 
@@ -21,6 +22,8 @@ export interface ListChunk {
 export interface ReadContext {
   readonly etcd: EtcdReader;
   readonly keyPrefix: Uint8Array;
+  /** Defaults to Kubernetes' encoding. */
+  readonly encodeToken?: typeof encodeContinue;
   /** The resource prefix without a trailing slash. Used to read the current revision. */
   readonly resourceKey: Uint8Array;
   readonly groupResource: GroupResource;

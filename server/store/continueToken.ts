@@ -2,7 +2,8 @@
  * Continue tokens (rules T1 to T3): `{"v","rv","start"}` as base64url JSON, the start key relative
  * to the list's prefix. Upstream: `pkg/storage/continue.go`.
  */
-import { concatBytes, equalBytes, nextKey, startsWithBytes, utf8 } from '../common/bytes';
+import { unescapeBytes } from '../common/rawPrefix';
+import { concatBytes, equalBytes, nextKey, startsWithBytes, utf8, latin1 } from '../common/bytes';
 import { goJsonString } from '../common/goText';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from './goBase64';
 import { pathClean } from '../common/pathClean';
@@ -96,6 +97,24 @@ export function encodeContinue(
   return encodeRawUrlBase64(utf8(json));
 }
 
+/** Bytes that JSON or path cleaning would change, and the escape character. */
+const UNSAFE_IN_TOKEN = /[%\x80-\xff]|(?<=^|[/.])\//g;
+
+/** Our own token for a raw prefix. It can hold any key, because it writes unsafe bytes as `%NN`. */
+export function encodeRawContinue(
+  key: Uint8Array,
+  keyPrefix: Uint8Array,
+  resourceVersion: bigint,
+): string {
+  const rest = latin1(key.subarray(keyPrefix.length));
+  const start = rest.replace(UNSAFE_IN_TOKEN, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+  return encodeContinue(utf8(`/${start}`), utf8('/'), resourceVersion);
+}
+
+/** The start key of a raw prefix's token. It has that prefix, whatever the token says. */
+export const rawStartKey = ({ start }: DecodedToken, keyPrefix: Uint8Array): Uint8Array =>
+  concatBytes(keyPrefix, unescapeBytes(utf8(start), /%([\da-f]{2})/g));
+
 /** Whether the token starts right after `lastKey`. False if JSON could not represent the key. */
 export function tokenCarriesKey(
   token: string,
@@ -121,16 +140,19 @@ export const NO_CONTINUE: PreparedContinue = { token: '', remainingItemCount: nu
  * Token and remaining count of a finished list. etcd counts non-matching keys too, so the count is
  * given only without a selector (rule P8). Upstream: `PrepareContinueToken`.
  */
-export function prepareContinue(input: {
-  readonly lastKey: Uint8Array;
-  readonly keyPrefix: Uint8Array;
-  readonly resourceVersion: bigint;
-  readonly count: bigint;
-  readonly hasMore: boolean;
-  readonly limit: bigint;
-  readonly filtered: boolean;
-}): PreparedContinue {
+export function prepareContinue(
+  input: {
+    readonly lastKey: Uint8Array;
+    readonly keyPrefix: Uint8Array;
+    readonly resourceVersion: bigint;
+    readonly count: bigint;
+    readonly hasMore: boolean;
+    readonly limit: bigint;
+    readonly filtered: boolean;
+  },
+  encode = encodeContinue,
+): PreparedContinue {
   if (!input.hasMore) return NO_CONTINUE;
-  const token = encodeContinue(nextKey(input.lastKey), input.keyPrefix, input.resourceVersion);
+  const token = encode(nextKey(input.lastKey), input.keyPrefix, input.resourceVersion);
   return { token, remainingItemCount: input.filtered ? null : input.count - input.limit };
 }

@@ -1,5 +1,6 @@
 /** Builds a finished list's token, receipt or error. Upstream: `finalizeList`. */
 import { naiveRequests } from '../common/text/addReceipts';
+import type { ReadContext } from './chunks';
 import { NO_CONTINUE, prepareContinue, type PreparedContinue } from './continueToken';
 import { StoreError } from './errors';
 import { inconsistentReply } from './errorTexts';
@@ -15,17 +16,21 @@ export function prepareNext(
   keyPrefix: Uint8Array,
   lastKey: Uint8Array | undefined,
   { revision, count, hasMore }: Omit<Position, 'hasReply'>,
+  encodeToken?: ReadContext['encodeToken'],
 ): PreparedContinue {
   try {
-    return prepareContinue({
-      lastKey: lastKey ?? new Uint8Array(0),
-      keyPrefix,
-      resourceVersion: revision,
-      count,
-      hasMore,
-      limit: predicate.limit,
-      filtered: !isUnfiltered(predicate),
-    });
+    return prepareContinue(
+      {
+        lastKey: lastKey ?? new Uint8Array(0),
+        keyPrefix,
+        resourceVersion: revision,
+        count,
+        hasMore,
+        limit: predicate.limit,
+        filtered: !isUnfiltered(predicate),
+      },
+      encodeToken,
+    );
   } catch (error) {
     throw inconsistentReply((error as Error).message);
   }
@@ -58,7 +63,13 @@ function closeReceipt<T>(
 /** Throws if objects were unreadable, or if the list has no revision. */
 export function finalizeList<T>(run: ListRun<T>): ListResult<T> {
   const { options, read, progress, position } = run;
-  const next = prepareNext(options.predicate, read.keyPrefix, progress.lastKey, position);
+  const next = prepareNext(
+    options.predicate,
+    read.keyPrefix,
+    progress.lastKey,
+    position,
+    read.encodeToken,
+  );
   // Upstream subtracts the limit from the count, which is wrong once we read on past a skipped object.
   const hasReadOn = BigInt(progress.examined) > options.predicate.limit;
   const prepared = hasReadOn ? { ...next, remainingItemCount: null } : next;

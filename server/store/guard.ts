@@ -2,7 +2,7 @@
  * Protects etcd and this process from one huge reply. Without a stream, a list without a limit
  * arrives in a single reply, so this counts the keys and samples their size first.
  */
-import { prefixEnd } from '../common/bytes';
+import { prefixEnd, prefixStart } from '../common/bytes';
 import type { RangeReply } from '../etcd/interfaces';
 import type { ReadContext, ReadRange } from './chunks';
 import { StoreError } from './errors';
@@ -46,7 +46,11 @@ export async function readSample(
 async function measure(context: ReadContext, range: ReadRange): Promise<RangeMeasure> {
   const { keyPrefix } = context;
   const { revision, continueKey } = range;
-  const read = { key: continueKey ?? keyPrefix, rangeEnd: prefixEnd(keyPrefix), revision };
+  const read = {
+    key: continueKey ?? prefixStart(keyPrefix),
+    rangeEnd: prefixEnd(keyPrefix),
+    revision,
+  };
   try {
     const countOnly = { ...read, countOnly: true };
     const { count } = await readAndRecord(asSample(context), 'listWithCount', countOnly);

@@ -31,6 +31,8 @@ export interface Predicate extends Selectors {
 export interface ListOptions {
   /** Storage path below the root, such as `/pods/web`, or of one object when not recursive. */
   readonly key: string;
+  /** The store has a `rawPrefix`, so the tokens are those of `encodeRawContinue`. */
+  readonly isRaw?: boolean;
   /** False reads the single key (rule N2). */
   readonly recursive: boolean;
   readonly resourceVersion: string;

@@ -52,9 +52,17 @@ export function etcdKey(pathPrefix: string, preparedKey: string): Uint8Array {
 
 /** The etcd key of a storage path of this store. Throws as `prepareKey`. */
 export function fullKey(
-  { root, resourcePrefix }: { readonly root: string; readonly resourcePrefix: string },
+  {
+    root,
+    resourcePrefix,
+    rawPrefix,
+  }: {
+    readonly root: string;
+    readonly resourcePrefix: string;
+    readonly rawPrefix?: Uint8Array | undefined;
+  },
   key: string,
   recursive: boolean,
 ): Uint8Array {
-  return etcdKey(storePathPrefix(root), prepareKey(resourcePrefix, key, recursive));
+  return rawPrefix ?? etcdKey(storePathPrefix(root), prepareKey(resourcePrefix, key, recursive));
 }

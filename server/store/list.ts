@@ -21,7 +21,7 @@ export type { StoreConfig } from './listRun';
 
 /** Throws `StoreError` `invalidKey` when the resource prefix cannot be used. */
 export function createStore<T>(config: StoreConfig<T>): ListStore<T> {
-  checkResourcePrefix(config.resourcePrefix);
+  if (config.rawPrefix === undefined) checkResourcePrefix(config.resourcePrefix);
   return {
     getList: (options, hooks = {}) => getList(config, options, hooks),
   };

@@ -1,6 +1,6 @@
 /** Derives the revision and start key from a client's options (rules O1 to O3). */
 import { badRequestError, plainError } from './errorTexts';
-import { decodeContinue, TokenError, type DecodedToken } from './continueToken';
+import { decodeContinue, TokenError, type DecodedToken, rawStartKey } from './continueToken';
 import type { ListOptions } from './interfaces';
 import { parseRequestedVersion } from './resourceVersion';
 
@@ -26,7 +26,10 @@ function positionFromToken(options: ListOptions, keyPrefix: Uint8Array): ReadPos
     throw badRequestError('specifying resource version is not allowed when using continue');
   }
   const pinned = token.resourceVersion > 0n ? token.resourceVersion : 0n;
-  return { revision: pinned, continueKey: token.key };
+  return {
+    revision: pinned,
+    continueKey: options.isRaw ? rawStartKey(token, keyPrefix) : token.key,
+  };
 }
 
 function pinnedRevision(options: ListOptions, parsed: bigint): bigint {

@@ -1,10 +1,12 @@
 /** The state shared by the steps of a running list. */
+import { prefixStart } from '../common/bytes';
 import type { Clock } from '../common/clock';
 import type { Log } from '../common/log';
 import type { EtcdReader } from '../etcd/interfaces';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import type { AppendContext, ListProgress } from './appendChunk';
 import type { ReadContext } from './chunks';
+import { encodeContinue, encodeRawContinue } from './continueToken';
 import { itemErrors, type ItemErrors } from './itemErrors';
 import type {
   FeatureGates,
@@ -27,6 +29,8 @@ export interface StoreConfig<T> {
   readonly root: string;
   /** Path of the resource below the root, such as `/pods`; starts with a slash. */
   readonly resourcePrefix: string;
+  /** Replaces the root and all paths, without rules K1 and K2. It may be empty. */
+  readonly rawPrefix?: Uint8Array | undefined;
   readonly groupResource: GroupResource;
   readonly decoder: ItemDecoder<T>;
   readonly streamSupport: StreamSupport;
@@ -92,14 +96,15 @@ export function acceptList<T>(
   const { groupResource, metrics, clock, decoder, etcd, resourcePrefix } = config;
   const keyPrefix = fullKey(config, options.key, options.recursive);
   const { revision, continueKey } = validateListOptions(keyPrefix, options);
-  const resourceKey = fullKey(config, resourcePrefix, false);
+  const resourceKey = prefixStart(fullKey(config, resourcePrefix, false));
+  const encodeToken = options.isRaw ? encodeRawContinue : encodeContinue;
   const errors = itemErrors(unreadablePolicy(config.gates, hooks), groupResource);
   const { predicate } = options;
   const shared = { groupResource, metrics, clock, signal: hooks.signal };
   return {
     options,
     hooks,
-    read: { ...shared, etcd, keyPrefix, resourceKey, receipt },
+    read: { ...shared, etcd, keyPrefix, resourceKey, receipt, encodeToken },
     append: {
       ...shared,
       decoder,

@@ -1,5 +1,5 @@
 /** Reads a range in growing pages until the consumer stops (rules P1 to P5). */
-import { compareBytes, nextKey, prefixEnd } from '../common/bytes';
+import { compareBytes, nextKey, prefixEnd, prefixStart } from '../common/bytes';
 import { isEtcdError } from '../etcd/errors';
 import type { ListChunk, ReadContext, ReadRange } from './chunks';
 import { inconsistentReply } from './errorTexts';
@@ -22,7 +22,7 @@ function readPage(
 ): Promise<RecordedReply> {
   const { keyPrefix } = context;
   if (!recursive) return recordedRange(context, 'get', { key: keyPrefix, limit: 1n, revision });
-  const key = continueKey ?? keyPrefix;
+  const key = continueKey ?? prefixStart(keyPrefix);
   return recordedRange(context, 'list', { key, rangeEnd: prefixEnd(keyPrefix), limit, revision });
 }
 

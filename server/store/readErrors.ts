@@ -9,8 +9,7 @@ import { readCurrentRevision } from './currentRevision';
 import { StoreError, type StoreErrorCode } from './errors';
 import { expired, inconsistentContinue, tokenExpired, tooLargeResourceVersion } from './errorTexts';
 
-export interface FailedPage {
-  readonly keyPrefix: Uint8Array;
+export interface FailedPage extends Pick<ReadContext, 'keyPrefix' | 'encodeToken'> {
   /** Where the page that failed begins. */
   readonly continueKey: Uint8Array | undefined;
   /** Whether a 410 may offer a continue token. */
@@ -20,11 +19,11 @@ export interface FailedPage {
 /** The 410 of a compacted read. */
 function compactedError(
   cause: unknown,
-  { keyPrefix, continueKey, paging }: FailedPage,
+  { keyPrefix, continueKey, paging, encodeToken = encodeContinue }: FailedPage,
 ): StoreError {
   if (!paging) return expired(cause);
   try {
-    const token = encodeContinue(continueKey ?? new Uint8Array(0), keyPrefix, -1n);
+    const token = encodeToken(continueKey ?? new Uint8Array(0), keyPrefix, -1n);
     return inconsistentContinue(token, cause);
   } catch {
     return tokenExpired(cause);
@@ -67,6 +66,5 @@ export async function listReadError(
     return tooLargeResourceVersion(range.revision, current);
   }
   const { continueKey } = range;
-  const { keyPrefix } = context;
-  return interpretListError(error, { keyPrefix, continueKey, paging: hadToken });
+  return interpretListError(error, { ...context, continueKey, paging: hadToken });
 }

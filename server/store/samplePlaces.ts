@@ -36,7 +36,9 @@ export interface Part {
 
 /** Returns the split keys in order, from the first key. Returns fewer if the reads run out. */
 export async function findSplitKeys(options: SplitOptions, ranker: Ranker): Promise<RankedKey[]> {
-  const { first, end, total, places } = options;
+  const { first, total, places } = options;
+  // etcd's open end is a NUL, which sorts before every key.
+  const end = compareBytes(options.end, first) > 0 ? options.end : Uint8Array.of(0xff);
   const maxWidth = Math.max(1, total / places);
   let parts: Part[] = [{ key: first, rank: 0, next: end, nextRank: total, shared: first.length }];
   for (let reads = options.reads; reads > 0; reads--) {

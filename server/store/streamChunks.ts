@@ -1,5 +1,5 @@
 /** Reads a list as one RangeStream (rules S2, S3, S5). */
-import { prefixEnd } from '../common/bytes';
+import { prefixEnd, prefixStart } from '../common/bytes';
 import { goQuote } from '../common/goText';
 import type { RangeStreamChunk } from '../etcd/interfaces';
 import type { ListChunk, ReadContext, ReadRange } from './chunks';
@@ -40,7 +40,7 @@ export async function nextStep(iterator: AsyncIterator<RangeStreamChunk>): Promi
 
 export function openStream(context: ReadContext, range: ReadRange): OpenStream {
   const { etcd, keyPrefix, receipt, clock } = context;
-  const key = range.continueKey ?? keyPrefix;
+  const key = range.continueKey ?? prefixStart(keyPrefix);
   const rangeEnd = prefixEnd(keyPrefix);
   const { limit, revision } = range;
   const request = new StreamRequest(receipt, {

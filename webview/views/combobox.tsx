@@ -1,6 +1,7 @@
 /** A text input with suggestions, after the ARIA combobox pattern with a listbox. Any text may stand. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { withoutQuotes } from '../../server/common/text/keyPrefix';
 import type { FieldProblem } from '../toolkit';
 
 export interface Suggestion {
@@ -55,9 +56,11 @@ interface Wanted {
   readonly ahead: number;
 }
 
+/** Case does not matter, nor do the quotes around a key prefix. */
+const comparable = (text: string): string => withoutQuotes(text).toLowerCase();
+
 function matching(all: readonly Suggestion[], filter: string): Suggestion[] {
-  const placeIn = ({ value }: Suggestion): number =>
-    value.toLowerCase().indexOf(filter.toLowerCase());
+  const placeIn = ({ value }: Suggestion): number => comparable(value).indexOf(comparable(filter));
   return [...all.filter((each) => placeIn(each) === 0), ...all.filter((each) => placeIn(each) > 0)];
 }
 
@@ -74,8 +77,8 @@ function bestMatch(wanted: Wanted, offered: readonly Suggestion[]): Suggestion |
   const isComplete = offered.some(
     ({ value, aliases }) => value === filter || aliases?.includes(filter.toLowerCase()),
   );
-  if (head === '' || isStale || isComplete) return undefined;
-  return offered.find(({ value }) => value.toLowerCase().startsWith(head.toLowerCase()));
+  if (comparable(head) === '' || isStale || isComplete) return undefined;
+  return offered.find(({ value }) => comparable(value).startsWith(comparable(head)));
 }
 
 export function Combobox(props: ComboboxProps): VNode {

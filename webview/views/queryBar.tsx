@@ -12,6 +12,7 @@ import { Button, Checkbox, Dropdown, TextField } from '../toolkit';
 import { Combobox, type Suggestion } from './combobox';
 import { Connection } from './connection';
 import { historyEntries } from './history';
+import { useKeySuggestions } from './keySuggestions';
 import { Menu } from './menu';
 import { PhaseHint, Problems, problemOf } from './problems';
 import { SelectorInput } from './selectorInput';
@@ -57,6 +58,7 @@ export function QueryBar(view: ViewProps): VNode {
   const problems = (...fields: QueryField[]): VNode => (
     <Problems state={state} fields={fields} onFix={fix} />
   );
+  const keySuggestions = useKeySuggestions(view);
   const nameInput = (
     field: 'resource' | 'namespace',
     placeholder: string,
@@ -68,7 +70,9 @@ export function QueryBar(view: ViewProps): VNode {
       placeholder={placeholder}
       value={state.query[field]}
       problem={problemOf(state, field)}
-      suggestions={() => (field === 'resource' ? resourcesOf(state) : namespacesOf(state))}
+      suggestions={() =>
+        field === 'resource' ? [...keySuggestions(), ...resourcesOf(state)] : namespacesOf(state)
+      }
       onInput={(text) => controller.edit({ [field]: text })}
       onEnter={() => void controller.run()}
       onUse={(entered) => void controller.names.offer(`${field}s`, entered)}

@@ -1,4 +1,5 @@
 /** What a list reads: prefix, scope, fields and decoder. */
+import { parseRawPrefix, rawPrefixWord } from '../../common/rawPrefix';
 import { copyBytes } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
 import type { ItemType } from '../../kube/decode/envelope';
@@ -47,6 +48,8 @@ export interface ListTarget {
   readonly root: string;
   /** Path below the root, with a leading slash and none at its end. */
   readonly path: string;
+  /** If set, the list reads the keys that start with these bytes, and ignores `path`. */
+  readonly rawPrefix?: Uint8Array | undefined;
   readonly namespaced: boolean;
   readonly fieldTransform: FieldTransform;
   readonly decoder: (options: DecoderOptions) => ItemDecoder<StoredValue>;
@@ -76,13 +79,15 @@ export interface DecoderOptions {
 /** A list by etcd prefix. Includes values that are not objects. */
 export function prefixTarget(prefix: string): ListTarget {
   const fields = metadataFields(true);
+  const rawPrefix = parseRawPrefix(prefix);
   return {
     kind: 'values',
-    name: prefix,
+    name: rawPrefix ? rawPrefixWord(rawPrefix) : prefix,
     groupResource: { group: '', resource: prefix },
     version: '',
     root: '/',
     path: prefix,
+    rawPrefix,
     namespaced: false,
     fieldTransform: fieldTransformFor({ group: '', resource: '' }, ''),
     decoder: ({ onNonObject }) => ({

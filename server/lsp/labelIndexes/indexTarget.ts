@@ -1,3 +1,4 @@
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { plainMessage } from '../../notices/failureText';
 import { nearestText } from '../../kube/resources/suggest';
 import { namespaceNameErrors } from '../../kube/selectors';
@@ -35,7 +36,7 @@ export function indexTargetOf(
   connection: OpenConnection,
 ): FoundIndexTarget {
   const word = resource.trim();
-  if (word === '' || word.length > MAX_NAME_LENGTH || word.startsWith('/')) {
+  if (word === '' || word.length > MAX_NAME_LENGTH || isKeyPrefix(word)) {
     return { sentence: () => 'Name a resource to see its labels.' };
   }
   const known = knownTarget(word, connection);

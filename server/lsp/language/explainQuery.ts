@@ -1,5 +1,6 @@
 /** Prepares a file's query for the Explain tab, and says in a hover how it would be served. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { explainRequestOfQuery, type ExplainRequest } from '../../reports/serving/explainRequest';
 import type { ServerFacts } from '../../reports/facts/serverFacts';
 import { withoutWebTokens } from '../../common/webTokens';
@@ -150,7 +151,7 @@ function matchesInIndex(
   stored: Pick<StoredLabels, 'index'>,
 ): Indexed | undefined {
   const { resource, namespace, from, named } = asked;
-  if (named || resource.startsWith('/') || from.kind !== 'beginning') return undefined;
+  if (named || isKeyPrefix(resource) || from.kind !== 'beginning') return undefined;
   const index = stored.index(resource, namespace === '' ? undefined : namespace);
   if (index === undefined) return undefined;
   const alternatives = [{ labels: asked.labelSelector, fields: asked.fieldSelector }];

@@ -94,7 +94,7 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
   ];
   const word = query.resource.trim();
   if (word === '') return problem('error', 'Choose a resource, such as pods.');
-  if (/^[/\s]*$/.test(word)) {
+  if (word !== '/' && /^[/\s]*$/.test(word)) {
     return problem(
       'error',
       'Enter a prefix such as /registry/pods/: an empty one would read every key.',

@@ -207,6 +207,7 @@ function etcdctlCommand(
   { target, options }: CommandParts,
   connection: NamedConnection | undefined,
 ): string {
+  if (options.isRaw && !fitsInArguments(keyPrefixOf(target), options)) return '';
   const { range, limit, revision, note } = firstRead(target, options);
   const flags = [
     ...(limit > 0n ? [`--limit=${limit.toString()}`] : []),
@@ -216,6 +217,13 @@ function etcdctlCommand(
   const words = ['etcdctl get', range, ...flags];
   if (connection === undefined) return words.join(' ') + note;
   return [...words, ...accessFlags(connection)].join(' ') + (note || accessNote(connection));
+}
+
+/** Whether etcdctl can take the range: an argument is text without NUL, and a dash starts a flag. */
+function fitsInArguments(prefix: Uint8Array, options: ListOptions): boolean {
+  const { continueKey } = validateListOptions(prefix, options);
+  const keys = continueKey ? [continueKey.subarray(0, -1), prefixEnd(prefix)] : [prefix];
+  return keys.every((key) => !key.includes(0) && utf8Strict(key)?.startsWith('-') === false);
 }
 
 interface FirstRead {
@@ -245,7 +253,7 @@ function firstRead(target: ListTarget, options: ListOptions): FirstRead {
   }
   const start = utf8Lossy(continueKey);
   const range = (from: string): string =>
-    `${programWord(from)} ${programWord(rangeEndText(prefix))}`;
+    `${programWord(from)} ${programWord(utf8Lossy(prefixEnd(prefix)))}`;
   if (!start.endsWith('\0')) return { range: range(start), limit, revision, note: '' };
   return {
     range: range(start.slice(0, -1)),
@@ -257,10 +265,4 @@ function firstRead(target: ListTarget, options: ListOptions): FirstRead {
 
 function readRevision(target: ListTarget, options: ListOptions): bigint {
   return validateListOptions(keyPrefixOf(target, options.key), options).revision;
-}
-
-/** A prefix ends in `/`, so its end is UTF-8 too. */
-function rangeEndText(prefix: Uint8Array): string {
-  const end = prefixEnd(prefix);
-  return utf8Strict(end) ?? utf8Lossy(end);
 }

@@ -1,6 +1,6 @@
 /** Measures a list without a limit, paged or streamed, before the user confirms it. */
 import { meanItemBytes } from '../../store/cache/sizeCheck';
-import { prefixEnd } from '../../common/bytes';
+import { prefixEnd, prefixStart } from '../../common/bytes';
 import type { Clock } from '../../common/clock';
 import { keyPrefixOf, listForTarget, type PreparedList } from '../../lists/prepare';
 import { activeFilters, plainRequest } from '../../lists/request';
@@ -66,7 +66,7 @@ async function measure(
     clock,
     signal,
   };
-  const reply = await readSample(context, { key, rangeEnd: prefixEnd(key) });
+  const reply = await readSample(context, { key: prefixStart(key), rangeEnd: prefixEnd(key) });
   const { count } = reply;
   const bytes = estimatedBytes(reply, count);
   connection.noteMeasured(

@@ -1,5 +1,6 @@
 /** Opens a stored object as a document, with one read of its key. */
-import { utf8Strict } from '../../common/bytes';
+import { rootBytes } from '../../kube/resources/resources';
+import { utf8Strict, startsWithBytes } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { detectEncoding } from '../../kube/decode/encoding';
@@ -22,6 +23,7 @@ import { InvalidParamsError, badRequest } from '../failures';
 import { listedTarget } from '../knownTargets';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
+import { plainDocument } from './plainDocument';
 import type { Router } from '../router';
 import type { StoredObject } from '../../kube/decode/storedObject';
 
@@ -136,7 +138,10 @@ function renderObject(
     };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
-    return renderBytes(stored, params, title, error, connection.remedies);
+    const isOutside = !startsWithBytes(stored.key, rootBytes(connection.root));
+    const isShown = params.reveal || !mayBeSecret(stored.key, stored.value);
+    const plain = isOutside && isShown ? plainDocument(title, stored.value) : undefined;
+    return plain ?? renderBytes(stored, params, title, error, connection.remedies);
   }
 }
 
@@ -172,7 +177,7 @@ function renderBytes(
       ? `This object is ${reason}.`
       : `This value is not a readable Kubernetes object (${reason}).`;
   const warning = `${problem} Its value is ${masked ? 'masked' : shownAs}.`;
-  return { title, text: masked ? MASKED : text, warning, masked };
+  return { title: `${title}.yaml`, text: masked ? MASKED : text, warning, masked };
 }
 
 function hexDump(value: Uint8Array): string {

@@ -1,4 +1,5 @@
 /** Requests about continue tokens: decode, encode, hover. */
+import { parseRawPrefix } from '../../common/rawPrefix';
 import { equalBytes } from '../../common/bytes';
 import { plainMessage } from '../../notices/failureText';
 import { hasWebToken } from '../../common/webTokens';
@@ -52,7 +53,10 @@ async function decodeToken(
   if (!askEtcd || connection === undefined || resourceVersion < 0n) {
     return { ...facts, ...compareLists(start, list, pasted) };
   }
-  const search = { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
+  // The start of a raw prefix's token is escaped, so only its revision can be checked.
+  const search = parseRawPrefix(params.resource.trim())
+    ? { prefix: undefined, guess: false }
+    : { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
   const { check, guessed } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
   const origin = pasted ?? tokenList(guessed ?? '', '', connection);
   return { ...facts, ...compareLists(start, list, origin), onEtcd: check };

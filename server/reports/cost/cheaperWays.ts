@@ -1,4 +1,5 @@
 /** Similar requests that cost less: what each saves, and what it changes for the client. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import type { Figure } from '../../common/text/estimatedFigure';
 import { bytesText, counted } from '../../common/text/numbers';
 import { indexedFields } from '../../store/cache/fieldIndex';
@@ -23,7 +24,7 @@ export function cheaperWays(
   known: KnownObjects = {},
 ): CheaperWay[] {
   const plan = planRequest(asked, facts)?.likely;
-  if (plan === undefined || asked.resource.startsWith('/') || hidesOptions(plan)) return [];
+  if (plan === undefined || isKeyPrefix(asked.resource) || hidesOptions(plan)) return [];
   if (plan.kind === 'watch' || plan.kind === 'deleteCollection') return [];
   const cost = estimateCost(asked, facts, known);
   // A list that fits one page has no later ones to save.

@@ -6,6 +6,7 @@
  * condition. Each branch ends in a way, such as the watch cache or pages from etcd. The plan follows
  * the likely branches.
  */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { readsEarlierState } from '../../common/text/laterPages';
 import type { ServingWay } from '../../protocol/estimate';
 import { indexedFields } from '../../store/cache/fieldIndex';
@@ -81,7 +82,7 @@ export function planRequest(asked: ExplainRequest, facts: ServerFacts): Plans | 
   const parsed = parseRequest(request);
   if (parsed.kind === 'refused') return undefined;
   const list = parsed.request;
-  const hasCache = !asked.resource.startsWith('/') && isCached(list.resource, facts);
+  const hasCache = !isKeyPrefix(asked.resource) && isCached(list.resource, facts);
   const base = { kind, asked, list, facts, hasCache, isFiltered: isFiltered(list) };
   const trail = exploreRequest(request, facts);
   const way = likelyWay(trail);

@@ -1,4 +1,5 @@
 /** The costs of a plan in words, which hold for any number of objects. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { counted, thousands } from '../../common/text/numbers';
 import { excerpt } from '../serving/excerpt';
 import type { CostRules } from './model';
@@ -28,7 +29,7 @@ export function describeUnknownCosts(plan: CostedPlan): CostRules {
 
 /** Says what a list ranges over, such as `all pods of the namespace`. */
 function rangeWords({ list }: CostedPlan): string {
-  if (list.asked.resource.startsWith('/')) return 'all keys of the prefix';
+  if (isKeyPrefix(list.asked.resource)) return 'all keys of the prefix';
   const all = `all ${excerpt(list.resource.name)}`;
   return list.narrowed.namespace === '' ? all : `${all} of the namespace`;
 }

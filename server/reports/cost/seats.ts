@@ -2,6 +2,7 @@
  * The seats of API Priority and Fairness that a request takes (rules A1 to A5).
  * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
  */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { readsEarlierState } from '../../common/text/laterPages';
 import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { pathSegmentNameErrors } from '../../kube/selectors';
@@ -40,7 +41,7 @@ const ONE: Seats = { seats: exactly(1), rule: '1 seat', isAlwaysOneSeat: true };
 
 /** `asked` is the plan's request, or one of its later pages. */
 export function estimateSeats(plan: CostedPlan, asked: ExplainRequest, inputs: SeatInputs): Seats {
-  if (asked.resource.startsWith('/')) return { seats: undefined, rule: 'no seats' };
+  if (isKeyPrefix(asked.resource)) return { seats: undefined, rule: 'no seats' };
   if (!isPricedAsList(plan)) return ONE;
   const fromCache = isWatch(plan.kind) || isExpectedFromCache(asked, plan.facts);
   const request = { asked, fromCache, isSingle: selectsOneName(plan) };

@@ -1,4 +1,5 @@
 /** Similar requests, how each would be served, and what the client gets. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { gatesInVersion } from '../../store/cache/versions/gates';
 import { activeFilters } from '../../lists/request';
 import { likelyWay } from '../cost/plan';
@@ -16,7 +17,7 @@ export function alternativesOf(
 ): readonly Alternative[] {
   const { steps, end } = likelyPath(trail);
   if (end.way === 'refused') return [];
-  const isPrefix = asked.resource.startsWith('/');
+  const isPrefix = isKeyPrefix(asked.resource);
   // Rule N2 reads one key, from etcd or from the cache.
   const isList = !asked.named && !steps.some(({ rule }) => rule === 'N2');
   const canStream = gatesInVersion(facts.version).has('EtcdRangeStream');

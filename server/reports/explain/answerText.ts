@@ -1,4 +1,5 @@
 /** The first sentence of an explanation: who serves the request, and what it scans and sends. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import type { Figure } from '../../common/text/estimatedFigure';
 import { bytesText } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
@@ -145,7 +146,7 @@ export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
 
 /** `20,000 Pods`; of an unknown kind, `20,000 objects`. */
 function objectsText(figure: Figure, word: string): string {
-  if (word.startsWith('/')) return countText(figure, 'key');
+  if (isKeyPrefix(word)) return countText(figure, 'key');
   const found = findResource(word)?.resource;
   if (!found?.kind) return countText(figure, 'object');
   return countText(figure, found.kind, pluralKind(found.kind, found.resource));

@@ -1,4 +1,5 @@
 /** The four costs of a request: for each, the rule in words and the figures that are known. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { bytesText, counted } from '../../common/text/numbers';
 import type { RequestCost, SentCost } from '../cost/model';
 import type { CostedPlan } from '../cost/plan';
@@ -14,7 +15,7 @@ export interface CostLine {
 /** `measured`: the bytes of JSON that a run received. */
 export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number): CostLine[] {
   if (isLoggedRange(plan.asked)) return loggedRangeLines(plan.asked, cost);
-  if (plan.asked.resource.startsWith('/')) {
+  if (isKeyPrefix(plan.asked.resource)) {
     const keys = cost.sent.objects ? countText(cost.sent.objects, 'key') : '';
     return [
       { payer: 'etcd', text: etcdText(cost) },
@@ -34,7 +35,7 @@ export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number
 
 /** Only a prefix that the user typed is a direct read. */
 export const isLoggedRange = ({ resource, hasReadEtcd }: ExplainRequest): boolean =>
-  hasReadEtcd === true && resource.startsWith('/');
+  hasReadEtcd === true && isKeyPrefix(resource);
 
 function loggedRangeLines({ logged, isOwn }: ExplainRequest, cost: RequestCost): CostLine[] {
   const time = logged?.took === undefined ? '' : ` in ${logged.took.replace(/(\.\d\d)\d+/, '$1')}`;
@@ -58,7 +59,7 @@ function loggedRangeLines({ logged, isOwn }: ExplainRequest, cost: RequestCost):
 
 /** Whether the client's line has one estimated size as JSON, and not a range or a bound. */
 export function showsJsonEstimate({ asked }: CostedPlan, { kind, sent }: RequestCost): boolean {
-  if (asked.resource.startsWith('/') || kind === 'watch' || !sent.objects?.high) return false;
+  if (isKeyPrefix(asked.resource) || kind === 'watch' || !sent.objects?.high) return false;
   return sent.json !== undefined && sent.json.doubt === undefined;
 }
 

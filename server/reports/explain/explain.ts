@@ -1,4 +1,5 @@
 /** Explains how an API server of one version would serve a request. Reads nothing. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import type { ServingWay } from '../../protocol/estimate';
 import { checkedRelease } from '../../store/cache/versions/version';
 import { contradictionOf } from '../serving/contradiction';
@@ -26,7 +27,7 @@ export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation 
   const ofShard = shardNote(asked, facts);
   return {
     request: requestLine(asked),
-    ...(asked.resource.startsWith('/')
+    ...(isKeyPrefix(asked.resource)
       ? { isPrefix: true }
       : {
           server: { version, release: checkedRelease(version, patch) },
@@ -68,7 +69,7 @@ function followingOf(asked: ExplainRequest, facts: ServerFacts, trail: Trail): T
 }
 
 function resourceNotes(asked: ExplainRequest): string[] {
-  if (asked.resource.startsWith('/')) return [];
+  if (isKeyPrefix(asked.resource)) return [];
   const { name, isCustom, mayBeCustom, namespaced } = requestedResourceOf(asked);
   const notes: string[] = [];
   if (mayBeCustom) {

@@ -1,4 +1,5 @@
 /** What an informer would hold for a watch or for its first list, and the ways to hold less. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { cheaperWays } from '../cost/cheaperWays';
 import { estimateCost } from '../cost/estimateCost';
 import { estimateHeap } from '../cost/informerHeap';
@@ -34,7 +35,7 @@ export function explainInformer(
   ways: readonly CheaperWay[],
 ): Informer | undefined {
   const isFirstList = asked.resourceVersion === '0' && kind !== 'deleteCollection';
-  const isCollection = list.narrowed.recursive && !asked.resource.startsWith('/');
+  const isCollection = list.narrowed.recursive && !isKeyPrefix(asked.resource);
   if (!isCollection || !(asked.watch || isFirstList)) return undefined;
   const start = estimateCost({ ...asked, ...START }, facts, known);
   const heap = estimateHeap(list.resource, known, start.sent.objects);

@@ -1,5 +1,5 @@
 /** Samples the stored keys of a list, for an estimate. */
-import { prefixEnd } from '../../common/bytes';
+import { prefixEnd, prefixStart } from '../../common/bytes';
 import {
   prepareList,
   type ListConnection,
@@ -57,7 +57,7 @@ export async function sampleKeys(
     etcd: reader,
     decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
     predicate: options.predicate,
-    start: validateListOptions(keyPrefix, options).continueKey ?? keyPrefix,
+    start: validateListOptions(keyPrefix, options).continueKey ?? prefixStart(keyPrefix),
     end: prefixEnd(keyPrefix),
     signal,
   });

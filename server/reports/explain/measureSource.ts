@@ -1,4 +1,5 @@
 /** Measures the objects of a list on any source: etcd, a snapshot or an API server. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { prefixEnd } from '../../common/bytes';
 import { exactly, type Figure } from '../../common/text/estimatedFigure';
 import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../lists/prepare';
@@ -62,7 +63,7 @@ async function measureStored(
 
 /** The list's namespace, including one that a field selector names. */
 function namespaceOf(asked: ExplainRequest): string {
-  const read = asked.resource.startsWith('/') ? undefined : parseRequest(asked);
+  const read = isKeyPrefix(asked.resource) ? undefined : parseRequest(asked);
   return read?.kind === 'request' ? read.request.narrowed.namespace : '';
 }
 

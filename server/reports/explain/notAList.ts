@@ -1,4 +1,5 @@
 /** Input that looks like a list of stored objects and is none. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { maskMessage } from '../../common/maskSecrets';
 import { isNotStored } from '../../language/query/resolveResource';
 import type { ServingWay } from '../../protocol/estimate';
@@ -13,7 +14,7 @@ const FIELD = /(?:\.(?:spec|status|metadata)|(?<=^(?:secrets?|configmaps?|cm))\.
 
 /** Undefined if the word can name a resource or a prefix. */
 export function whyNoResource(word: string): string | undefined {
-  if (word.startsWith('/') || isNotStored(word)) return undefined;
+  if (isKeyPrefix(word) || isNotStored(word)) return undefined;
   const name = word.trim().toLowerCase();
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
     return `"${excerpt(maskMessage(word))}" is not a resource: a name has only letters, digits, - and dots`;
@@ -25,7 +26,7 @@ export function whyNoResource(word: string): string | undefined {
 
 /** Undefined for a resource that etcd can store. */
 export function whyNotStored(resource: string): string | undefined {
-  if (resource.startsWith('/') || !isNotStored(resource)) return undefined;
+  if (isKeyPrefix(resource) || !isNotStored(resource)) return undefined;
   return `Another server answers for ${excerpt(resource)}, or the API server computes them: neither etcd nor the watch cache is read.`;
 }
 

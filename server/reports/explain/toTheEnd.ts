@@ -1,4 +1,5 @@
 /** Estimates what follows the first page of a list. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import type { Figure } from '../../common/text/estimatedFigure';
 import {
   expiryTexts,
@@ -31,7 +32,7 @@ export function toTheEnd(
   const { asked, facts, kind, limit } = plan;
   const isPaged = limit > 0 && (kind === 'list' || kind === 'walk');
   // A token does not show how much of the list is left.
-  if (!isPaged || asked.from.kind !== 'beginning' || asked.resource.startsWith('/')) return [];
+  if (!isPaged || asked.from.kind !== 'beginning' || isKeyPrefix(asked.resource)) return [];
   const walk = kind === 'walk' ? cost : estimateCost({ ...asked, toEnd: true }, facts, known);
   const texts = kind === 'list' ? restText(walk, limit, known, pace) : [];
   if (walk.requests === undefined) return texts;

@@ -1,4 +1,5 @@
 /** Decides what serves a list or get, in upstream's order. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import type { VersionFacts } from '../../store/cache/versions/rules';
 import { rulesForVersion } from '../../store/cache/versions/rulesByVersion';
 import { isAtLeast } from '../../store/cache/versions/version';
@@ -32,7 +33,7 @@ export function decide(
   facts: ServerFacts,
   context: DecisionContext,
 ): ServingOutcome {
-  if (asked.resource.startsWith('/')) return decidePrefix(asked, facts, context);
+  if (isKeyPrefix(asked.resource)) return decidePrefix(asked, facts, context);
   const read =
     refuseWatchList(asked, facts.gates.WatchList) ??
     parseRequest(withoutIgnoredShard(asked, facts));

@@ -1,4 +1,5 @@
 /** How etcd serves a list (rules S1 to S3, P1 to P8, N2). */
+import { parseRawPrefix } from '../../common/rawPrefix';
 import { counted } from '../../common/text/numbers';
 import { mayStream } from '../../store/streamRule';
 import { etcdKeyText, storePathPrefix } from '../../store/keys';
@@ -13,7 +14,8 @@ import { isFiltered, selectorWords } from './requestText';
 import { excerpt } from './excerpt';
 
 /** The key of a single object, or the prefix of a list. */
-export function keyRangeText({ narrowed }: ServedRequest, { root }: ServerFacts): string {
+export function keyRangeText({ asked, narrowed }: ServedRequest, { root }: ServerFacts): string {
+  if (parseRawPrefix(asked.resource)) return excerpt(asked.resource);
   const { key, recursive } = narrowed;
   return excerpt(etcdKeyText(storePathPrefix(root), recursive ? `${key}/` : key));
 }

@@ -1,4 +1,5 @@
 /** Parses the texts of a request, or returns the API server's refusal. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { qualifiedName } from '../../common/groupResource';
 import { utf8 } from '../../common/bytes';
 import { fieldTransformFor } from '../../kube/fields/fieldLabels';
@@ -82,7 +83,7 @@ function unknownResource(word: string): ListedResource {
 
 export function parseRequest(asked: ExplainRequest): ParseResult {
   const { resource: word, named } = asked;
-  if (!word.startsWith('/'))
+  if (!isKeyPrefix(word))
     return parseList(named ? asGet(asked) : asked, requestedResourceOf(asked));
   // A key prefix includes the storage root, and its selectable fields are unknown.
   const path = word.replace(/\/+$/, '');

@@ -1,4 +1,5 @@
 /** Values of a request as parts of sentences, escaped and shortened. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { activeFilters } from '../../lists/request';
 import { isUnfiltered } from '../../store/predicate';
 import { excerpt } from './excerpt';
@@ -37,7 +38,7 @@ function scopeWords(asked: ExplainRequest): string {
   const { resource, namespace, named } = asked;
   if (namespace !== '') return ` in ${excerpt(namespace)}`;
   const { namespaced } = requestedResourceOf(asked);
-  return named || resource.startsWith('/') || namespaced === false ? '' : ' in all namespaces';
+  return named || isKeyPrefix(resource) || namespaced === false ? '' : ' in all namespaces';
 }
 
 /** Names the selectors, such as `the selector app=nginx`. */

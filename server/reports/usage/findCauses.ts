@@ -115,6 +115,8 @@ function currentObjects(usage: EtcdUsage, group: GroupTotals): UsageCause[] {
   const has = (bytes: number, share: number): boolean =>
     (isOutside || bytes >= MIN_LIVE_BYTES) && standsOut(usage, resource, bytes, share);
   const { bytes } = group.live;
+  // Without Kubernetes, these keys are what the etcd is for.
+  if (isOutside && usage.total.keys === 0) return [];
   if (isOutside) return has(bytes, USAGE_SHARE.busy) ? [{ kind: 'outsideRoot', bytes, group }] : [];
   const found = families
     .filter((family) => family.resource === resource && isBacked(family.live))

@@ -41,6 +41,7 @@ export class ScriptedHost {
       addConnection: () => this.become(data.connected('staging')),
       disconnect: () => this.become({ state: 'disconnected' }),
       resources: () => Promise.resolve(data.resources),
+      keyLevel: () => Promise.resolve({ entries: [], keysLeft: 0 }),
       namespaces: () => Promise.resolve(data.namespaces),
       check: (query) => Promise.resolve(data.check(query)),
       checkMatches: () => Promise.resolve([]),
