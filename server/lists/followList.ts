@@ -33,7 +33,8 @@ export interface FollowHandlers {
   change(change: ListChange<StoredValue>): void | Promise<void>;
   /** Receives the rows of a new list. */
   rows(items: readonly ListItem<StoredValue>[]): void | Promise<void>;
-  state(state: FollowState): void;
+  /** Awaited only for `listed`. */
+  state(state: FollowState): void | Promise<void>;
   /** Called for every change that was read. */
   cost?(cost: WatchCost): void;
   skipped?(object: UnreadableObject): void;
@@ -124,7 +125,7 @@ class Follower {
     if (!isExpired && !this.source.isTransient(error)) throw error;
     if (isExpired) this.revision = undefined;
     const retryInMs = this.revision === undefined ? this.nextListPause() : backoff.next();
-    this.handlers.state({ kind: isExpired ? 'expired' : 'broken', error, retryInMs });
+    void this.handlers.state({ kind: isExpired ? 'expired' : 'broken', error, retryInMs });
     return retryInMs;
   }
 
@@ -141,8 +142,8 @@ class Follower {
     const events = source.watch(list, {
       afterRevision: this.revision,
       signal,
-      onOpened: () => handlers.state({ kind: 'watching' }),
-      onInterrupted: (interruption) => handlers.state({ kind: 'broken', ...interruption }),
+      onOpened: () => void handlers.state({ kind: 'watching' }),
+      onInterrupted: (interruption) => void handlers.state({ kind: 'broken', ...interruption }),
       onUnreadable: list.request.skipUnreadable
         ? (object) => handlers.skipped?.(object)
         : undefined,
@@ -161,7 +162,7 @@ class Follower {
 
   private async listAgain(): Promise<bigint> {
     const { source, handlers, options } = this;
-    handlers.state({ kind: 'listing' });
+    void handlers.state({ kind: 'listing' });
     const list = wholeList(this.list);
     const listHandlers: ListHandlers = {
       rows: async (items) => handlers.rows(items),
@@ -178,7 +179,7 @@ class Follower {
       signal: options.signal,
     });
     if (last === undefined) throw asError(error);
-    handlers.state({ kind: 'listed', revision: last.resourceVersion });
+    await handlers.state({ kind: 'listed', revision: last.resourceVersion });
     return last.resourceVersion;
   }
 }
