@@ -5,6 +5,7 @@ import { MAX_PODS } from '../../server/cli/args/demo';
 import { MAX_TEXT_BYTES } from '../../server/cli/readText';
 import { MAX_FILE_BYTES } from '../../server/common/smallFile';
 import { FREE_BYTES, MAX_RATIO } from '../../server/common/unpackLimit';
+import { API_SERVER_PING_MS, ETCD_PING_MS } from '../../server/store/watchHangs';
 import { defaultKeepalive } from '../../server/etcd/client';
 import { MAX_ALIASED_PER_CHARACTER, MAX_ALIASED_SIZE } from '../../server/kube/decode/yamlData';
 import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
@@ -70,6 +71,11 @@ const OF_COMMANDS: readonly Row[] = [
   [
     'silence of an etcd member',
     `${seconds(defaultKeepalive.intervalMs + defaultKeepalive.timeoutMs)}, then the next endpoint`,
+  ],
+  ['hang of a watched etcd', `reported after ${seconds(2 * ETCD_PING_MS)}`],
+  [
+    'hang of a watched API server',
+    `reported after ${seconds(2 * API_SERVER_PING_MS)}, or after about 5 minutes if only the watch's connection hangs; a hang of its etcd does not show`,
   ],
   [
     'definitions read to find a short name',

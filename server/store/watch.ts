@@ -4,6 +4,7 @@
  *
  * Upstream: `watchChan` in `pkg/storage/etcd3/watcher.go`.
  */
+import { prefixStart } from '../common/bytes';
 import { followSignal } from '../etcd/followSignal';
 import type { WatchBatch } from '../etcd/interfaces';
 import { ReceiptBuilder } from './receipt';
@@ -174,7 +175,7 @@ function readContext(
   return {
     etcd,
     keyPrefix: range?.key ?? fullKey(config, resourcePrefix, true),
-    resourceKey: range ? range.key : fullKey(config, resourcePrefix, false),
+    resourceKey: range ? prefixStart(range.key) : fullKey(config, resourcePrefix, false),
     groupResource,
     metrics,
     receipt: new ReceiptBuilder(clock, onRequest),

@@ -2,7 +2,7 @@
  * A watch that resumes when it breaks, after the last delivered revision (rule W2). Upstream:
  * `startWatching` in `pkg/storage/etcd3/watcher.go`, plus the retries of etcd's own client.
  */
-import { prefixEnd } from '../common/bytes';
+import { prefixEnd, prefixStart } from '../common/bytes';
 import { qualifiedName } from '../common/groupResource';
 import type { Log } from '../common/log';
 import { isEtcdError } from '../etcd/errors';
@@ -101,7 +101,7 @@ export class ResumingWatch {
     const { read, position, options } = this.#context;
     const stream = read.etcd.watch(
       {
-        key: read.keyPrefix,
+        key: prefixStart(read.keyPrefix),
         ...(options.range?.recursive !== false && { rangeEnd: prefixEnd(read.keyPrefix) }),
         ...(options.previousValues === true && { prevKv: true }),
         startRevision: position.resume(),
@@ -131,13 +131,18 @@ export class ResumingWatch {
    * lag, so this checks with a linearizable read.
    */
   async #checkHistory({ revision, clusterId, endpoint }: OpenedWatch): Promise<void> {
-    const { read, position } = this.#context;
+    const { read, position, options } = this.#context;
     this.#clusterId ??= clusterId;
     if (clusterId !== this.#clusterId) {
       throw historyChanged(`another etcd cluster answers at ${endpoint}`);
     }
-    if (revision >= position.revision) return;
     const range = { key: read.resourceKey, limit: 1n };
+    if (options.previousValues === true && revision > position.revision) {
+      // An old etcd silently drops a deletion at the very revision that it compacted. Then this
+      // read fails as compacted.
+      await read.etcd.range({ ...range, revision: position.revision }, { signal: read.signal });
+    }
+    if (revision >= position.revision) return;
     const reply = await readAndRecord(read, 'getCurrentResourceVersion', range, false);
     const current = reply.revision;
     if (current >= position.revision) return;
