@@ -43,10 +43,10 @@ function maySuggest(
   { part, text }: Pick<Misspelling, 'part' | 'text'>,
   stored: string,
 ): boolean {
-  // Someone who types a query is searching, so any similar label helps.
-  if (form === 'text') return true;
   // A pool of Nodes may be scaled to zero.
   if (target.resource === 'nodes' && part === 'value') return false;
+  // Someone who types a query is searching, so any similar label helps.
+  if (form === 'text') return true;
   // A word such as `app` is too short for `isSlip`, which also decides on a warning.
   return isSlip(text, stored) || (/^[a-z]{3}$/.test(stored) && editDistance(text, stored) === 1);
 }

@@ -27,6 +27,22 @@ it.each([
   expect(messages(text, exact)).toEqual([message]);
 });
 
+it.each(['text', 'map', 'terms'] as const)(
+  'corrects the key of a node selector, but not its value: %s',
+  (form) => {
+    const check = (text: string) => {
+      const { requirements } = checkSelectorText('label', verbatimText(text, 0));
+      const selector = site(text, requirements);
+      return whyNoMatch(
+        { ...selector, form, target: { ...selector.target, resource: 'nodes' } },
+        exact,
+      );
+    };
+    expect(check('tier=backned')).toMatchObject([{ code: 'selects-nothing', fixes: [] }]);
+    expect(check('teir=backend')).toMatchObject([{ code: 'probably-misspelled' }]);
+  },
+);
+
 it('names the sample when not every object is known', () => {
   expect(messages('app=ngnix', sample)).toEqual([
     'No Pod in a sample of 5 in web has app=ngnix. Did you mean nginx?',
