@@ -434,7 +434,13 @@ class ChartCheck {
     if (name === undefined || namespace === undefined) return undefined;
     const plain = results.find(({ guards }) => guards.length === 0);
     // A template that is off applies nothing.
-    return plain?.applied ?? { objects: [], place: (found) => found, keyAt: () => NOWHERE };
+    if (!plain?.applied) return { objects: [], place: (found) => found, keyAt: () => NOWHERE };
+    if (!ASKS_CLUSTER.test(plain.output.template.text)) return plain.applied;
+    // We render an installation. An upgrade may leave such a Job out, or give it another name.
+    const objects = plain.applied.objects.map((each) =>
+      each.kind === 'Job' ? { ...each, isRecreated: true } : each,
+    );
+    return { ...plain.applied, objects };
   }
 
   /** Gives the first reason why a template was not checked, or only in part. */

@@ -6,6 +6,7 @@ import {
   budget,
   deployment,
   namespace,
+  object,
   service,
   startFakeCluster,
   type KubeJson,
@@ -60,6 +61,22 @@ describeHelm('an upgrade', (helm) => {
     const stored = [installed(cart), deployment('spare', CART), front];
     expect(await lint(stored, yaml(basket))).toContain('It still selects Deployment shop/spare.');
     expect(await lint(stored, yaml(deployment('basket', CART)))).not.toContain('deletes');
+  });
+
+  it('takes a renamed workload from a budget that keeps another', async () => {
+    const stored = [installed(cart), deployment('spare', CART), budget('guard', CART)];
+    expect(await lint(stored, yaml(basket))).toContain('PodDisruptionBudget shop/guard loses');
+  });
+
+  it('is not refused for a Job that only the installation renders', async () => {
+    const job = (labels: object) =>
+      object('batch/v1 Job', 'seed', {
+        template: { metadata: { labels }, spec: { containers: [{ name: 'main' }] } },
+      });
+    const stored = [installed(job({ step: 'old' }))];
+    const next = yaml(job({ step: 'new' }));
+    expect(await lint(stored, next)).toContain('will refuse');
+    expect(await lint(stored, `{{ if .Release.IsInstall }}\n${next}{{ end }}\n`)).toBe('');
   });
 
   it('may rename a budget', async () => {

@@ -8,7 +8,7 @@ import { isJob, NAMESPACE_NAME_LABEL, WORKLOAD_ENTRY } from '../../language/mani
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
 import { ALL, type StoredObjects } from './storedObjects';
-import { withToolLabels } from './toolLabels';
+import { appliedByTool } from './toolLabels';
 
 /** A namespace counts as a folder. No two are below the same one, which would make them relatives. */
 export const folderOfNamespace = (namespace = ALL): string => ['', namespace, 'objects'].join(sep);
@@ -57,10 +57,9 @@ export class AppliedIndex {
         // The Pods of an operator's object stay, and show what it creates.
         if (object.role === 'operator' && left.get(identity)?.role !== 'operator')
           return running.has(identity) ? { ...object, role: 'other' as const } : object;
-        const stored = left.get(identity);
-        if (stored === undefined) return object;
-        const twin = withToolLabels(stored, path, files.workspace);
-        const merged = appliedOver(twin, object);
+        const twin = left.get(identity);
+        if (twin === undefined) return object;
+        const merged = appliedOver(twin, appliedByTool(object, twin, path, files.workspace));
         left.delete(identity);
         this.twins.set(merged, twin);
         return merged;

@@ -72,10 +72,7 @@ function checkSelector(object: ObjectSummary, twin: ObjectSummary): Refusal[] {
 function checkClaims({ claims = [] }: ObjectSummary, twin: ObjectSummary): Refusal[] {
   return claims.flatMap((claim) => {
     const stored = twin.claims?.find(({ name }) => name === claim.name)?.labels;
-    if (stored === undefined) return [];
-    const kept = [...stored].filter(([key]) => twin.stored?.kept?.claimLabels?.includes(key));
-    const labels = new Map([...claim.labels, ...kept]);
-    return compareLabels({ ...claim, labels }, stored, 'volumeClaimTemplates', twin);
+    return stored ? compareLabels(claim, stored, 'volumeClaimTemplates', twin) : [];
   });
 }
 

@@ -15,12 +15,11 @@ interface Orphan extends OwnedSelection {
 /** The selectors that lose a deleted object, if this object is the place to say so. */
 export function findOrphans(applied: AppliedIndex, object: ObjectSummary): Orphan[] {
   const isBroken = ({ selection, removed }: Orphan): boolean => {
-    const isService = selection.purpose === 'service';
     const isRenamed = applied.mayRename(object, removed);
     // A policy, budget or monitor misses nothing if its workload is gone for good.
-    if (!applied.hasMatch(selection)) return isService || isRenamed;
+    if (!applied.hasMatch(selection)) return selection.purpose === 'service' || isRenamed;
     const hasSuccessor = applied.hasMatch(selection, (each) => applied.mayRename(each, removed));
-    return isService && isRenamed && !hasSuccessor && !isJob(removed.kind);
+    return isRenamed && !hasSuccessor && !isJob(removed.kind);
   };
   return applied.unrendered
     .filter(

@@ -243,18 +243,11 @@ export class ClusterView {
     const orphans = findOrphans(applied, object)
       .filter((each) => !this.isReported(each))
       .map((each) => reportOrphan(applied, entry, each, this.isDecided(path, each.selection)));
-    const dropped = object.selections.some((selection) =>
-      this.isReported({ owner: entry, selection }),
-    )
-      ? []
-      : checkDroppedPods(applied, entry, stored.isComplete('pods', object.namespace ?? ALL));
-    return [
-      ...refused,
-      ...broken,
-      ...orphans,
-      ...dropped,
-      ...notePartialRender(applied, object),
-    ].map((each) => shiftDiagnostic(each, object.offset));
+    const found = [...refused, ...broken, ...orphans, ...notePartialRender(applied, object)];
+    const hasPods = stored.isComplete('pods', object.namespace ?? ALL);
+    if (!object.selections.some((selection) => this.isReported({ owner: entry, selection })))
+      found.push(...checkDroppedPods(applied, entry, hasPods));
+    return found.map((each) => shiftDiagnostic(each, object.offset));
   }
 
   /** Whether the selector is in a file, and has a warning there that it misses. */

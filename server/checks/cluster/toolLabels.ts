@@ -3,40 +3,74 @@ import type { IndexedObject, ObjectIndex } from '../../language/across/objectInd
 import { appliesFile } from '../../language/across/repository';
 import type { Diagnostic } from '../../language/diagnostics';
 import { templatePath } from '../../language/manifest/roles';
-import type { AddedLabels, ObjectSummary } from '../../language/manifest/summary';
+import type {
+  ObjectSelection,
+  ObjectSummary,
+  PodLabels,
+  ToolChange,
+} from '../../language/manifest/summary';
+import type { SelectorRequirement } from '../../language/model';
 
-/** Lets a stored object keep the labels that an Application or Kustomization adds to its file. */
-export function withToolLabels(
+/** The selectors to which Kustomize adds its common labels. */
+const LABELLED: readonly ObjectSelection['purpose'][] = ['workload', 'service', 'budget', 'policy'];
+
+/**
+ * A file's object as an Application or Kustomization applies it. The labels that it adds get their
+ * stored values, since several may apply one folder to different clusters.
+ */
+export function appliedByTool(
+  object: ObjectSummary,
   twin: ObjectSummary,
   path: string,
   workspace: ObjectIndex,
 ): ObjectSummary {
-  const { stored, kind, labels, ownLabels = labels, claims = [] } = twin;
-  if (!stored?.tool || !stored.kept) return twin;
+  if (!twin.stored?.tool) return object;
   const files = [path, ...workspace.overlays.above(path)];
-  const keys = [labels, ownLabels, ...claims.map((it) => it.labels)].flatMap((it) => [
-    ...it.keys(),
-  ]);
-  const appliers = new Set(keys.flatMap((key) => [...workspace.get('adds', key)]));
-  const added = [...appliers].flatMap((applier) =>
-    (applier.object.addedLabels ?? []).filter(({ folder }) =>
+  const changes = [...workspace.get('applies')].flatMap((applier) =>
+    (applier.object.toolChanges ?? []).filter(({ folder }) =>
       files.some((file) => appliesFile(applier, folder, file, workspace)),
     ),
   );
-  const addedTo = (...reaches: AddedLabels['reach'][]): string[] =>
-    added.flatMap((each) => (reaches.includes(each.reach) ? each.keys : []));
-  const inTemplates = addedTo('selectors', 'templates');
+  const addedTo = (reach: ToolChange['reach']): string[] =>
+    changes.flatMap((each) => (each.reach === reach ? each.keys : []));
+  const inSelectors = addedTo('selectors');
+  const inTemplates = [...inSelectors, ...addedTo('templates')];
   const inMetadata = [...inTemplates, ...addedTo('metadata')];
-  if (kind === 'Namespace') inMetadata.push(...addedTo('namespace'));
-  const kept = {
-    ...stored.kept,
-    labels: [...stored.kept.labels, ...(templatePath(kind) ? inTemplates : inMetadata)],
-    ownLabels: [...stored.kept.ownLabels, ...inMetadata],
-    matchLabels: [...stored.kept.matchLabels, ...addedTo('selectors')],
-    claimLabels: inTemplates,
+  const { labels, ownLabels } = object;
+  if (object.kind === 'Namespace') inMetadata.push(...addedTo('namespace'));
+  const claims = (object.claims ?? []).map((claim) => {
+    const stored = twin.claims?.find(({ name }) => name === claim.name);
+    return { ...claim, labels: withStored(claim.labels, stored?.labels, inTemplates) };
+  });
+  const isAdded = ({ key, operator }: SelectorRequirement): boolean =>
+    operator === '=' && inSelectors.includes(key);
+  const selections = object.selections.map((own) => {
+    const stored = twin.selections.find(({ purpose }) => purpose === own.purpose);
+    if (!stored || !LABELLED.includes(own.purpose)) return own;
+    const added = stored.requirements.filter(isAdded).map(({ kind, key, operator, values }) => ({
+      kind,
+      key,
+      operator,
+      values,
+      span: own.anchor,
+    }));
+    const rest = own.requirements.filter(
+      (it) => !isAdded(it) || !added.some(({ key }) => key === it.key),
+    );
+    return { ...own, requirements: [...rest, ...added] };
+  });
+  return {
+    ...object,
+    labels: withStored(labels, twin.labels, templatePath(object.kind) ? inTemplates : inMetadata),
+    claims,
+    selections,
+    ...(ownLabels && { ownLabels: withStored(ownLabels, twin.ownLabels, inMetadata) }),
+    ...(changes.some(({ isForced }) => isForced) && { isRecreated: true }),
   };
-  return { ...twin, stored: { ...stored, kept } };
 }
+
+const withStored = (own: PodLabels, stored: PodLabels | undefined, keys: string[]): PodLabels =>
+  new Map([...own, ...[...(stored ?? [])].filter(([key]) => keys.includes(key))]);
 
 /** Ends a message about labels that a file lacks. Empty unless a tool applies the stored object. */
 export function toolNote(twin: ObjectSummary | undefined, missingKeys: readonly string[]): string {

@@ -48,12 +48,8 @@ export function withCluster(
   const kept = own.flatMap((found) => {
     if (!isMiss(found)) return repeated.includes(found.code) ? [] : found;
     // The cluster may know a better near miss.
-    if (
-      diagnostics.some(
-        (it) => isSame(it, found) && it.message !== found.message && it.severity === found.severity,
-      )
-    )
-      return [];
+    const again = diagnostics.filter((it) => isSame(it, found) && it.severity === found.severity);
+    if (again.some(({ message }) => message !== found.message)) return [];
     // A loop in a template prints several selectors from one line.
     const here = selectors.filter(({ start }) => start === startOf(found));
     const unmatched = here.find(({ isMatched }) => !isMatched);

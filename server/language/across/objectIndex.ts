@@ -164,7 +164,8 @@ export class ObjectIndex {
     if (name !== undefined) keys.push(`${role} named ${nameStem(name)}`);
     if (unknownKeys?.length !== 0) keys.push(`${role} uncertain`);
     for (const [key, value] of labels) keys.push(`${role} label ${key}=${value}`);
-    for (const key of object.addedKeys ?? []) keys.push(`adds ${key}`);
+    for (const key of object.toolChanges?.flatMap((it) => it.keys) ?? []) keys.push(`adds ${key}`);
+    if (object.toolChanges) keys.push('applies');
     if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);
     if (object.pods !== undefined) keys.push(`running ${namespace}`, 'running');
@@ -200,9 +201,10 @@ function sizeOf({ objects, editedKeys, overlay }: FileSummary): number {
   let size = editedKeys.length;
   if (overlay) size += overlay.resources.length + overlay.patches.length + overlay.labels.length;
   size += (overlay?.edits.length ?? 0) + (overlay?.lateEdits.length ?? 0);
-  for (const { labels, unknownKeys, addedKeys, podPorts, selections, ownLabels } of objects) {
+  for (const { labels, unknownKeys, toolChanges, podPorts, selections, ownLabels } of objects) {
     size += (podPorts?.length ?? 0) + (ownLabels?.size ?? 0);
-    size += OBJECT_SIZE + labels.size + (unknownKeys?.length ?? 0) + (addedKeys?.length ?? 0);
+    size += OBJECT_SIZE + labels.size + (unknownKeys?.length ?? 0);
+    for (const { keys } of toolChanges ?? []) size += keys.length;
     for (const { requirements } of selections) {
       for (const { values } of requirements) size += 1 + values.length;
     }

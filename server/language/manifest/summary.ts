@@ -81,12 +81,15 @@ export type PodLabels = ReadonlyMap<string, string>;
 
 export type ClaimTemplate = Pick<DocumentObject, 'name' | 'labels' | 'labelSpans' | 'span'>;
 
-/** Labels that Flux or Argo CD adds to the objects in a folder such as `/apps/prod/`; `/` for any. */
-export interface AddedLabels {
-  readonly keys: readonly string[];
+/** How Flux or Argo CD applies the objects in a folder such as `/apps/prod/`; `/` for any. */
+export interface ToolChange {
   readonly folder: string;
+  /** The keys of the labels that it adds. */
+  readonly keys: readonly string[];
   /** Where they are written. Each place includes those before it. */
   readonly reach: 'namespace' | 'metadata' | 'templates' | 'selectors';
+  /** Flux recreates an object if the server refuses its update. */
+  readonly isForced: boolean;
 }
 
 /** What is known of an object that an API server has stored. A dump gives only `controller`. */
@@ -106,7 +109,6 @@ export interface StoredFacts {
   /** What stays after a file without it is applied: keys of labels, and the selector's expressions. */
   readonly kept?: Readonly<Record<'labels' | 'ownLabels' | 'matchLabels', readonly string[]>> & {
     readonly matchExpressions: boolean;
-    readonly claimLabels?: readonly string[];
   };
 }
 
@@ -146,9 +148,7 @@ export interface DocumentObject {
   readonly isIdleHook?: boolean;
   /** A StatefulSet's `volumeClaimTemplates`, if their labels are known. */
   readonly claims?: readonly ClaimTemplate[];
-  readonly addedLabels?: readonly AddedLabels[];
-  /** All keys of `addedLabels`. */
-  readonly addedKeys?: readonly string[];
+  readonly toolChanges?: readonly ToolChange[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */
   readonly movedFolders?: readonly string[];
   /** In a rendered chart, the text that stands for the name of any release. */

@@ -78,6 +78,13 @@ describe("a Pod's label that the file lacks", () => {
     expect(await lint(stored(ARGO), [cart], [application('cart')])).toEqual([]);
   });
 
+  it('stays in the selector of a Service too, if an Application overrides its value', async () => {
+    const live = [...stored(ARGO).slice(0, 2), service('cart', BOTH, ARGO)];
+    const unset = { team: 'none' };
+    const written = [deployment('cart', CART, unset), service('cart', { ...CART, ...unset })];
+    expect(await lint(live, written, [application('cart')])).toEqual([]);
+  });
+
   it('keeps the warning about a Service in the same file', async () => {
     expect(await lint(stored(ARGO), [cart, front])).toEqual(only(/^warning selects-no-pod/));
   });
@@ -147,6 +154,12 @@ describe.each([
     expect(await lint(stored, [make(CART)], [application('cart')])).toEqual([]);
   });
 
+  it('may have a value that an Application overrides', async () => {
+    const written = [make({ ...CART, team: 'none' })];
+    expect(await lint(stored, written, [application('cart')])).toEqual([]);
+    expect(await lint(stored, written, [application('till')])).toEqual(only(/^error immutable/));
+  });
+
   it('gets an error for a new label', async () => {
     expect(await lint(stored, [make({ ...CART, zone: 'x' })])).toEqual(
       only(/^error immutable-selector/),
@@ -159,6 +172,16 @@ it.each([
   ["may have its release's revision in its name", { name: 'seed-1' }],
 ])('accepts a new label in a Job that %s', async (_, metadata) => {
   expect(await lint([job(CART, { ...HELM, ...metadata })], [job(BOTH, metadata)])).toEqual([]);
+});
+
+it.each([
+  [{ path: './cart', force: true }, []],
+  [{ path: './cart', force: false }, only(/^error immutable-selector/)],
+  [{ path: './till', force: true }, only(/^error immutable-selector/)],
+])('lets Flux recreate a Job only if its Kustomization has force: %j', async (spec, expected) => {
+  expect(await lint([job(CART, FLUX)], [job(BOTH)], [{ ...kustomization, spec }])).toEqual(
+    expected,
+  );
 });
 
 it('does not compare the labels of a claim template that has a variable', async () => {
