@@ -53,7 +53,7 @@ const compares: Readonly<Record<string, Compare>> = {
   value: (a, b) => byCell(a.value ?? '', b.value ?? ''),
 };
 
-function compareOf({ column, cell }: GridSort): Compare {
+export function compareOf({ column, cell }: GridSort): Compare {
   if (cell === undefined) return compares[column] ?? (() => 0);
   return (a, b) => byCell(a.cells?.[cell] ?? '', b.cells?.[cell] ?? '');
 }

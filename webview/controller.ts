@@ -9,7 +9,6 @@ import type {
   ListEvent,
   ListQuery,
   Measure,
-  ListRow,
 } from '../server/protocol/model';
 import type { PanelRequest, PanelRequests } from '../server/protocol/panel';
 import type { QueryToExplain } from '../server/protocol/queryToExplain';
@@ -38,6 +37,8 @@ import { emptyQuery, sameSelection } from './query';
 import type { Store } from './store';
 import { connectionChanged, whyNoRun } from './texts';
 import type { PanelState } from './panelState';
+import { Watcher } from './watcher';
+import type { WatchedRow } from './watchState';
 
 const debounceMs = 150;
 
@@ -52,6 +53,7 @@ export class Controller {
   readonly names: NameSuggestions;
   readonly outputs: Outputs;
   readonly selectors: SelectorHelp;
+  readonly watcher: Watcher;
   private readonly checks: Latest<ListQuery, CheckResult>;
   private listNumber = 0;
   private counting = new CancellationTokenSource();
@@ -73,6 +75,7 @@ export class Controller {
     );
     this.names = new NameSuggestions(store, rpc);
     this.selectors = new SelectorHelp(store, rpc);
+    this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
     this.outputs = new Outputs(store, rpc);
     this.inspector = new TokenInspector(store, rpc, debounceMs);
     this.explainer = new Explainer(store, rpc, debounceMs);
@@ -256,6 +259,7 @@ export class Controller {
   }
 
   private begin(start: Start): string {
+    if (start.cause === 'fresh') this.watcher.stop();
     this.stop();
     this.listing = new CancellationTokenSource();
     const listId = `${this.session}-${++this.listNumber}`;
@@ -331,7 +335,8 @@ export class Controller {
       const text = readsRest(run.query, rest);
       if (!(await this.attempt(() => this.confirm(run.query, text)))) return;
     }
-    if (run === this.store.state.run) this.nextPage(true);
+    const token = run.total?.continue;
+    if (token && run === this.store.state.run) await this.continueList('nextPage', true, token);
   }
 
   /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */
@@ -364,6 +369,7 @@ export class Controller {
   }
 
   showPast(entry: HistoryEntry): void {
+    this.watcher.stop();
     this.stop();
     this.store.dispatch({ type: 'past', entry });
     this.checks.request(this.store.state.query, true);
@@ -393,12 +399,14 @@ export class Controller {
     this.startAgain();
   }
 
-  open(row: ListRow): void {
-    const { run } = this.store.state;
+  open(row: WatchedRow): void {
+    const { run, watch } = this.store.state;
     if (!run || reportOtherConnection(this.store)) return;
     const params = {
       row,
-      revision: revisionAt(run, indexOfRow(run, row)),
+      revision: row.change
+        ? row.version
+        : (watch.listRevision ?? revisionAt(run, indexOfRow(run, row))),
       resource: run.query.resource,
       ...(run.connectionNumber !== null && { connectionNumber: run.connectionNumber }),
     };

@@ -66,7 +66,7 @@ export class Outputs {
   }
 
   export(format: ExportFormat, rows: Iterable<ListRow>): void {
-    const { run } = this.store.state;
+    const { run, watch } = this.store.state;
     if (!run) return;
     const write = {
       csv: () => toCsv(rows),
@@ -77,7 +77,9 @@ export class Outputs {
     };
     const ending = format === 'receipt' ? 'receipt.jsonl' : format;
     const { resource, namespace } = run.query;
-    const suggestedName = fileName(resource, namespace, run.total?.resourceVersion ?? null, ending);
+    // Watched rows are newer than their list.
+    const revision = watch.rows && format !== 'receipt' ? null : run.total?.resourceVersion;
+    const suggestedName = fileName(resource, namespace, revision ?? null, ending);
     void attempt(this.store, () =>
       this.rpc.call('export', { format, text: write[format](), suggestedName }),
     );

@@ -12,6 +12,7 @@ import type { Run } from './run';
 import type { IntendedSource } from './sourceChoices';
 import type { ExplainState } from './explainState';
 import type { TokenState } from './tokenState';
+import type { WatchState } from './watchState';
 
 export interface PanelState {
   /** False until the host has answered `ready`. */
@@ -36,6 +37,7 @@ export interface PanelState {
   readonly request: { readonly n: number } | null;
   readonly tab: PanelTab;
   readonly run: Run | null;
+  readonly watch: WatchState;
   readonly pinned: PinnedFigures | null;
   readonly token: TokenState;
   readonly explain: ExplainState;

@@ -1,12 +1,13 @@
 /** Maps grid positions to rows, and to dividers between revisions. */
 import type { ListRow } from '../server/protocol/model';
-import { matchesFilter } from './arrange';
+import { arrange, compareOf, type GridSort, matchesFilter } from './arrange';
 import type { Snapshot } from './run';
+import type { WatchedRow } from './watchState';
 
 export type GridItem =
   | {
       readonly kind: 'row';
-      readonly row: ListRow;
+      readonly row: WatchedRow;
       readonly later: boolean;
       /** The revision of the later snapshot that the row belongs to. */
       readonly revision: string | null;
@@ -38,6 +39,21 @@ export class RowModel {
     const from = this.rows.length;
     for (const row of chunk) this.rows.push(row);
     if (this.order) this.order = joined(this.order, this.rows, from, filter);
+  }
+
+  /** Takes the rows of a watch. Sorts and filters only the changed ones, and returns them. */
+  replace(rows: readonly ListRow[], filter: string, sort: GridSort | null): ListRow[] {
+    const known = new Set(this.rows);
+    const changed = rows.filter((row) => !known.has(row));
+    const work = arrange(changed, filter, sort);
+    let step = work.next();
+    while (!step.done) step = work.next();
+    const added = step.value && [...step.value].flatMap((index) => changed[index] ?? []);
+    const order = added && mergeOrders(rows, [...this.shown()], added, sort);
+    this.clear();
+    this.append(rows, filter);
+    this.order = order;
+    return changed;
   }
 
   setSnapshots(snapshots: readonly Snapshot[]): void {
@@ -97,16 +113,40 @@ export class RowModel {
 
   /** How many shown rows come before the row with this index. The order must be ascending. */
   private shownBefore(index: number): number {
-    if (!this.order) return index;
-    let low = 0;
-    let high = this.order.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.order[middle] ?? Infinity) < index) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return this.order ? countBefore(this.order, (each) => each < index) : index;
   }
+}
+
+/** A binary search for the first index in `order` that fails the test. */
+function countBefore(order: ArrayLike<number>, isBefore: (index: number) => boolean): number {
+  let low = 0;
+  let high = order.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isBefore(order[middle] ?? Infinity)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Merges two sorted lists into indices of `rows`, and drops the rows that are gone. */
+function mergeOrders(
+  rows: readonly ListRow[],
+  shown: readonly ListRow[],
+  added: readonly ListRow[],
+  sort: GridSort | null,
+): Uint32Array {
+  const indices = new Map(rows.map((row, index) => [row, index]));
+  const order = shown.map((row) => indices.get(row)).filter((index) => index !== undefined);
+  const compare = sort ? compareOf(sort) : () => 0;
+  const sign = sort?.descending ? -1 : 1;
+  for (const row of added) {
+    const index = indices.get(row) ?? 0;
+    const isBefore = (other: number): boolean =>
+      (sign * compare(rows[other] ?? row, row) || other - index) < 0;
+    order.splice(countBefore(order, isBefore), 0, index);
+  }
+  return Uint32Array.from(order);
 }
 
 function joined(

@@ -39,6 +39,12 @@ export class RowSelection {
     this.anchor = position;
   }
 
+  /** `moved` gives a row's new position, or undefined if it is gone. */
+  follow(moved: (position: number) => number | undefined): void {
+    this.positions = new Set([...this.positions].flatMap((position) => moved(position) ?? []));
+    this.anchor = moved(this.anchor) ?? -1;
+  }
+
   all(length: number): void {
     this.positions = range(0, length - 1);
   }

@@ -25,6 +25,7 @@ import { intendedByEntry, isOpen, type IntendedSource } from './sourceChoices';
 import { nothingExplained, reduceExplain, type ExplainMessage } from './explainState';
 import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokenState';
 import type { PanelState } from './panelState';
+import { noWatch, type WatchState } from './watchState';
 
 export type Message =
   | { readonly type: 'started'; readonly start: PanelStart }
@@ -58,6 +59,7 @@ export type Message =
   | { readonly type: 'counting'; readonly on: boolean }
   | { readonly type: 'events'; readonly events: readonly ListEvent[] }
   | { readonly type: 'stopping' }
+  | { readonly type: 'watch'; readonly patch: Partial<WatchState> }
   | { readonly type: 'done'; readonly listId: string; readonly done: ListDone }
   | { readonly type: 'refused'; readonly listId: string; readonly failure: Failure }
   | { readonly type: 'past'; readonly entry: HistoryEntry }
@@ -88,6 +90,7 @@ export function initialState(saved?: SavedState): PanelState {
     request: null,
     tab: saved?.tab ?? 'rows',
     ...restoredRuns(saved),
+    watch: noWatch,
     token: emptyToken(saved),
     explain: nothingExplained,
     server: 'up',
@@ -111,6 +114,7 @@ type HostMessage = Extract<
     type:
       | 'columnChoice'
       | 'counting'
+      | 'watch'
       | 'watchCaches'
       | 'started'
       | 'status'
@@ -169,6 +173,8 @@ function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMe
       return { ...state, columnChoices: withChoice(state.columnChoices, message) };
     case 'counting':
       return { ...state, counting: message.on };
+    case 'watch':
+      return { ...state, watch: { ...state.watch, ...message.patch } };
     case 'watchCaches':
       return { ...state, watchCaches: message.watchCaches };
     case 'history':
@@ -215,6 +221,7 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
       return {
         ...edited(state, { ...emptyQuery, ...message.entry.query }),
         run: pastRun(message.entry),
+        watch: noWatch,
         intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
         tab: 'roundTrips',
       };
@@ -247,6 +254,7 @@ function begun(state: PanelState, message: Begin): PanelState {
     counting: false,
     tab: message.cause === 'nextPage' ? state.tab : ofLists(state.tab),
     run: started(state, message),
+    watch: message.cause === 'fresh' ? noWatch : state.watch,
   };
 }
 

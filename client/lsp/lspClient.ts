@@ -45,6 +45,7 @@ const givenUp: Failure = {
 /** The long reads that end when their connection closes. */
 const LONG_READS: readonly LspRequest[] = [
   'etcdList/list',
+  'etcdList/watch',
   'etcdList/usage',
   'etcdList/checkCluster',
   'etcdList/overview',

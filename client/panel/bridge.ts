@@ -212,6 +212,8 @@ export class Bridge {
       explain: ask('etcdList/explainList'),
       list: (params, token) => this.list(params, token),
       taken: (taken) => lsp.notify('etcdList/taken', taken).then(nothing),
+      watch: ask('etcdList/watch'),
+      watchUpdate: ask('etcdList/watchUpdate'),
       stopWatchCache: ask('etcdList/stopWatchCache'),
       keepColumns: ({ resource, choice }) =>
         this.columnChoices.keep(resource, choice).then(nothing),

@@ -40,6 +40,7 @@ import { languageCapabilities, registerLanguage } from './language/registerLangu
 import { registerSelectorInputs } from './language/selectorInputs';
 import { connectionFacts, type KnownServer } from './connectionFacts';
 import { registerList } from './lists/list';
+import { registerWatch } from './lists/watch';
 import { LabelStore } from './labelIndexes/labelStore';
 import { registerOpenObject } from './lists/openObject';
 import { registerOverview } from './overview';
@@ -106,6 +107,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
       });
     },
   });
+  registerWatch(router, shared);
   registerResources(router, holder);
   registerExplorer(router, holder);
   registerUsage(router, holder, notify);

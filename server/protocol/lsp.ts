@@ -69,6 +69,7 @@ import { flag, nothing, record, text, whole, type TypeOf } from './schema';
 import type { Settings } from './settings';
 import { OverviewParams, type OverviewProgress, type OverviewRead } from './overview';
 import { UsageParams, type UsageProgress, type UsageReport } from './usage';
+import { WatchId, WatchParams, type WatchUpdate } from './watch';
 import type { WatchCacheInfo } from './watchCache';
 
 /** The parameters of each request. */
@@ -102,6 +103,8 @@ export const requestParams = {
   'etcdList/completeSelector': SelectorPosition,
   'etcdList/measure': ListQuery,
   'etcdList/list': ListParams,
+  'etcdList/watch': WatchParams,
+  'etcdList/watchUpdate': WatchId,
   'etcdList/forecastWays': CompareParams,
   'etcdList/compareWays': CompareParams,
   'etcdList/stopWatchCache': record({ resource: text(1000) }),
@@ -174,6 +177,10 @@ interface Results {
   /** Estimates what a list without a limit would read, with one small read. */
   'etcdList/measure': Measure;
   'etcdList/list': ListDone;
+  /** Stays open while the watch runs, and fails with the reason for its end. */
+  'etcdList/watch': null;
+  /** Answers within a second; null once the watch has ended. */
+  'etcdList/watchUpdate': WatchUpdate | null;
   /** What comparing the ways to read a list would read, from a bounded sample of at most 500 objects. */
   'etcdList/forecastWays': WaysForecast;
   /** Reads the list in every way. Returns partial results on failure or cancellation. */

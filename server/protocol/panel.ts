@@ -25,6 +25,7 @@ import type { ConnectionStatus } from './status';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts, TokenToInspect } from './token';
 import type { PastedRequest } from './queryFiles';
 import type { QueryToExplain } from './queryToExplain';
+import type { WatchId, WatchParams, WatchUpdate } from './watch';
 import type { WatchCacheInfo } from './watchCache';
 
 export type PanelTab = 'rows' | 'roundTrips' | 'token' | 'explain';
@@ -95,6 +96,8 @@ export interface PanelRequests {
   list: { params: ListParams; result: ListDone };
   /** Answers a batch of `listEvents`, so that a list never runs ahead of what the page can show. */
   taken: { params: Taken; result: null };
+  watch: { params: WatchParams; result: null };
+  watchUpdate: { params: WatchId; result: WatchUpdate | null };
   /** Ends the watch of a watch cache, or its filling. */
   stopWatchCache: { params: { readonly resource: string }; result: null };
   /** Keeps which columns the user chose for a resource; null forgets it. */

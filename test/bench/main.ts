@@ -9,6 +9,7 @@ import { audit, charts, editor, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
 import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
+import { watch } from './watchCase';
 
 type Group = (scale: number, dir: string) => Iterable<Case> | AsyncIterable<Case>;
 
@@ -25,6 +26,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   selectors,
   editor,
   panel,
+  watch,
 };
 
 const HEAD = [

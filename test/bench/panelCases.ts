@@ -15,10 +15,27 @@ export type PanelList = Readonly<Record<'labels' | 'limit', string>>;
 /** Presses Run and then Fetch all pages. */
 type TimeList = (list: PanelList) => Promise<{ seconds: number; sentence: string }>;
 
-type Stop = () => unknown;
+export interface WatchingPanel {
+  /** Seconds from the start of `write` until the panel has drawn so many rows. */
+  timeUntilRows(rows: number, write: () => Promise<unknown>): Promise<number>;
+  /** Describes the frame rate. */
+  scroll(seconds: number): Promise<string>;
+  memory(): Promise<string>;
+  rowsText(): Promise<string>;
+}
+
+export type Stop = () => unknown;
 
 /** Opens the panel and connects it. `onEnd` receives what stops each program that it starts. */
-export type StartPanel = (endpoint: string, onEnd: (stop: Stop) => void) => Promise<TimeList>;
+export type StartPanel<T = TimeList> = (
+  endpoint: string,
+  onEnd: (stop: Stop) => void,
+) => Promise<T>;
+
+interface Driver {
+  readonly startPanel: StartPanel;
+  readonly startWatch: StartPanel<WatchingPanel>;
+}
 
 const root = join(import.meta.dirname, '../..');
 
@@ -28,6 +45,12 @@ function packageExtension(): void {
   mkdirSync(join(root, 'build/e2e'), { recursive: true });
   const args = ['run', 'package', '--', '--out', 'build/e2e/etcd-list-explorer.vsix'];
   execFileSync('npm', args, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
+}
+
+export async function loadDriver(): Promise<Driver> {
+  packageExtension();
+  // Not a static import: that folder is a TypeScript project of its own, which imports this one.
+  return (await runnerImport<Driver>(join(root, 'test/e2e/bench/main.ts'), { root })).module;
 }
 
 async function startDemo(pods: number, onEnd: (stop: Stop) => void): Promise<string> {
@@ -74,12 +97,9 @@ export async function* panel(scale: number): AsyncGenerator<Case> {
   const stops: Stop[] = [];
   const onEnd = (stop: Stop): void => void stops.unshift(stop);
   try {
-    packageExtension();
+    const driver = await loadDriver();
     const endpoint = await startDemo(pods, onEnd);
-    // Not a static import: that folder is a TypeScript project of its own, which imports this one.
-    const driver = join(root, 'test/e2e/bench/main.ts');
-    const { module } = await runnerImport<{ startPanel: StartPanel }>(driver, { root });
-    const timeList = await module.startPanel(endpoint, onEnd);
+    const timeList = await driver.startPanel(endpoint, onEnd);
     const name = `panel, ${thousands(pods)} Pods`;
     const rare = { labels: 'app=nginx', limit: '10' };
     yield panelCase(`${name}: 1 % by label, pages of 10`, rare, endpoint, timeList);

@@ -12,6 +12,7 @@ import { Button } from '../toolkit';
 import { Menu } from './menu';
 import type { MenuEntry } from './menuList';
 import type { ViewProps } from './view';
+import { freshnessText } from './watch';
 
 const copies: readonly (readonly [keyof QueryCommands, string, string])[] = [
   ['kubectl', 'As kubectl', 'kubectl command'],
@@ -45,16 +46,14 @@ interface FooterProps extends ViewProps {
   readonly shownRows: () => Iterable<ListRow>;
 }
 
-export function Footer({
-  state: { run, tab, status },
-  controller,
-  shownRows,
-}: FooterProps): VNode | null {
+export function Footer({ state, controller, shownRows }: FooterProps): VNode | null {
+  const { run, tab, status, watch } = state;
   if (run === null) return null;
   const { outputs } = controller;
   const elsewhere = isElsewhere(run, status);
   const isLast = !hasNextPage(run, status);
   const isUncounted = !isLast && selectorsOf(run).length > 0;
+  const rowCount = watch.rows?.length ?? run.rowCount;
   const copyEntries = (): MenuEntry[] =>
     copies
       .filter(([which]) => hasCommand(run, which))
@@ -69,8 +68,11 @@ export function Footer({
       }));
   return (
     <section class="footer" aria-label="Row count and actions" hidden={!ofLists.has(tab)}>
-      <span class="rows-text" title={isUncounted ? asSentence(UNCOUNTED_REST) : undefined}>
-        {rowsText(run) + (elsewhere ? originOf(run, nameOf(status)) : '')}
+      <span>
+        <span class="rows-text" title={isUncounted ? asSentence(UNCOUNTED_REST) : undefined}>
+          {rowsText({ ...run, rowCount }) + (elsewhere ? originOf(run, nameOf(status)) : '')}
+        </span>
+        {freshnessText(state)}
       </span>
       <div class="footer-actions">
         {/* A failure has Resume among its own actions. */}

@@ -14,6 +14,7 @@ import { GridKeys } from './gridKeys';
 import { GridRow, type GridLook } from './gridRow';
 import { VirtualRows } from './virtualRows';
 import type { PanelState } from '../panelState';
+import { isOn, noWatch, type WatchState } from '../watchState';
 
 /** Longest piece of arranging work between two frames, in milliseconds. */
 const sliceMs = 8;
@@ -43,6 +44,10 @@ export class Grid {
   private run: Run | null = null;
   private chunksTaken = 0;
   private arranging = 0;
+  private isArranging = false;
+  private watch = noWatch;
+  /** The rows of the watch that the model has. */
+  private watchedRows: WatchState['rows'];
   private filterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly controller: Controller) {
@@ -65,7 +70,7 @@ export class Grid {
     );
     this.columns = new GridColumns(controller, this.element, () => this.takeColumns());
     this.keys = this.createKeys();
-    this.look = { columns: [], isSelected: this.keys.selection.has };
+    this.look = { columns: [], isSelected: this.keys.selection.has, isWatching: false };
   }
 
   private createKeys(): GridKeys {
@@ -101,18 +106,52 @@ export class Grid {
     return this.model.shown();
   }
 
-  update({ run, tab, columnChoices }: PanelState): void {
+  update({ run, watch, tab, columnChoices }: PanelState): void {
     if (run && tab === 'rows') this.rows ??= this.createRows();
     this.columns.update(run, columnChoices);
-    if (run === this.run) return;
+    if (run === this.run && watch === this.watch) return;
+    this.watch = watch;
+    this.look = { ...this.look, isWatching: isOn(watch) };
+    if (run !== this.run) this.takeRun(run);
+    this.takeWatchedRows();
+    this.refresh();
+  }
+
+  private takeRun(run: Run | null): void {
     const previous = this.run;
     this.run = run;
     if (!run) return;
     // Next page and the like keep the query; a list of its own begins in its own order.
     if (run.query !== previous?.query) this.unsort();
     this.takeRows(run, previous);
-    if (this.sort && hasEnded(run, previous)) this.arrange();
-    this.refresh();
+    if (this.sort && hasEnded(run, previous)) this.arrange(isOn(this.watch));
+  }
+
+  /** Waits while the rows are being arranged: that order would not fit the new rows. */
+  private takeWatchedRows(): void {
+    const { rows } = this.watch;
+    if (rows === this.watchedRows || this.isArranging) return;
+    this.watchedRows = rows;
+    if (!rows) return;
+    this.keepingPlace(() => this.columns.fit(this.model.replace(rows, this.filter, this.sort)));
+  }
+
+  /** Keeps the same rows in view, active and selected. At the very top, new rows come into view. */
+  private keepingPlace(change: () => void): void {
+    const before = [...this.model.shown()];
+    const top = this.rows?.top ?? 0;
+    change();
+    const after = [...this.model.shown()];
+    const positions = new Map(after.map(({ key }, position) => [key, position]));
+    const moved = (position: number): number | undefined =>
+      positions.get(before[position]?.key ?? '');
+    // A changed row may have been sorted far away, so the view follows one that has not changed.
+    const anchor = before.findIndex(
+      ({ version }, at) => at >= top && version === after[moved(at) ?? -1]?.version,
+    );
+    const shift = (moved(anchor) ?? anchor) - anchor;
+    if (this.rows && top > 0 && shift !== 0) this.rows.top = top + shift;
+    this.keys.follow(moved);
   }
 
   /**
@@ -146,6 +185,8 @@ export class Grid {
 
   private restart(keepPlace: boolean): void {
     this.arranging += 1;
+    this.isArranging = false;
+    this.watchedRows = undefined;
     this.model.clear();
     this.chunksTaken = 0;
     this.keys.reset();
@@ -179,7 +220,8 @@ export class Grid {
   }
 
   /** Sorts and filters in slices between frames. A newer call cancels an older one. */
-  private arrange(): void {
+  private arrange(keepsPlace = false): void {
+    this.isArranging = true;
     const number = ++this.arranging;
     const covered = this.model.rows.length;
     const { filter, sort } = this;
@@ -193,9 +235,16 @@ export class Grid {
         setTimeout(go);
         return;
       }
-      this.model.setOrder(step.value, covered, filter, sort === null);
-      this.keys.reset();
-      this.rows?.toStart();
+      const order = step.value;
+      const setOrder = (): void => this.model.setOrder(order, covered, filter, sort === null);
+      if (keepsPlace) this.keepingPlace(setOrder);
+      else {
+        setOrder();
+        this.keys.reset();
+        this.rows?.toStart();
+      }
+      this.isArranging = false;
+      this.takeWatchedRows();
       this.refresh();
     };
     go();

@@ -34,6 +34,8 @@ export class GridColumns {
   private run: Run | null = null;
   private list: ListColumns | null = null;
   private sample: readonly ListRow[] = [];
+  /** The sample of a list that was empty until a watch added rows. */
+  private watched: readonly ListRow[] = [];
   private needs: ReadonlyMap<string, number> = new Map();
   private choices: PanelState['columnChoices'] = {};
   /** While an edge is dragged. */
@@ -51,7 +53,8 @@ export class GridColumns {
 
   update(run: Run | null, choices: PanelState['columnChoices']): void {
     const isAsked = run?.query !== this.run?.query;
-    const sample = sampleOf(run);
+    if (isAsked) this.watched = [];
+    const sample = this.watched.length > 0 ? this.watched : sampleOf(run);
     const isGrown = sample.length !== this.sample.length || sample[0] !== this.sample[0];
     const isOther = this.takeList(run);
     if (!isOther && !isAsked && !isGrown && choices === this.choices) return;
@@ -59,6 +62,20 @@ export class GridColumns {
     this.sample = sample;
     this.choices = choices;
     this.needs = new Map();
+    this.layOut();
+  }
+
+  /** Widens the columns for rows that a watch brought. They never shrink, so that they keep still. */
+  fit(changed: readonly ListRow[]): void {
+    const now = Date.now();
+    const rows = changed.slice(0, sampleSize);
+    if (this.sample.length === 0) this.sample = this.watched = rows;
+    const needs = this.all.map((column): [string, number] => {
+      const texts = rows.map((row) => columnText(column, row, now));
+      const longest = texts.sort((a, b) => b.length - a.length).slice(0, 1);
+      return [column.id, Math.max(this.needOf(column), this.textWidth.of(longest) + paddingPx)];
+    });
+    this.needs = new Map(needs);
     this.layOut();
   }
 

@@ -56,6 +56,17 @@ export class GridKeys {
     this.actions.move(-1, -1, false);
   }
 
+  /** Stays on the same rows after they moved. If the active one is gone, the next takes over. */
+  follow(moved: (position: number) => number | undefined): void {
+    if (this.model.length === 0) this.reset();
+    if (this.position < 0) return;
+    const { position } = this;
+    this.selection.follow(moved);
+    this.position =
+      moved(position) ?? moved(position + 1) ?? Math.min(position, this.model.length - 1);
+    this.showActive(false);
+  }
+
   /** The selected rows, in the order of the grid. */
   selectedRows(): readonly ListRow[] {
     return this.selection.inOrder().flatMap((position) => this.rowAt(position) ?? []);
@@ -85,6 +96,10 @@ export class GridKeys {
     if (item?.kind === 'divider') this.cell = -1;
     if (modifiers?.shiftKey) this.selection.upTo(this.position);
     else if (!modifiers || !isToggling(modifiers)) this.selection.only(this.position);
+    this.showActive(reveal);
+  }
+
+  private showActive(reveal: boolean): void {
     this.actions.move(this.position, this.cell, reveal);
     const row = `row-${this.position}`;
     const id = this.cell < 0 ? row : `${row}-cell-${this.cell}`;

@@ -8,7 +8,11 @@ import type { VirtualRow } from './virtualRows';
 export interface GridLook {
   readonly columns: readonly GridColumn[];
   readonly isSelected: (position: number) => boolean;
+  readonly isWatching: boolean;
 }
+
+/** How long a changed row stays marked. */
+const MARK_MS = 3000;
 
 type RowItem = Extract<GridItem, { readonly kind: 'row' }>;
 
@@ -34,6 +38,8 @@ export class GridRow implements VirtualRow<GridItem> {
   private cells: readonly HTMLElement[] = [];
   private readonly divider = h('div', { role: 'gridcell', class: 'cell divider-text' });
   private shown: GridItem | undefined;
+  /** Ages and marks depend on the time. Undefined without a watch. */
+  private shownSecond: number | undefined;
   position = -1;
 
   constructor(private readonly look: () => GridLook) {}
@@ -48,7 +54,9 @@ export class GridRow implements VirtualRow<GridItem> {
     }
     element.style.setProperty('transform', `translateY(${top}px)`);
     this.takeColumns();
-    if (this.shown && isSame(this.shown, item)) return;
+    const second = this.look().isWatching ? Math.floor(now / 1000) : undefined;
+    if (this.shown && isSame(this.shown, item) && second === this.shownSecond) return;
+    this.shownSecond = second;
     const kindChanged = this.shown?.kind !== item.kind;
     this.shown = item;
     if (kindChanged) {
@@ -90,7 +98,11 @@ export class GridRow implements VirtualRow<GridItem> {
       if (cell) setText(cell, columnText(column, row, now));
     });
     this.element.classList.toggle('later', later);
-    this.setMark(later ? laterText([revision]) : undefined);
+    const { change } = row;
+    const mark =
+      change && this.look().isWatching && now - change.at < MARK_MS ? change.kind : undefined;
+    setAttribute(this.element, 'data-change', mark);
+    this.setMark(later ? laterText([revision]) : mark && `just ${mark}`);
   }
 
   /** Explains the row's mark in a tooltip and to screen readers. */
@@ -102,6 +114,7 @@ export class GridRow implements VirtualRow<GridItem> {
   private fillDivider(revision: string | null): void {
     setText(this.divider, `Rows below were ${laterText([revision])}`);
     this.element.classList.remove('later');
+    this.element.removeAttribute('data-change');
     this.setMark(undefined);
   }
 }

@@ -9,7 +9,7 @@ import type { MenuEntry } from './menuList';
 const most = 50;
 
 /** The time of day, with the date when that is not today's. */
-function whenOf(at: number, now: number): string {
+export function whenOf(at: number, now: number): string {
   const date = new Date(at);
   if (date.toDateString() === new Date(now).toDateString()) return timeOfDay(at);
   return `${date.toLocaleDateString([], { month: 'short', day: 'numeric' })}, ${timeOfDay(at)}`;

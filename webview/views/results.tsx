@@ -12,6 +12,7 @@ import { Menu } from './menu';
 import { hasLeft, MenuList, type MenuEntry } from './menuList';
 import { rowMenuEntries } from './rowMenu';
 import type { ViewProps } from './view';
+import { WatchLine, WatchSwitch } from './watch';
 
 export function Results({ state, controller, grid }: ViewProps & { readonly grid: Grid }): VNode {
   const { run } = state;
@@ -44,10 +45,12 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
           {filter !== '' && `${thousands(model.rowCount)} of ${counted(model.rows.length, 'row')}`}
         </span>
         {run && <FilterExtras run={run} grid={grid} />}
+        <WatchSwitch state={state} controller={controller} />
         <Menu text="Columns" side="at-end" entries={() => grid.columns.entries()} />
       </div>
+      <WatchLine state={state} />
       {/* Sorted rows have no divider between revisions, so a caption explains their marks. */}
-      {sort && revisions.length > 0 && (
+      {sort && !state.watch.rows && revisions.length > 0 && (
         <p class="later-caption">{`Marked rows were ${laterText(revisions)}`}</p>
       )}
       <div class="holder" ref={holder} />

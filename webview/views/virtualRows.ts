@@ -134,10 +134,25 @@ export class VirtualRows<I> {
   }
 
   setActive(position: number, cell: number, reveal: boolean): void {
+    // The virtualizer keeps its positions until the range or this function changes.
+    const rangeExtractor = (range: Range): number[] => this.positions(range);
+    this.virtualizer.setOptions({ ...this.virtualizer.options, rangeExtractor });
     this.active = position;
     this.activeCell = cell;
     if (reveal && position >= 0) this.virtualizer.scrollToIndex(position, { align: 'auto' });
     this.draw();
+  }
+
+  /** The position at the upper edge, with a fraction if that row is partly hidden. */
+  get top(): number {
+    return this.scroller.scrollTop / this.rowHeight;
+  }
+
+  set top(position: number) {
+    this.stretch();
+    this.scroller.scrollTop = position * this.rowHeight;
+    // The scroll event comes a frame later.
+    this.virtualizer.scrollOffset = this.scroller.scrollTop;
   }
 
   toStart(): void {

@@ -1,7 +1,8 @@
-/** Times lists in the panel of a real VS Code, for `npm run bench -- panel`. */
-import { rmSync } from 'node:fs';
+/** Times lists and Watch in the panel of a real VS Code, for `npm run bench -- panel watch`. */
+import { readFileSync, rmSync } from 'node:fs';
 import { chromium } from 'playwright-core';
-import type { PanelList, StartPanel } from '../../bench/panelCases';
+import { bytesText } from '../../../server/common/text/numbers';
+import type { PanelList, StartPanel, WatchingPanel } from '../../bench/panelCases';
 import { newestVSCode } from '../codeServers.mjs';
 import { launchBrowserServer } from '../support/browser';
 import { CodeServer } from '../support/codeServer';
@@ -43,7 +44,7 @@ async function timeList(panel: ListPanel, list: PanelList) {
   return { seconds: ms / 1000, sentence: await panel.totals.locator('.sentence').innerText() };
 }
 
-export const startPanel: StartPanel = async (endpoint, onEnd) => {
+const openPanel: StartPanel<{ code: Workbench; panel: ListPanel }> = async (endpoint, onEnd) => {
   const extensions = extensionsFolder(newestVSCode);
   rmSync(extensions, { recursive: true, force: true });
   installExtensions(newestVSCode, extensions, [vsixFile()]);
@@ -62,5 +63,68 @@ export const startPanel: StartPanel = async (endpoint, onEnd) => {
   // The question before a large read comes once, in the warm-up.
   const agree = dialog(code).getByRole('button', { name: 'Read everything' });
   agree.click({ timeout: 0 }).catch(() => undefined);
+  return { code, panel };
+};
+
+export const startPanel: StartPanel = async (endpoint, onEnd) => {
+  const { panel } = await openPanel(endpoint, onEnd);
   return (list) => timeList(panel, list);
+};
+
+/** Runs in the panel. Resolves with the time at which so many rows have been drawn. */
+function awaitRows(grid: Element, rows: number): { drawnAt: Promise<number> } {
+  const drawnAt = new Promise<number>((resolve) => {
+    const observer = new MutationObserver(() => {
+      if (Number(grid.ariaRowCount) !== rows + 1) return;
+      observer.disconnect();
+      setTimeout(() => resolve(Date.now()));
+    });
+    observer.observe(grid, { attributeFilter: ['aria-rowcount'] });
+  });
+  return { drawnAt };
+}
+
+/** Runs in the panel, and scrolls by one row in each frame. */
+async function scroll(grid: Element, seconds: number): Promise<string> {
+  const frames: number[] = [];
+  let last = await new Promise(requestAnimationFrame);
+  for (const end = last + seconds * 1000; last < end;) {
+    grid.scrollTop = (grid.scrollTop + 22) % (grid.scrollHeight - grid.clientHeight);
+    const now = await new Promise(requestAnimationFrame);
+    frames.push(now - last);
+    last = now;
+  }
+  const slow = frames.sort((a, b) => a - b)[Math.floor(frames.length * 0.95)]!;
+  return `${Math.round(frames.length / seconds)} frames/s, 95 % within ${Math.round(slow)} ms`;
+}
+
+async function describeMemory({ page, server }: Workbench): Promise<string> {
+  const session = await page.context().newCDPSession(page);
+  await session.send('HeapProfiler.collectGarbage');
+  const { usedSize } = await session.send('Runtime.getHeapUsage');
+  await session.detach();
+  const { pid } = server.processes('/dist/server/main.js')[0]!;
+  const kiB = Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
+  return `window's heap ${bytesText(usedSize)}, language server ${bytesText(kiB * 1024)}`;
+}
+
+export const startWatch: StartPanel<WatchingPanel> = async (endpoint, onEnd) => {
+  const { code, panel } = await openPanel(endpoint, onEnd);
+  await panel.run({ labels: '', limit: '500' });
+  await panel.frame.getByRole('switch', { name: 'Watch' }).click();
+  await panel.footerSays(/watching/);
+  await panel.button(/^status/i).click();
+  console.error(`Without changes: ${await panel.grid.evaluate(scroll, 5)}`);
+  const grid = await panel.grid.evaluateHandle((element) => element);
+  return {
+    timeUntilRows: async (rows, write) => {
+      const waiting = await grid.evaluateHandle(awaitRows, rows);
+      const start = Date.now();
+      await write();
+      return ((await waiting.evaluate(({ drawnAt }) => drawnAt)) - start) / 1000;
+    },
+    scroll: (seconds) => grid.evaluate(scroll, seconds),
+    memory: () => describeMemory(code),
+    rowsText: () => panel.footer.locator('.rows-text').innerText(),
+  };
 };

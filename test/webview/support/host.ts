@@ -23,7 +23,7 @@ export class ScriptedHost {
   start = data.start();
   readonly handlers: { -readonly [M in keyof PanelRequests]: PanelHandlers[M] };
   /** Methods that `answered` does not wait for, because the test decides when they end. */
-  readonly openEnded = new Set<string>(['list']);
+  readonly openEnded = new Set<string>(['list', 'watch', 'watchUpdate']);
   /** Methods of the requests that the page cancelled, in order. */
   readonly cancelled: string[] = [];
   private readonly asked = new Map<unknown, string>();
@@ -57,6 +57,8 @@ export class ScriptedHost {
         }),
       explain: (params) => Promise.resolve(data.explained(params)),
       list: (params, token) => this.runList(params, token),
+      watch: () => new Promise(() => undefined),
+      watchUpdate: nothing,
       stopWatchCache: nothing,
       keepColumns: nothing,
       examineText: () => Promise.resolve({ errors: [], mayHaveToken: false }),

@@ -1,0 +1,111 @@
+/** Handles `etcdList/watch`: follows a list, and keeps its changes until the panel fetches them. */
+import { EventEmitter, once } from 'node:events';
+import { delay } from '../../common/clock';
+import { followList, type FollowHandlers, type FollowState } from '../../lists/followList';
+import type { StoredValue } from '../../lists/targets/target';
+import type { ListRow } from '../../protocol/model';
+import type { WatchParams, WatchStep, WatchUpdate } from '../../protocol/watch';
+import type { ListItem } from '../../store/interfaces';
+import { onConnection } from '../connections/onConnection';
+import type { OpenConnection } from '../connections/openConnection';
+import { engineGates } from '../engineGates';
+import { badRequest, cancelled, failureOf } from '../failures';
+import type { Router } from '../router';
+import type { ListDeps } from './list';
+import { MAX_BATCH_ROWS } from './listEventSender';
+import { toListRequest } from './query';
+import { createCellReader, toRow } from './rows';
+
+type WatchDeps = Pick<ListDeps, 'holder' | 'settings' | 'clock' | 'log' | 'metrics'>;
+
+/** An update that is not full collects steps for this long: the page draws each update. */
+const UPDATE_MS = 200;
+/** A quiet watch answers too, which keeps the page's cost, ages and marks current. */
+const QUIET_MS = 1000;
+
+/** Holds one update. When that is full, the watch waits for the page. */
+class PendingUpdate {
+  readonly steps: WatchStep[] = [];
+  cost: WatchUpdate['cost'] = { read: 0, matched: 0, bytes: 0 };
+  skipped = 0;
+  private readonly events = new EventEmitter();
+
+  constructor(private readonly signal: AbortSignal) {}
+
+  async add(step: WatchStep): Promise<void> {
+    const isFull = this.steps.push(step) >= MAX_BATCH_ROWS;
+    if (isFull) await once(this.events, 'taken', { signal: this.signal }).catch(() => undefined);
+  }
+
+  async take(): Promise<WatchUpdate> {
+    for (let ms = 0; ms < QUIET_MS && this.steps.length < MAX_BATCH_ROWS; ms += UPDATE_MS) {
+      await delay(UPDATE_MS, this.signal);
+      if (this.steps.length > 0) break;
+    }
+    this.events.emit('taken');
+    return { steps: this.steps.splice(0), cost: this.cost, skipped: this.skipped };
+  }
+}
+
+export function registerWatch(router: Router, deps: WatchDeps): void {
+  const running = new Map<string, PendingUpdate>();
+  router.handle('etcdList/watchUpdate', ({ watchId }) => running.get(watchId)?.take() ?? null);
+  router.handle('etcdList/watch', (params, call) =>
+    onConnection(deps.holder.required(), call.signal, async (signal, connection) => {
+      if (params.connectionNumber !== deps.holder.connectionNumber)
+        throw badRequest('These rows are from an earlier connection. Run the list again.');
+      if (running.has(params.watchId)) throw badRequest('This watch is already running.');
+      const pending = new PendingUpdate(signal);
+      running.set(params.watchId, pending);
+      try {
+        await follow(params, connection, deps, pending, signal);
+        throw cancelled();
+      } finally {
+        running.delete(params.watchId);
+      }
+    }),
+  );
+}
+
+async function follow(
+  { query, revision }: WatchParams,
+  connection: OpenConnection,
+  { holder, settings, clock, log, metrics }: WatchDeps,
+  pending: PendingUpdate,
+  signal: AbortSignal,
+): Promise<void> {
+  // The list has shown the notices already.
+  const options = { signal, notice: () => undefined, needsColumns: true };
+  const list = await connection.source.prepare(toListRequest(query, true), options);
+  const { columns } = list.target;
+  const makeRow = (item: ListItem<StoredValue>): ListRow =>
+    toRow(item, columns && createCellReader(columns, clock.now()));
+  const handlers: FollowHandlers = {
+    change: ({ type, item }) => pending.add({ kind: type, row: makeRow(item) }),
+    rows: async (items) => {
+      for (const item of items) await pending.add({ kind: 'row', row: makeRow(item) });
+    },
+    state: (state) => void pending.steps.push(toStep(state, connection)),
+    cost: (cost) => void (pending.cost = cost),
+    skipped: () => void (pending.skipped += 1),
+  };
+  const engine = {
+    clock,
+    log,
+    metrics,
+    gates: engineGates(holder, settings),
+    guardUnlimitedReads: true,
+  };
+  await followList(connection.source, list, handlers, {
+    revision: BigInt(revision),
+    signal,
+    engine,
+  });
+}
+
+function toStep(state: FollowState, { remedies }: OpenConnection): WatchStep {
+  const { kind } = state;
+  if (kind === 'broken') return { kind, reason: failureOf(state.error, remedies).sentence };
+  if (kind === 'expired') return { kind, retryInMs: state.retryInMs };
+  return kind === 'listed' ? { kind, revision: String(state.revision) } : { kind };
+}

@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest';
+import { MAX_BATCH_ROWS } from '../../server/lsp/lists/listEventSender';
+import type { WatchUpdate } from '../../server/protocol/watch';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { connectTo, query, refusalOf, useServer } from './client';
+
+const server = useServer();
+
+async function connect() {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  const put = (name: string, app: string): void => {
+    const pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { namespace: 'a', name, labels: { app } },
+    };
+    etcd.store.put(Buffer.from(`/registry/pods/a/${name}`), Buffer.from(JSON.stringify(pod)));
+  };
+  put('first', 'web');
+  const client = await server.start();
+  const status = await connectTo(client, etcd.endpoint);
+  const connectionNumber = status.state === 'connected' ? status.connectionNumber : 0;
+  const params = {
+    watchId: 'w',
+    query: query({ labelSelector: 'app=web' }),
+    revision: '0',
+    connectionNumber,
+  };
+  const watch = (over = {}) => refusalOf(client.request('etcdList/watch', { ...params, ...over }));
+  const next = () => client.request('etcdList/watchUpdate', { watchId: 'w' });
+  const readUntil = async (last: string): Promise<WatchUpdate[]> => {
+    const update = (await next())!;
+    return update.steps.some(({ kind }) => kind === last)
+      ? [update]
+      : [update, ...(await readUntil(last))];
+  };
+  return { client, put, watch, next, readUntil };
+}
+
+it('sends all changes in bounded updates, and ends with the connection', async () => {
+  const { client, put, watch, next, readUntil } = await connect();
+  const ended = watch();
+  const start = (await readUntil('watching')).flatMap(({ steps }) => steps);
+  expect(start.map(({ kind }) => kind)).toEqual(['listing', 'row', 'listed', 'watching']);
+  put('other', 'db');
+  for (let n = 0; n < 600; n++) put(`pod-${n}`, 'web');
+  put('first', 'db');
+  const updates = await readUntil('DELETED');
+  expect(updates.flatMap(({ steps }) => steps)).toHaveLength(601);
+  for (const { steps } of updates) expect(steps.length).toBeLessThanOrEqual(MAX_BATCH_ROWS);
+  expect(updates.at(-1)?.cost).toMatchObject({ read: 602, matched: 601 });
+  await client.request('etcdList/disconnect', null);
+  expect((await ended).failure).toMatchObject({ sentence: 'The connection was closed.' });
+  expect(await next()).toBeNull();
+});
+
+it('refuses the rows of another connection, and an invalid revision', async () => {
+  const { watch } = await connect();
+  expect((await watch({ connectionNumber: 0 })).failure.sentence).toContain('earlier connection');
+  expect((await watch({ revision: 'x' })).failure.sentence).toBe(
+    '"revision" of the parameters must be a revision in digits.',
+  );
+});

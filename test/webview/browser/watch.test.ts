@@ -1,0 +1,177 @@
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { WatchStep, WatchUpdate } from '../../../server/protocol/watch';
+import { waitFor } from '../../support/waitFor';
+import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
+import * as data from '../support/data';
+import { themes } from '../support/themes';
+
+describe.skipIf(noBrowser)('Watch', () => {
+  let browser: Browser;
+  let panel: Panel;
+  let answer: ((update: WatchUpdate) => void) | undefined;
+  let fail: (error: Error) => void;
+  const toggle = () => panel.page.getByRole('switch', { name: 'Watch' });
+  const footer = () => panel.page.locator('.footer').innerText();
+  const rowOf = (number: number) => panel.page.getByRole('row', { name: data.row(number).name });
+  const change = (kind: 'ADDED' | 'MODIFIED' | 'DELETED', number: number): WatchStep => ({
+    kind,
+    row: data.row(number, { version: '99000' }),
+  });
+
+  async function send(...steps: WatchStep[]): Promise<void> {
+    await waitFor(() => answer !== undefined);
+    answer?.({ steps, cost: { read: 1240, matched: 12, bytes: 3_100_000 }, skipped: 0 });
+    answer = undefined;
+    await waitFor(() => answer !== undefined);
+    await panel.settled();
+  }
+
+  /** Lists the first of two pages, which have the rows 10 to 209. */
+  async function list(remainingItemCount = 100): Promise<void> {
+    answer = undefined;
+    panel = await openPanel(browser);
+    const { host } = panel;
+    host.list = ({ position }, emit) => {
+      emit({ kind: 'request', request: data.request(1), done: true });
+      emit({ kind: 'rows', rows: data.rows(position ? 110 : 10, 100) });
+      const total = data.total({
+        continue: position ? '' : 'next',
+        resourceVersion: '80000',
+        remainingItemCount,
+      });
+      return Promise.resolve(data.done({ total }));
+    };
+    host.handlers.watch = () => new Promise((_, reject) => (fail = reject));
+    host.handlers.watchUpdate = () => new Promise((resolve) => (answer = resolve));
+    await panel.run();
+    await panel.page.locator('.switch[aria-disabled=false]').waitFor();
+  }
+
+  async function watch(): Promise<void> {
+    await list();
+    expect(await footer()).toMatch(/^100 of 200 rows · read at \d/);
+    await toggle().press('Space');
+    await send({ kind: 'watching' });
+  }
+
+  async function pictures(name: string): Promise<void> {
+    if (process.env['PICTURES'] !== '1') return;
+    for (const theme of themes) {
+      await panel.setTheme(theme);
+      await panel.page.screenshot({ path: join(root, `build/webview/${name}.${theme}.png`) });
+    }
+  }
+
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterEach(async () => {
+    expect(panel.faults).toEqual([]);
+    await panel.close();
+  });
+  afterAll(() => browser.close());
+
+  it('fetches the other pages, marks changes, and leaves the totals alone', async () => {
+    await watch();
+    expect(panel.host.called('watch')).toMatchObject([{ revision: '80000' }]);
+    const totals = panel.page.getByRole('region', { name: 'Totals' });
+    const before = await totals.innerText();
+    await send(
+      change('ADDED', 1),
+      change('MODIFIED', 12),
+      change('DELETED', 10),
+      change('DELETED', 11),
+    );
+    await panel.says('1,240 changes read · 12 matched · 3.1 MB');
+    expect(await footer()).toMatch(/^199 rows · complete · watching/);
+    expect(await rowOf(1).getAttribute('aria-description')).toBe('just added');
+    expect(await rowOf(12).getAttribute('aria-description')).toBe('just changed');
+    expect(await totals.innerText()).toBe(before);
+    await pictures('watch');
+  });
+
+  it('stays off if the user declines to read the other pages', async () => {
+    await list(10_000_000);
+    panel.host.handlers.confirmUnlimited = () => Promise.resolve({ yes: false });
+    await toggle().click();
+    await panel.settled();
+    expect(panel.host.called('confirmUnlimited')).toHaveLength(1);
+    expect(await toggle().isChecked()).toBe(false);
+    expect(panel.host.called('watch')).toEqual([]);
+  });
+
+  it('opens each row at its own revision, and exports the rows shown', async () => {
+    await watch();
+    const open = (number: number) => rowOf(number).locator('.name').click();
+    await send(change('MODIFIED', 12));
+    await open(12);
+    await open(13);
+    await send(
+      { kind: 'expired', retryInMs: 0 },
+      { kind: 'listing' },
+      { kind: 'row', row: data.row(13) },
+    );
+    await send({ kind: 'listed', revision: '90000' }, { kind: 'watching' }, change('ADDED', 1));
+    await panel.says('listed again after 410 Gone');
+    await open(13);
+    await panel.button('Export').click();
+    await panel.page.getByRole('menuitem', { name: 'Rows as JSON' }).click();
+    await panel.settled();
+    expect(panel.host.called('openObject')).toMatchObject(
+      ['99000', '80000', '90000'].map((revision) => ({ revision })),
+    );
+    const [file] = panel.host.called('export') as [{ text: string; suggestedName: string }];
+    expect(file.suggestedName).toBe('pods.json');
+    expect(JSON.parse(file.text)).toMatchObject([
+      { name: 'nginx-000001' },
+      { name: 'nginx-000013' },
+    ]);
+  });
+
+  it('keeps the sort, the scroll position and the focused row', async () => {
+    await watch();
+    for (let click = 0; click < 2; click++) await panel.page.locator('.name .head-button').click();
+    for (let page = 0; page < 3; page++) await panel.page.getByRole('grid').press('PageDown');
+    await panel.settled();
+    const active = panel.page.locator('.row.active.selected .name');
+    const place = async () => [await active.innerText(), (await active.boundingBox())?.y];
+    const before = await place();
+    await send(...Array.from({ length: 40 }, (_, at) => change('ADDED', 300 + at)));
+    expect(await place()).toEqual(before);
+    await send(change('DELETED', 209), change('DELETED', 10));
+    expect(await place()).toEqual(before);
+    await panel.page.keyboard.press('Home');
+    await active.getByText('nginx-000339').waitFor();
+  });
+
+  it('says that the rows are not current after a break or an end', async () => {
+    await watch();
+    await send({ kind: 'broken', reason: 'etcd does not answer.' });
+    await panel.says('The watch is broken, and keeps trying. etcd does not answer.');
+    expect(await footer()).toContain('not current · read at');
+    await pictures('watch-broken');
+    await send({ kind: 'watching' });
+    expect(await footer()).toContain('watching');
+    fail(new Error('closed'));
+    await panel.says('The watch ended.');
+    expect(await toggle().isChecked()).toBe(false);
+    expect(await footer()).toContain('not current · read at');
+  });
+
+  it('keeps its rows while off, resumes before the last change, and ends with a new query', async () => {
+    await watch();
+    await send(change('ADDED', 1));
+    await toggle().click();
+    expect(await footer()).toMatch(/^201 rows · complete · read at/);
+    expect(await rowOf(1).getAttribute('data-change')).toBeNull();
+    await toggle().click();
+    await panel.run();
+    await panel.says(/^100 of 200 rows/);
+    expect(panel.host.called('watch')[1]).toMatchObject({ revision: '98999' });
+    expect(panel.host.cancelled.filter((method) => method === 'watch')).toHaveLength(2);
+    expect(await toggle().isChecked()).toBe(false);
+    expect(await rowOf(1).count()).toBe(0);
+  });
+});
