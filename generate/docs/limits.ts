@@ -10,6 +10,7 @@ import { MAX_QUERIES_WITH_LENSES as MAX_QUERIES } from '../../server/lsp/languag
 import { MAX_WITH_LENSES as MAX_SELECTORS } from '../../server/lsp/language/selectorFeatures';
 import { MAX_DELAY_MS, MIN_DELAY_MS } from '../../server/lsp/language/diagnosticsPublisher';
 import { MAX_NAMESPACES } from '../../server/sources/source';
+import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
 import { MAX_CACHES } from '../../server/lsp/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
@@ -121,6 +122,10 @@ const OF_VS_CODE: readonly Row[] = [
   ],
   ['namespaces suggested', `the first ${count(MAX_NAMESPACES)}`],
   ['rows in a document of **Run query to the side**', count(MAX_ROWS)],
+  [
+    'characters of a cell or value that the panel shows, filters and copies',
+    count(MAX_CELL_LENGTH),
+  ],
   ['watch caches at a time', count(MAX_CACHES)],
   ['runs in **History**', count(maxRuns)],
   [

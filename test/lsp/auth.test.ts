@@ -91,6 +91,7 @@ for (const version of etcdVersions) {
       expect(failure).toEqual({
         code: 'etcd',
         sentence: `etcd at ${etcd.endpoint} requires a user: set "user" of the connection in etcdList.connections; you are asked for the password.`,
+        needs: 'user',
       });
     });
 

@@ -21,7 +21,7 @@ const sampleSize = 200;
 const narrowPx = 500;
 /** Padding of a cell, and the arrow that a head has when it sorts. */
 const paddingPx = 18;
-const arrowPx = 12;
+const arrowPx = 14;
 
 const noChoice: ColumnChoice = { widths: [] };
 

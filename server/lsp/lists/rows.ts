@@ -16,8 +16,8 @@ import type { StoredObject } from '../../kube/decode/storedObject';
 /** The table cells of an object. Empty for values that are not objects. */
 export type CellReader = (object: StoredObject) => readonly string[];
 
-/** Longer cells would not fit on a screen. */
-const MAX_CELL_LENGTH = 1000;
+/** Longer cells would not fit on a screen. @internal */
+export const MAX_CELL_LENGTH = 1000;
 
 export function createCellReader({ cells }: TableColumns, now: number): CellReader {
   const shorten = (text: string): string => truncate(text, MAX_CELL_LENGTH);

@@ -179,14 +179,15 @@ describe.skipIf(noBrowser)('the layout', () => {
     expect(boxes.at(-1)!.right).toBeLessThan(width);
   });
 
-  it.each([860, 920, 1280])(
-    'keeps the resource field and the buttons on one line at %d',
+  it.each([720, 860, 920, 1280])(
+    'keeps Labels, Fields and the buttons on one line at %d',
     async (width) => {
       await show(width);
-      const resource = await box(panel.page.locator('#resource'));
-      for (const control of [panel.button('Run'), panel.button('More')]) {
+      const labels = await box(panel.page.locator('#labels'));
+      expect(labels.width).toBeGreaterThanOrEqual(160);
+      for (const control of [panel.textbox('fields'), panel.button('Run'), panel.button('More')]) {
         const { y, height, right } = await box(control);
-        expect(Math.abs(y + height / 2 - (resource.y + resource.height / 2))).toBeLessThan(3);
+        expect(Math.abs(y + height / 2 - (labels.y + labels.height / 2))).toBeLessThan(3);
         expect(right).toBeLessThanOrEqual(width);
       }
       const namespace = panel.page.locator('#namespace');
@@ -194,8 +195,8 @@ describe.skipIf(noBrowser)('the layout', () => {
     },
   );
 
-  it.each([1001, 1100, 1181, 1281])(
-    'keeps them on one line at %d with a long connection name and collapsed options in use',
+  it.each([1280, 1440])(
+    'keeps the whole query on one line at %d with a long connection name and collapsed options in use',
     async (width) => {
       const name = 'production-europe-west-1-primary';
       panel = await openPanel(browser, {

@@ -124,7 +124,7 @@ export const states: readonly PageState[] = [
     prepare: helpWithSelectors,
     reach: async (panel) => {
       await panel.textbox('labels').fill('app=ngnix');
-      await panel.page.getByText('Did you mean nginx?').waitFor();
+      await panel.page.getByText('Did you mean nginx?').first().waitFor();
     },
   },
   {
