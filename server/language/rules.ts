@@ -169,7 +169,7 @@ export const DIAGNOSTICS = {
   },
   'autoscaler-counts-others': {
     severity: 'warning',
-    about: "an autoscaled workload whose selector also matches another workload's Pods",
+    about: 'an autoscaler that shares Pods with another workload or autoscaler',
     needs: 'files',
   },
   'separate-peers': {

@@ -15,7 +15,7 @@ import { canonicalRequirement } from '../../language/selectors/contradictions';
 import type { AppliedFiles } from './appliedFiles';
 import { AppliedIndex, namespacesOf, type OwnedSelection } from './appliedIndex';
 import { changedKeys, findBroken, reportBroken } from './checkChange';
-import { changedSelector, checkDroppedPods } from './checkDroppedPods';
+import { changedSelector, checkDroppedPods, withoutHarmfulFixes } from './checkDroppedPods';
 import { checkImmutable } from './checkImmutable';
 import { findOrphans, notePartialRender, reportOrphan } from './checkRemoved';
 import { checkUnreadKind } from './checkUnreadKind';
@@ -139,7 +139,9 @@ export class ClusterView {
           this.isDecided(path, selection) ? [] : start,
         ),
       );
+      const byStart = new Map(selectionsOf(entries).map((it) => [it.start, it.selection]));
       return this.checkAcross(entries)
+        .map((each) => withoutHarmfulFixes(this.applied, each, byStart.get(startOf(each))))
         .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
         .filter(({ code }) => code !== 'no-prometheus' || !this.lacksReader);
     });
@@ -260,9 +262,9 @@ export class ClusterView {
 
 /** Whether this match disproves a warning that the selector misses. */
 function isProof({ purpose }: ObjectSelection, match: ObjectSummary): boolean {
-  // A workload needs its own Pods, and a Job that has ended has none that run.
-  if (purpose === 'workload' || (match.stored && match.isIdleHook && purpose === 'service'))
-    return false;
+  const runsNoPod = match.stored && (match.isIdleHook || match.stored.isScaledToZero);
+  // A workload needs its own Pods.
+  if (purpose === 'workload' || (runsNoPod && purpose === 'service')) return false;
   return match.unknownKeys !== undefined;
 }
 

@@ -63,7 +63,13 @@ function storedFacts(whole: JsonObject, resource: string): StoredFacts {
   );
   const controller = owner && { kind: textAt(owner, 'kind'), name: textAt(owner, 'name') };
   const release = owners.length === 0 ? releaseOf(whole) : undefined;
-  return { resource, controller: controller || undefined, ...(release && { release }) };
+  const isScaledToZero = valueAt(whole, 'spec', 'replicas') === 0;
+  return {
+    resource,
+    controller: controller || undefined,
+    isScaledToZero,
+    ...(release && { release }),
+  };
 }
 
 function releaseOf(whole: JsonObject): StoredFacts['release'] {

@@ -24,6 +24,15 @@ export function checkOverlap(
 ): Diagnostic[] {
   const { kind, isFragment } = workload.object;
   if (!isFullyWritten(selection) || isFragment || IGNORED_KINDS.includes(kind)) return [];
+  const describe = (entry: IndexedObject): string => describeEntry(entry, workload.path);
+  const [scaler, ...more] = findAutoscalers(search, workload, selection);
+  for (const second of more) {
+    // Two files may be alternatives.
+    const areBothUsed = scaler && (scaler.path === second.path || second.object.stored);
+    if (!areBothUsed || !runSideBySide(search, [workload, scaler, second], selection)) continue;
+    const message = `${describe(scaler)} and ${describe(second)} have these Pods as their target. While both exist, they stop with AmbiguousSelector.`;
+    return [diagnostic('autoscaler-counts-others', message, selection.anchor)];
+  }
   const others = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS).filter(
     ({ object }) =>
       object !== workload.object &&
@@ -31,18 +40,15 @@ export function checkOverlap(
       !object.isIdleHook &&
       hasKnownLabels(object, selection),
   );
-  if (others.length === 0) return [];
-  const scaler = findAutoscaler(search, workload, selection);
   const beside = others.filter((each) =>
     runSideBySide(search, [workload, workload, each], selection),
   );
-  const describe = (entry: IndexedObject): string => describeEntry(entry, workload.path);
   const report = (code: Diagnostic['code'], other: IndexedObject, effect: string): Diagnostic[] => {
     const message = `This selector also matches the Pods of ${describe(other)}: ${effect}.`;
     return [{ ...diagnostic(code, message, selection.anchor), related: [relatedTo(other)] }];
   };
   for (const other of beside) {
-    const second = scaler && findAutoscaler(search, other, selection);
+    const second = scaler && findAutoscalers(search, other, selection)[0];
     if (!scaler || !second) continue;
     const effect = `${describe(scaler)} and ${describe(second)} both stop with AmbiguousSelector, so neither workload scales`;
     return report('autoscaler-counts-others', other, effect);
@@ -56,14 +62,14 @@ export function checkOverlap(
   return lasting ? report('overlapping-workloads', lasting, effect) : [];
 }
 
-function findAutoscaler(
+function findAutoscalers(
   search: Search,
   workload: IndexedObject,
   selection: ObjectSelection,
-): IndexedObject | undefined {
+): IndexedObject[] {
   const { kind, name } = workload.object;
   const scalers = search.index.get('scales', kind, name ?? '');
-  return take(search.scan([[scalers]]), MAX_WORKLOADS).find(
+  return take(search.scan([[scalers]]), MAX_WORKLOADS).filter(
     (each) =>
       search.distance(each) < Distance.far && search.mayShareNamespace(selection.namespace, each),
   );

@@ -106,6 +106,7 @@ export interface StoredFacts {
   /** The tool that applies it, and may add labels that no file has. */
   readonly tool?: 'Argo CD' | 'Flux' | undefined;
   readonly isSuspended?: boolean;
+  readonly isScaledToZero?: boolean;
   /** What stays after a file without it is applied: keys of labels, and the selector's expressions. */
   readonly kept?: Readonly<Record<'labels' | 'ownLabels' | 'matchLabels', readonly string[]>> & {
     readonly matchExpressions: boolean;

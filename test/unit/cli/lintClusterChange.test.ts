@@ -27,7 +27,7 @@ async function lint(stored: KubeJson[], written: KubeJson[], failures = {}) {
   const { findings } = JSON.parse(stdout) as { findings: PlacedDiagnostic[] };
   const warnings = findings.filter(({ severity }) => severity === 'warning');
   const text = warnings.map(({ message }) => message).join('\n');
-  return { codes: warnings.map(({ code }) => code), text, lists };
+  return { codes: warnings.map(({ code }) => code), text, lists, warnings };
 }
 
 const CART = { app: 'cart' };
@@ -85,6 +85,21 @@ describe('a Service with a new selector', () => {
     const { codes } = await lint([old, cart(), cartPod()], [service('cart', { app: 'catr' })]);
     expect(codes).toEqual(['selects-no-pod']);
   });
+});
+
+it('warns if a budget gets a label before its Pods do', async () => {
+  const [old, next] = [budget('cart', CART), [cart(WEB), budget('cart', WEB)]];
+  expect((await lint([old, cart(), cartPod()], next)).text).toContain('all Pods of this budget');
+  expect((await lint([old, cart(WEB), cartPod(WEB)], next)).codes).toEqual([]);
+});
+
+it('offers no other spelling for a selector that works in the cluster', async () => {
+  const [right, typo] = [{ tier: 'frontend' }, { tier: 'fronted' }];
+  const stored = [cart(right), cartPod(right), service('cart', right)];
+  const inLabel = await lint(stored, [cart(typo), service('cart', right)]);
+  expect(inLabel.warnings).toMatchObject([{ code: 'selects-no-pod', fixes: [] }]);
+  const inSelector = await lint(stored, [cart(right), service('cart', typo)]);
+  expect(inSelector.warnings).toMatchObject([{ fixes: ['Did you mean frontend?'] }]);
 });
 
 describe('a changed label', () => {
@@ -158,6 +173,11 @@ describe('a warning from the files stays', () => {
     expect(text).toMatch(
       /^Once the stored Deployment shop\/cart is deleted: This Service selects no/,
     );
+  });
+
+  it('if only a workload matches that is scaled to zero', async () => {
+    const old = object('apps/v1 Deployment', 'old', { replicas: 0, template: template(WEB) });
+    expect((await lint([old], [cart(), service('cart', WEB)])).codes).toEqual(['selects-no-pod']);
   });
 
   it('if only a Job matches that has ended', async () => {

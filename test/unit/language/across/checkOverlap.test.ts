@@ -18,6 +18,13 @@ const autoscaler = (name: string, more = '', metadata = 'scaler'): string =>
     `scaleTargetRef: {kind: Deployment, name: ${name}}${more}`,
   );
 
+it('warns of two autoscalers for one workload, unless they may be alternatives', () => {
+  const [cpu, memory] = [autoscaler('mail', '', 'cpu'), autoscaler('mail', '', 'memory')];
+  expect(codes({ 'a.yaml': WIDE + cpu + memory })).toEqual(['autoscaler-counts-others']);
+  expect(codes({ 'a.yaml': WIDE + cpu, 'b.yaml': memory })).toEqual([]);
+  expect(codes({ 'a.yaml': WIDE + cpu + cpu })).toEqual([]);
+});
+
 describe("a workload whose selector matches another's Pods", () => {
   it('gets a remark, and the other gets none', () => {
     const found = check({ 'a.yaml': WIDE, 'b.yaml': NARROW });
