@@ -1,5 +1,5 @@
 /** Emulates range reads that kine lacks. Upstream: `pkg/server/list.go` of kine. */
-import { compareBytes, equalBytes, prefixEnd } from '../common/bytes';
+import { compareBytes, equalBytes, prefixEnd, prefixStart } from '../common/bytes';
 import type { KeyValue, RangeReply, RangeRequest } from './interfaces';
 
 /** What a release of kine can do. None has serializable reads. */
@@ -28,13 +28,19 @@ export async function kineRange(
   if (directory === undefined || canRead(directory, request, sorted)) {
     reply = await read({ ...request, keysOnly });
   } else {
-    const whole = { key: directory, rangeEnd: prefixEnd(directory), revision, keysOnly };
+    const whole = {
+      key: prefixStart(directory),
+      rangeEnd: prefixEnd(directory),
+      revision,
+      keysOnly,
+    };
     reply = within(await read(whole), request, countOnly);
   }
   return needsValues ? { ...reply, kvs: reply.kvs.map(withoutValue) } : reply;
 }
 
 const slash = 0x2f;
+const isNul = (key: Uint8Array): boolean => key.length === 1 && key[0] === 0;
 
 /** The innermost directory that holds the range, with its slash. */
 function directoryOf(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array {
@@ -57,6 +63,8 @@ function canRead(
   { key, rangeEnd = key, countOnly = false }: RangeRequest,
   sorted: boolean,
 ): boolean {
+  // kine understands the open end only in a read of all keys.
+  if (isNul(rangeEnd)) return sorted && isNul(key);
   const endsWithDirectory = equalBytes(prefixEnd(directory), rangeEnd);
   return endsWithDirectory && (sorted || (countOnly && equalBytes(key, directory)));
 }
@@ -67,7 +75,8 @@ function within(
   countOnly: boolean,
 ): RangeReply {
   const kvs = reply.kvs
-    .filter((kv) => compareBytes(kv.key, key) >= 0 && compareBytes(kv.key, rangeEnd) < 0)
+    .filter((kv) => compareBytes(kv.key, key) >= 0)
+    .filter((kv) => isNul(rangeEnd) || compareBytes(kv.key, rangeEnd) < 0)
     .sort((a, b) => compareBytes(a.key, b.key));
   return { ...reply, kvs: countOnly ? [] : kvs, count: BigInt(kvs.length), more: false };
 }

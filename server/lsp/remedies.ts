@@ -21,7 +21,8 @@ export const SETTING_REMEDIES: Remedies = {
   addEncryptionConfig: 'Add "encryptionConfig" to the connection in etcdList.connections',
   root: {
     use: (root) => `the storage root ${root}`,
-    otherwise: 'Set the "root" of this connection in the setting etcdList.connections.',
+    otherwise:
+      'Set the "root" of this connection in the setting etcdList.connections. To list all keys, enter "" as the resource.',
   },
   raiseTimeout: 'raise etcdList.deadlineSeconds',
   raiseByteBudget: 'use smaller pages, or raise etcdList.byteBudgetMiB and connect again',

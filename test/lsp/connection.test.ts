@@ -163,7 +163,7 @@ describe('a connection', () => {
     expectInTenMinutes(retryAt, before);
     const notices = client.events.flatMap(({ body }) => (body.kind === 'notice' ? body.text : []));
     expect(notices).toEqual([
-      'Nothing is stored below /registry/. Set the "root" of this connection in the setting etcdList.connections.',
+      'Nothing is stored below /registry/. Set the "root" of this connection in the setting etcdList.connections. To list all keys, enter "" as the resource.',
     ]);
     await etcd.stop();
   });

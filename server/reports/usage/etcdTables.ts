@@ -1,4 +1,5 @@
 /** The tables of a report on an etcd. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { marginText, shareText } from '../../common/text/figures';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { joined } from '../../common/text/sentences';
@@ -153,7 +154,7 @@ export function usageTable(usage: EtcdUsage, limits: ResourceLimits): Table<Usag
     name: `${prefix} (outside the root)`,
     isRough: !isExact,
     // Other prefixes would be read as names of resources.
-    list: prefix.startsWith('/') ? { resource: prefix, namespace: '' } : undefined,
+    list: isKeyPrefix(prefix) ? { resource: prefix, namespace: '' } : undefined,
   }));
   const resources = usage.resources.map((each) => resourcePart(each, limits, wholeBytes));
   const parts = largestFirst([...resources, ...outside]);

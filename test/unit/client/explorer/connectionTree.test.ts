@@ -41,6 +41,7 @@ const off = { state: 'disconnected' } as const;
 function setup(now: ConnectionStatus) {
   const lsp = new FakeServer({
     'etcdList/storedResources': () => [pods],
+    'etcdList/keyLevel': () => ({ entries: [{ resource: '"/app/db/"', keys: 3 }], keysLeft: 2 }),
     'etcdList/storedSize': () => ({ bytes: 2_000_000 }),
     'etcdList/storedNamespaces': () => ({
       namespaces: [{ namespace: 'web', keys: 7 }],
@@ -169,4 +170,14 @@ it('shows an outage, and reads the counts again when another etcd takes over', a
   expect(shown).toEqual([undefined]);
   await first(tree, await first(tree));
   expect(reads()).toBe(2);
+});
+
+it('shows the keys outside the root after the resources, and says how many did not fit', async () => {
+  const { tree } = setup(connected);
+  const other = (await tree.getChildren(await first(tree))).at(-1);
+  expect(other).toEqual({ kind: 'otherKeys' });
+  expect((await tree.getChildren(other)).map((node) => tree.getTreeItem(node))).toMatchObject([
+    { label: 'db/', description: '3', collapsibleState: 1 },
+    { label: '2 more keys: a level shows 500 rows. List the prefix to see all.' },
+  ]);
 });
