@@ -37,6 +37,18 @@ export function detectEncoding(value: Uint8Array): StoredEncoding {
   return { kind: 'unknown', firstBytes: first.every(isText) ? '' : toHex(first) };
 }
 
+/** Names the key of an encrypted value. For `kms`, `keyName` is the plugin's name. */
+export interface EncryptionKey {
+  readonly provider: string;
+  readonly keyName: string;
+}
+
+export function encryptionKeyOf(value: Uint8Array): EncryptionKey | undefined {
+  const encoding = detectEncoding(value);
+  if (encoding.kind !== 'encrypted') return undefined;
+  return { provider: encoding.provider, keyName: encoding.keyName };
+}
+
 /** Printable ASCII, or any non-ASCII byte. */
 const isText = (byte: number): boolean => (byte >= 0x20 && byte !== 0x7f) || isBlank(byte);
 

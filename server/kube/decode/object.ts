@@ -239,6 +239,7 @@ class WireAttributes {
 }
 
 class JsonStored implements StoredObject {
+  storedVersion: string | undefined;
   private known: StringSet | undefined;
 
   constructor(
@@ -253,7 +254,9 @@ class JsonStored implements StoredObject {
 
   inVersion(apiVersion: string): JsonStored {
     const { encoding, kind, metadata, value, selectable, readOwn } = this;
-    return new JsonStored(encoding, apiVersion, kind, metadata, value, selectable, readOwn);
+    const copy = new JsonStored(encoding, apiVersion, kind, metadata, value, selectable, readOwn);
+    copy.storedVersion = this.storedVersion ?? this.apiVersion;
+    return copy;
   }
 
   get fields(): StringSet {

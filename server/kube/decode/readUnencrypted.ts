@@ -1,6 +1,6 @@
 import { decompress } from '../compression';
 import { IDENTITY_REFUSES, isEncrypted } from '../encryption/transformer';
-import { detectEncoding } from './encoding';
+import { encryptionKeyOf } from './encoding';
 import { TransformError } from './errors';
 
 /**
@@ -9,9 +9,7 @@ import { TransformError } from './errors';
  */
 export function readUnencrypted(value: Uint8Array): Uint8Array {
   if (!isEncrypted(value)) return decompress(value);
-  const encoding = detectEncoding(value);
-  const { provider, keyName } =
-    encoding.kind === 'encrypted' ? encoding : { provider: '', keyName: '' };
+  const { provider, keyName } = encryptionKeyOf(value) ?? { provider: '', keyName: '' };
   const reason = provider === 'kms' ? 'kms' : 'noConfig';
   throw new TransformError(IDENTITY_REFUSES, reason, provider, keyName);
 }

@@ -5,6 +5,8 @@ import type { JsonObject } from './jsonValue';
 
 export interface StoredObject {
   readonly apiVersion: string;
+  /** The `apiVersion` in etcd, if the object was converted from it. */
+  readonly storedVersion?: string | undefined;
   readonly kind: string;
   readonly encoding: 'protobuf' | 'json' | 'cbor' | 'encrypted';
   readonly metadata: ObjectMetadata;

@@ -1,5 +1,6 @@
 /** Lists over values that are encrypted at rest or compressed. */
 import { copyBytes } from '../../common/bytes';
+import { encryptionKeyOf, type EncryptionKey } from '../../kube/decode/encoding';
 import { TransformError } from '../../kube/decode/errors';
 import { readUnencrypted } from '../../kube/decode/readUnencrypted';
 import { EncryptedObject, type KeyOwner } from '../../kube/encryption/encryptedObject';
@@ -31,9 +32,11 @@ export function decryptedTarget(
   storage: EncryptedStorage,
   needsContent = false,
 ): ListTarget {
+  const named = (decoder: Decoder): Decoder =>
+    storage.encryption ? withKeyNames(decoder) : decoder;
   if (target.kind === 'values') {
     const transform: Decoder['transform'] = (value, { key }) => readIfPossible(storage, value, key);
-    return { ...target, decoder: (options) => ({ ...target.decoder(options), transform }) };
+    return { ...target, decoder: (options) => named({ ...target.decoder(options), transform }) };
   }
   // Events of both groups are stored, and encrypted, as those of the core group.
   const stored = resourceOfOwner(resourceOfPrefix(target.path)) ?? target.groupResource;
@@ -42,7 +45,7 @@ export function decryptedTarget(
   return {
     ...target,
     decoder: (options) => {
-      const decoder = decryptedObjects(target.decoder(options), reader);
+      const decoder = named(decryptedObjects(target.decoder(options), reader));
       return needsContent ? decoder : withEncryptedObjects(decoder, owner);
     },
   };
@@ -52,6 +55,21 @@ function decryptedObjects(decoder: Decoder, { read, takesPlain }: ValueReader): 
   // The fast paths would accept a value that is not encrypted.
   const base = takesPlain ? decoder : withoutFastPaths(decoder);
   return { ...base, transform: (value, { key }) => read(value, key) };
+}
+
+/** Sets `decryptedWith`. Only `transform` sees the prefix that names the key. */
+function withKeyNames(decoder: Decoder): Decoder {
+  const keys = new WeakMap<Uint8Array, EncryptionKey | undefined>();
+  return {
+    ...decoder,
+    transform: (value, context) => {
+      const plain = decoder.transform(value, context);
+      if (plain !== value) keys.set(plain, encryptionKeyOf(value));
+      return plain;
+    },
+    decode: (plain, item) => ({ ...decoder.decode(plain, item), decryptedWith: keys.get(plain) }),
+    detach: (stored) => ({ ...stored, ...decoder.detach?.(stored) }),
+  };
 }
 
 const withoutFastPaths = (decoder: Decoder): Decoder => ({

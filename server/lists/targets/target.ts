@@ -2,6 +2,7 @@
 import { parseRawPrefix, rawPrefixWord } from '../../common/rawPrefix';
 import { copyBytes } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
+import type { EncryptionKey } from '../../kube/decode/encoding';
 import type { ItemType } from '../../kube/decode/envelope';
 import {
   attributesOf as objectAttributes,
@@ -36,6 +37,8 @@ import type { StoredObject } from '../../kube/decode/storedObject';
 export interface StoredValue {
   readonly object: StoredObject | undefined;
   readonly value: Uint8Array;
+  /** Set if `value` is encrypted in etcd. */
+  readonly decryptedWith?: EncryptionKey | undefined;
 }
 
 export interface ListTarget {

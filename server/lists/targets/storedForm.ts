@@ -1,0 +1,28 @@
+/** How one value is stored in etcd: its API version and its encryption key. */
+import { encryptionKeyOf, type EncryptionKey } from '../../kube/decode/encoding';
+import type { StoredValue } from './target';
+
+/** All texts are untrusted. */
+export interface StoredForm {
+  /** Undefined if the value cannot be decrypted, or is not an object. */
+  readonly apiVersion: string | undefined;
+  /** Undefined if the value is not encrypted. */
+  readonly encryption: EncryptionKey | undefined;
+}
+
+/** Only for values from etcd or a snapshot: an API server hides both facts. */
+export function storedForm({ object, value, decryptedWith }: StoredValue): StoredForm {
+  const isKnown = object !== undefined && object.encoding !== 'encrypted';
+  return {
+    apiVersion: isKnown ? (object.storedVersion ?? object.apiVersion) : undefined,
+    encryption: decryptedWith ?? encryptionKeyOf(value),
+  };
+}
+
+export const formCells = ({ apiVersion, encryption }: StoredForm): [string, string] => [
+  apiVersion ?? 'unknown',
+  encryption === undefined ? 'none' : `${encryption.provider} (${encryption.keyName})`,
+];
+
+export const storageCells = (stored: StoredValue): [version: string, encryption: string] =>
+  formCells(storedForm(stored));
