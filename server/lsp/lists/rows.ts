@@ -16,7 +16,7 @@ import type { StoredObject } from '../../kube/decode/storedObject';
 /** The table cells of an object. Empty for values that are not objects. */
 export type CellReader = (object: StoredObject) => readonly string[];
 
-/** Longer cells would not fit on a screen. @internal */
+/** Longer cells would not fit on a screen. */
 export const MAX_CELL_LENGTH = 1000;
 
 export function createCellReader({ cells }: TableColumns, now: number): CellReader {

@@ -152,3 +152,9 @@ it.each([
     `(${risks}): get --continue=abc`,
   );
 });
+
+it('says that etcd compacted the revision of an expired token', () => {
+  const cause = new EtcdError({ code: 'compacted', message: 'compacted', endpoint: 'a:1' });
+  const error = new StoreError({ code: 'expiredWithContinue', message: 'too old', cause });
+  for (const text of bothTexts(error)) expect(text).toContain('etcd compacted its revision');
+});
