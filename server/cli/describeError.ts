@@ -4,6 +4,7 @@ import { shortened } from '../common/text/shorten';
 import { withoutWebTokens } from '../common/webTokens';
 import { NotFoundError, RequestError, TokenLoopError } from '../lists/errors';
 import type { CommandError } from '../lists/totals';
+import { heldRevisions } from '../notices/sourceFailures';
 import { repeatsText, unreadableObjects } from '../notices/storeFailures';
 import { ClusterError, KubeconfigFileError } from '../sources/apiServer/client/errors';
 import { EtcdError } from '../etcd/errors';
@@ -74,7 +75,7 @@ function terminalText(
   if (error instanceof RequestError) return selectorText(error);
   if (isUnreadable(error)) return unreadableText(error, FLAG_REMEDIES.skipUnreadable);
   if (failure.code === 'expired' || failure.code === 'expiredWithContinue') {
-    return expiredText(failure, hint);
+    return expiredText(error, failure, hint);
   }
   return failure.code === 'internal' ? systemErrorText(error) : undefined;
 }
@@ -89,12 +90,17 @@ function selectorText({ fault }: RequestError): string | undefined {
   return [refused, ...frame, ...(advice === undefined ? [] : [cellText(advice)])].join('\n');
 }
 
-function expiredText(failure: Failure, hint: ContinueHint | undefined): string | undefined {
+function expiredText(
+  error: unknown,
+  failure: Failure,
+  hint: ContinueHint | undefined,
+): string | undefined {
   const { upstream, continueToken: token } = failure;
   if (upstream === undefined) return undefined;
   const gone = `410 Gone: ${upstream}`;
+  const held = isStoreError(error) ? heldRevisions(error.cause) : undefined;
   if (token === undefined)
-    return `${gone}\nthis revision is compacted: ${FLAG_REMEDIES.startAgain}`;
+    return `${gone}\nthis revision is compacted: ${held ?? FLAG_REMEDIES.startAgain}`;
   const continueAdvice = hint ? `\n${hint(token)}` : '';
   return `${gone}\ncontinue token: ${token}${continueAdvice}`;
 }

@@ -162,6 +162,13 @@ export interface OldRevision {
   value(): Uint8Array;
 }
 
+/** A write or deletion in a snapshot. */
+export interface StoredRevision extends Pick<OldRevision, 'key' | 'isDeletion'> {
+  readonly revision: bigint;
+  /** Reads from the file, also after the visit. A deletion has only its key. */
+  read(): KeyValue;
+}
+
 export interface Member {
   readonly id: bigint;
   readonly name: string;
@@ -210,8 +217,16 @@ export interface EtcdReader {
   watch(request: WatchRequest, options?: CallOptions): WatchStream;
   status(endpoint: string, options?: CallOptions): Promise<MemberStatus>;
   members(options?: CallOptions): Promise<readonly Member[]>;
-  /** Visits a snapshot's old revisions, oldest first. `range` can read one key at each. */
+  /** Visits a snapshot's old revisions, oldest first. `readWrite` can read each again. */
   visitOldRevisions?(visit: (old: OldRevision) => void, options?: CallOptions): Promise<void>;
+  /** Visits all that a snapshot holds of these keys, oldest first, also from before the compaction. */
+  visitRevisions?(
+    keys: Pick<RangeRequest, 'key' | 'rangeEnd'>,
+    visit: (stored: StoredRevision) => void,
+    options?: CallOptions,
+  ): Promise<void>;
+  /** What was put at exactly this revision of a snapshot, also before the compaction. */
+  readWrite?(key: Uint8Array, revision: bigint): KeyValue | undefined;
   /** A call that costs etcd nothing. It needs no login, and the observer does not see it. */
   ping?(endpoint: string, options: PingOptions): Promise<void>;
   /**

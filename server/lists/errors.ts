@@ -7,7 +7,6 @@ export type RequestFault =
   | { readonly kind: 'noResource' }
   /** The prefix is empty, so the list would read every key of the cluster. */
   | { readonly kind: 'emptyPrefix' }
-  | { readonly kind: 'namespaceOfPrefix' }
   | {
       readonly kind: 'labelSelector' | 'fieldSelector';
       readonly text: string;
@@ -43,6 +42,8 @@ export class NotFoundError extends Error {
     readonly namespace: string,
     /** The storage root holds no keys at all. */
     readonly emptyRoot?: EmptyRoot,
+    /** The source keeps deleted objects for a while. */
+    readonly hasHistory = false,
   ) {
     super(`${resource} ${JSON.stringify(object)} not found`);
   }

@@ -10,9 +10,11 @@ import type { FeatureGates, ListOptions, StreamSupport } from '../store/interfac
 import { etcdKey, prepareKey, storePathPrefix } from '../store/keys';
 import type { StoreConfig } from '../store/list';
 import { narrowedOptions } from '../store/narrow';
+import { isUnfiltered } from '../store/predicate';
 import { storedCatalog } from './targets/catalog';
 import type { CustomDefinition } from './targets/customDefinition';
 import { decryptedTarget } from './targets/decryptedTarget';
+import { withKeyNamespaces } from './targets/keyNamespaces';
 import { definitionName } from './targets/matchDefinitions';
 import { resolveResource } from './targets/resolveResource';
 import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from './targets/target';
@@ -96,10 +98,7 @@ export async function resolveTarget(
 ): Promise<ListTarget> {
   if (word === '') throw new RequestError({ kind: 'noResource' });
   if (word !== '/' && /^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
-  if (isPrefix({ resource: word })) {
-    if (namespace !== '') throw new RequestError({ kind: 'namespaceOfPrefix' });
-    return prefixTarget(word);
-  }
+  if (isPrefix({ resource: word })) return prefixTarget(word);
   const target = await resolveResource(word, lookup);
   if (!target.namespaced && namespace !== '')
     lookup.notice({ kind: 'notNamespaced', name: target.name });
@@ -111,8 +110,19 @@ export async function resolveTarget(
  * invalid key.
  */
 export function listForTarget(request: ListRequest, target: ListTarget): PreparedList {
+  if (target.kind === 'values' && request.namespace !== '') return listInNamespace(request, target);
   const options = listOptions(request, target);
   return { request, target, options, keyPrefix: keyPrefixOf(target, options.key) };
+}
+
+/** A namespace has keys in every resource, so below a prefix it becomes a field selector. */
+function listInNamespace(request: ListRequest, target: ListTarget): PreparedList {
+  const { namespace, fieldSelector } = request;
+  const term = `metadata.namespace=${namespace.replace(/[\\,=]/g, '\\$&')}`;
+  const selecting = { ...request, namespace: '', fieldSelector: `${fieldSelector},${term}` };
+  // Other selectors need the object itself.
+  const keysSuffice = isUnfiltered(parseFilters(request, target.fieldTransform));
+  return { ...listForTarget(selecting, keysSuffice ? withKeyNamespaces(target) : target), request };
 }
 
 function listOptions(request: ListRequest, target: ListTarget): ListOptions {

@@ -136,6 +136,7 @@ async function explainEmptyResult(
   const found = emptyRoot === undefined ? outcome : { ...outcome, emptyRoot };
   if (request.name === undefined) return found;
   const namespace = target.namespaced ? request.namespace : '';
-  const missing = new NotFoundError(target.name, request.name, namespace, emptyRoot);
+  const hasHistory = etcd !== undefined && etcd.isKine !== true;
+  const missing = new NotFoundError(target.name, request.name, namespace, emptyRoot, hasHistory);
   return { ...found, last: undefined, error: missing };
 }

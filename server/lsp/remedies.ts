@@ -12,7 +12,7 @@ export const SETTING_REMEDIES: Remedies = {
   findResource: 'choose one from the list',
   addNamespace: 'write the namespace',
   inNamespace: (namespace) => namespace,
-  namespace: 'a namespace',
+  findDeleted: '"Show deleted objects" on its resource may still show it',
   resourceVersion: 'resourceVersion',
   inspectToken: 'look at this one in the token inspector',
   startAgain: 'run the list again',

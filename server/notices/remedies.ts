@@ -9,7 +9,7 @@ export interface Remedies {
   readonly findResource: string;
   readonly addNamespace: string;
   readonly inNamespace: (namespace: string) => string;
-  readonly namespace: string;
+  readonly findDeleted: string;
   readonly resourceVersion: string;
   readonly inspectToken: string;
   /** After a 410. */

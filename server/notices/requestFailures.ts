@@ -16,10 +16,6 @@ export function requestFailure(fault: RequestFault, remedies: Remedies): Failure
       return badRequest(remedies.chooseResource);
     case 'emptyPrefix':
       return badRequest('an empty prefix would read every key: give one such as /registry/pods/');
-    case 'namespaceOfPrefix':
-      return badRequest(
-        `${remedies.namespace} cannot be used with a prefix: append the namespace to the prefix`,
-      );
     case 'options': {
       const problems = fault.problems.map(({ message }) => messageText(message)).join('; ');
       const upstream = fault.problems[0]?.message;
@@ -76,7 +72,8 @@ export function targetFailure(error: TargetError, remedies: Remedies): FailureTe
 export function notFoundFailure(error: NotFoundError, remedies: Remedies): FailureText {
   const { resource, object, namespace, emptyRoot } = error;
   const where = namespace === '' ? '' : ` in namespace "${plainMessage(namespace)}"`;
-  const hint = emptyRoot === undefined ? '' : `. ${emptyRootSentence(emptyRoot, remedies)}`;
+  const history = error.hasHistory ? `. If it was deleted, ${remedies.findDeleted}` : '';
+  const hint = emptyRoot === undefined ? history : `. ${emptyRootSentence(emptyRoot, remedies)}`;
   const text = `${plainMessage(resource)} "${plainMessage(object)}" not found${where}${hint}`;
   return { code: 'notFound', text, keepsCase: true };
 }

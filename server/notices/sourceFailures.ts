@@ -11,7 +11,7 @@ import { bytesText } from '../common/text/numbers';
 import { upperFirst } from '../common/text/sentences';
 import type { ConnectionConfigError } from '../etcd/configError';
 import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
-import type { EtcdError, EtcdErrorCode, ReplySize } from '../etcd/errors';
+import { isEtcdError, type EtcdError, type EtcdErrorCode, type ReplySize } from '../etcd/errors';
 import type { FailureCode } from '../protocol/failure';
 import { BoltError, UnusableSnapshotError } from '../sources/snapshot/errors';
 import { plainMessage, type FailureText } from './failureText';
@@ -30,6 +30,8 @@ export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
     const text = `a reply is larger than the byte budget${sizes}: ${remedies.raiseByteBudget}`;
     return { code: 'overBudget', text };
   }
+  const held = heldRevisions(error);
+  if (held !== undefined) return { code: ETCD_CODES[error.code] ?? 'etcd', text: held };
   const [problem, generalAdvice] = etcdErrorParts(error);
   const advice = etcdRemedy(error, remedies) ?? generalAdvice;
   return {
@@ -38,6 +40,12 @@ export function etcdFailure(error: EtcdError, remedies: Remedies): FailureText {
     ...(error.code === 'authentication' && { needs: 'password' }),
     ...(error.code === 'userEmpty' && { needs: 'user' }),
   };
+}
+
+/** Names the revisions of a snapshot, if it was asked for another one. */
+export function heldRevisions(error: unknown): string | undefined {
+  if (!isEtcdError(error) || !error.isSnapshot) return undefined;
+  return error.code === 'compacted' || error.code === 'futureRevision' ? error.message : undefined;
 }
 
 function replySizeText(size: ReplySize, { limitText }: Remedies): string {

@@ -13,7 +13,7 @@ import { oversizeSubject } from '../store/errorTexts';
 import { ListFailedError } from '../store/interfaces';
 import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
-import { etcdFailure } from './sourceFailures';
+import { etcdFailure, heldRevisions } from './sourceFailures';
 
 interface FailureRule {
   readonly code: FailureCode;
@@ -46,7 +46,8 @@ const FAILURE_TEXTS: Readonly<Record<StoreErrorCode, FailureRule>> = {
   },
   expired: {
     code: 'expired',
-    text: (_, { startAgain }) => `this revision is compacted (410 Gone). ${upperFirst(startAgain)}`,
+    text: (_, { startAgain }, { cause }) =>
+      `this revision is compacted (410 Gone). ${upperFirst(heldRevisions(cause) ?? startAgain)}`,
   },
   expiredWithContinue: {
     code: 'expiredWithContinue',

@@ -5,6 +5,7 @@ import type { EtcdReader } from '../etcd/interfaces';
 import { MAX_TIMER_MS } from '../etcd/limits';
 import type { PreparedList } from '../lists/prepare';
 import type { StoredValue } from '../lists/targets/target';
+import { watchExpired } from '../store/errorTexts';
 import type { StoreConfig } from '../store/list';
 import { systemTiming } from '../store/watchBackoff';
 import { watchError } from '../store/watchErrors';
@@ -17,6 +18,9 @@ export async function* watchEtcd(
   isSnapshot: boolean,
 ): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
   if (isSnapshot) {
+    // A snapshot does not replay its changes. A 410 makes the client list again.
+    const { revision } = await config.etcd.range({ key: list.keyPrefix, countOnly: true }, options);
+    if (options.afterRevision < revision) throw watchExpired(undefined);
     options.onOpened?.();
     for (;;) await systemTiming.wait(MAX_TIMER_MS, options.signal);
   }

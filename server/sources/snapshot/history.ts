@@ -1,7 +1,7 @@
-/** Reads the revisions of a snapshot that were replaced or deleted. It keeps none of them. */
-import type { KeyValue, OldRevision } from '../../etcd/interfaces';
+/** Reads the revisions of a snapshot in the order of their writes. It keeps none of them. */
+import type { KeyValue, OldRevision, StoredRevision } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
-import { BoltFile, elementOf, type BoltElement, type LeafPage, type PageFilter } from './boltFile';
+import { BoltFile, elementOf, type LeafPage, type PageFilter } from './boltFile';
 import { keyOf, REVISION_BYTES, type StoredState } from './storedState';
 
 interface DataFile {
@@ -16,45 +16,57 @@ export function revisionPages({ fd, size }: DataFile, filter: PageFilter): Itera
   return tree === undefined ? [] : file.leaves(tree, filter);
 }
 
-export function visitOldRevisions(
-  page: LeafPage,
-  { places }: StoredState,
-  visit: (old: OldRevision) => void,
-): void {
+export interface FileRevision extends Omit<StoredRevision, 'read'> {
+  /** A `KeyValue` message. Valid until the next page is read. */
+  readonly message: Buffer;
+  /** Where the message is in the file. */
+  readonly offset: number;
+}
+
+export function* revisionsOn(page: LeafPage): Generator<FileRevision, void, undefined> {
   for (let i = 0; i < page.elements; i++) {
-    const element = elementOf(page, i);
-    if (element.value.length === 0) continue;
-    const key = keyOf(element.value);
-    const current = places.get(key);
-    if (current?.offset === element.offset) continue;
-    visit({
-      key,
-      revision: Number(element.key.readBigInt64BE(0)),
-      bytes: element.value.length,
-      isDeletion: isDeletion(element),
-      isDeleted: current === undefined,
-      value: () => decode(element.value)?.value ?? new Uint8Array(0),
-    });
+    const { key, value: message, offset } = elementOf(page, i);
+    if (message.length === 0) continue;
+    const isDeletion = key.length > REVISION_BYTES;
+    yield { key: keyOf(message), revision: key.readBigInt64BE(0), isDeletion, message, offset };
   }
+}
+
+/** The first page may begin with older revisions. */
+export function pagesFrom(revision: bigint): PageFilter {
+  const from = Buffer.alloc(8);
+  from.writeBigInt64BE(revision);
+  return { from };
+}
+
+/** Undefined for a key's latest value. */
+export function toOldRevision(
+  { key, revision, isDeletion, message, offset }: FileRevision,
+  { places }: StoredState,
+): OldRevision | undefined {
+  const current = places.get(key);
+  if (current?.offset === offset) return undefined;
+  return {
+    key,
+    revision: Number(revision),
+    bytes: message.length,
+    isDeletion,
+    isDeleted: current === undefined,
+    value: () => decode(message)?.value ?? new Uint8Array(0),
+  };
 }
 
 /** What was written to the key at exactly this revision. `key` has one character for each byte. */
 export function findWrite(file: DataFile, key: string, revision: bigint): KeyValue | undefined {
-  const from = Buffer.alloc(8);
-  from.writeBigInt64BE(revision);
-  for (const page of revisionPages(file, { from })) {
-    for (let i = 0; i < page.elements; i++) {
-      const element = elementOf(page, i);
-      const written = element.key.readBigInt64BE(0);
-      if (written > revision) return undefined;
-      const isPut = written === revision && element.value.length > 0 && !isDeletion(element);
-      if (isPut && keyOf(element.value) === key) return decode(Uint8Array.from(element.value));
+  for (const page of revisionPages(file, pagesFrom(revision))) {
+    for (const found of revisionsOn(page)) {
+      if (found.revision > revision) return undefined;
+      const isPut = found.revision === revision && !found.isDeletion;
+      if (isPut && found.key === key) return decode(Uint8Array.from(found.message));
     }
   }
   return undefined;
 }
-
-const isDeletion = ({ key }: BoltElement): boolean => key.length > REVISION_BYTES;
 
 /** Undefined for a damaged revision, which must not hide the others. */
 function decode(message: Uint8Array): KeyValue | undefined {

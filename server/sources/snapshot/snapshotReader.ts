@@ -15,11 +15,15 @@ import type {
   RangeReply,
   RangeRequest,
   RangeStreamChunk,
+  StoredRevision,
   WatchStream,
 } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
-import { findWrite, revisionPages, visitOldRevisions } from './history';
-import type { StoredPlace, StoredState } from './storedState';
+import type { PageFilter } from './boltFile';
+import { BoltError, UnusableSnapshotError } from './errors';
+import { findWrite, revisionPages, revisionsOn, toOldRevision, type FileRevision } from './history';
+import { readPastIndex, type KeyIndex, type ValuePlace } from './pastIndex';
+import type { StoredState } from './storedState';
 
 /** Keys of one part of a stream. */
 const CHUNK = 1000n;
@@ -36,6 +40,15 @@ export interface SnapshotSource {
   readonly clock: Clock;
 }
 
+/** Greater than any key, whose characters are bytes. */
+const AFTER_ALL_KEYS = '\u0100';
+
+/** The start of the range, and the first key after it. A single NUL stands for the end of all keys. */
+function keyBounds({ key, rangeEnd = nextKey(key) }: RangeRequest): [string, string] {
+  const end = latin1(rangeEnd);
+  return [latin1(key), end === '\0' ? AFTER_ALL_KEYS : end];
+}
+
 export class SnapshotReader implements EtcdReader {
   readonly endpoints: readonly string[];
   readonly currentEndpoint: string;
@@ -44,6 +57,8 @@ export class SnapshotReader implements EtcdReader {
 
   private readonly turns: Turns;
   private isClosed = false;
+  /** The older revision that was read last. The pages of a list share it. */
+  private past: KeyIndex | undefined;
 
   constructor(private readonly source: SnapshotSource) {
     this.turns = new Turns(source.clock);
@@ -54,17 +69,37 @@ export class SnapshotReader implements EtcdReader {
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
     await this.giveTurn(options);
+    this.checkRevision(request.revision ?? 0n);
     return this.readOldWrite(request) ?? this.read(request, options);
   }
 
-  async visitOldRevisions(visit: (old: OldRevision) => void, options?: CallOptions): Promise<void> {
+  visitOldRevisions(visit: (old: OldRevision) => void, options?: CallOptions): Promise<void> {
+    const { state } = this.source;
+    return this.scan({ skipped: state.currentPages }, options, (found) => {
+      const old = toOldRevision(found, state);
+      if (old !== undefined) visit(old);
+    });
+  }
+
+  visitRevisions(
+    range: RangeRequest,
+    visit: (stored: StoredRevision) => void,
+    options?: CallOptions,
+  ): Promise<void> {
+    const { places, currentPages } = this.source.state;
+    const [start, end] = keyBounds(range);
+    const skipped = currentPages.slice();
+    for (const [key, { page }] of places) if (key >= start && key < end) skipped[page] = 0;
+    return this.scan({ skipped }, options, ({ key, revision, isDeletion, offset, message }) => {
+      if (key < start || key >= end) return;
+      const place = { offset, length: message.length };
+      visit({ key, revision, isDeletion, read: () => this.valueAt(place) });
+    });
+  }
+
+  readWrite(key: Uint8Array, revision: bigint): KeyValue | undefined {
     this.checkOpen();
-    for (const page of revisionPages(this.source, { skipped: this.source.state.currentPages })) {
-      visitOldRevisions(page, this.source.state, visit);
-      if (!this.turns.due()) continue;
-      await this.giveTurn(options);
-      this.checkOpen();
-    }
+    return findWrite(this.source, latin1(key), revision);
   }
 
   async *rangeStream(
@@ -133,12 +168,44 @@ export class SnapshotReader implements EtcdReader {
     options?.signal?.throwIfAborted();
   }
 
-  /** One key can also be read at an older revision at which it was written. */
-  private readOldWrite({ key, rangeEnd, revision = 0n }: RangeRequest): RangeReply | undefined {
+  private async scan(
+    pages: PageFilter,
+    options: CallOptions | undefined,
+    visit: (found: FileRevision) => void,
+  ): Promise<void> {
+    this.checkOpen();
+    for (const page of revisionPages(this.source, pages)) {
+      for (const found of revisionsOn(page)) visit(found);
+      if (!this.turns.due()) continue;
+      await this.giveTurn(options);
+      this.checkOpen();
+    }
+  }
+
+  private async indexAt(revision: bigint, options: CallOptions | undefined): Promise<KeyIndex> {
+    const { state } = this.source;
+    if (revision <= 0n || revision === state.revision) return state;
+    if (this.past?.revision === revision) return this.past;
+    // Two older indexes might not fit the heap.
+    this.past = undefined;
+    try {
+      this.past = await readPastIndex(state, revision, (pages, visit) =>
+        this.scan(pages, options, visit),
+      );
+      return this.past;
+    } catch (error) {
+      const isOfFile = error instanceof BoltError || error instanceof UnusableSnapshotError;
+      throw isOfFile ? this.error(error.message) : error;
+    }
+  }
+
+  /** One value at the revision of its write needs no index. */
+  private readOldWrite(request: RangeRequest): RangeReply | undefined {
+    const { key, rangeEnd, revision = 0n, keysOnly, countOnly, minModRevision } = request;
     const { state, name: endpoint } = this.source;
     if (rangeEnd !== undefined || revision <= 0n || revision >= state.revision) return undefined;
-    this.checkOpen();
-    const kv = findWrite(this.source, latin1(key), revision);
+    if (keysOnly || countOnly || minModRevision) return undefined;
+    const kv = this.readWrite(key, revision);
     if (kv === undefined) return undefined;
     const bytes = kv.key.length + kv.value.length;
     return { kvs: [kv], count: 1n, more: false, revision: state.revision, bytes, endpoint };
@@ -151,14 +218,16 @@ export class SnapshotReader implements EtcdReader {
 
   private async read(request: RangeRequest, options: CallOptions | undefined): Promise<RangeReply> {
     const { state, name } = this.source;
-    this.checkRevision(request.revision ?? 0n);
-    const [from, to] = this.bounds(request);
+    const { keys, places } = await this.indexAt(request.revision ?? 0n, options);
+    const [startKey, endKey] = keyBounds(request);
+    const from = firstIndex(keys, (key) => key >= startKey);
+    const to = firstIndex(keys, (key) => key >= startKey && key >= endKey);
     const limit = Number(request.limit ?? 0n);
     const end = limit > 0 ? Math.min(to, from + limit) : to;
     const countOnly = request.countOnly === true;
     const { kvs, bytes } = countOnly
       ? { kvs: [], bytes: 0 }
-      : await this.values(request, from, end, options);
+      : await this.values(request, keys.slice(from, end), places, options);
     return {
       kvs,
       count: BigInt(to - from),
@@ -171,14 +240,13 @@ export class SnapshotReader implements EtcdReader {
 
   private async values(
     { keysOnly, minModRevision = 0n }: RangeRequest,
-    from: number,
-    end: number,
+    keys: readonly string[],
+    places: KeyIndex['places'],
     options: CallOptions | undefined,
   ): Promise<Pick<RangeReply, 'kvs' | 'bytes'>> {
-    const { keys, places } = this.source.state;
     const kvs: KeyValue[] = [];
     let bytes = 0;
-    for (const [i, key] of keys.slice(from, end).entries()) {
+    for (const [i, key] of keys.entries()) {
       if ((i + 1) % KEYS_PER_TURN === 0) await this.giveTurn(options);
       const place = places.get(key);
       if (place === undefined) continue;
@@ -192,7 +260,7 @@ export class SnapshotReader implements EtcdReader {
     return { kvs, bytes };
   }
 
-  private valueAt({ offset, length }: StoredPlace): KeyValue {
+  private valueAt({ offset, length }: ValuePlace): KeyValue {
     this.checkOpen();
     const bytes = new Uint8Array(length);
     if (readSync(this.source.fd, bytes, 0, length, offset) < length) {
@@ -205,22 +273,11 @@ export class SnapshotReader implements EtcdReader {
     }
   }
 
-  /** Indexes of the first key in the range and the first key after it. */
-  private bounds({ key, rangeEnd }: RangeRequest): [number, number] {
-    const { keys } = this.source.state;
-    const start = latin1(key);
-    const from = firstIndex(keys, (each) => each >= start);
-    if (rangeEnd === undefined) return [from, keys[from] === start ? from + 1 : from];
-    const end = latin1(rangeEnd);
-    // A single NUL stands for the end of all keys.
-    const to = end === '\0' ? keys.length : firstIndex(keys, (each) => each >= end);
-    return [from, Math.max(from, to)];
-  }
-
   private checkRevision(revision: bigint): void {
-    const latest = this.source.state.revision;
-    if (revision === 0n || revision === latest) return;
-    throw this.error(`a snapshot is read at its latest revision, ${latest}, not at ${revision}`);
+    const { revision: latest, compacted } = this.source.state;
+    if (revision <= 0n || (revision >= compacted && revision <= latest)) return;
+    const error = this.error(`the snapshot has only revisions ${compacted || 1n} to ${latest}`);
+    throw error.with({ code: revision > latest ? 'futureRevision' : 'compacted' });
   }
 
   private tooLarge(): EtcdError {

@@ -7,7 +7,7 @@ import { elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFi
 import { BoltError } from './errors';
 import { estimateHeapBytes, heapLimitBytes, heapTooSmall, type IndexSize } from './heapNeeds';
 
-/** Where the latest value of a key is: a `KeyValue` message of etcd. */
+/** Where a value is: a `KeyValue` message of etcd. */
 export interface StoredPlace {
   readonly offset: number;
   readonly length: number;
@@ -24,6 +24,7 @@ export interface StoredState {
   /** Bytes of revisions that were replaced or deleted, and not compacted yet. */
   readonly oldBytes: number;
   readonly usedBytes: number;
+  readonly size: IndexSize;
   /** The revision of the last compaction; 0 for none. */
   readonly compacted: bigint;
   /** As in a running etcd's Status. */
@@ -76,12 +77,16 @@ export async function readState(file: BoltFile, how: ReadState): Promise<StoredS
   });
 }
 
+/** A compaction that is only scheduled may already have removed some revisions. */
+const COMPACTION_KEYS = ['scheduledCompactRev', 'finishedCompactRev'];
+
 /** The bucket `meta` says up to which revision etcd was compacted. */
 function compactedIn(file: BoltFile, tree: BoltTree): bigint {
   let compacted = 0n;
   for (const { key, value } of file.elements(tree)) {
-    const isIt = key.toString('latin1') === 'finishedCompactRev' && value.length >= 8;
-    if (isIt) compacted = value.readBigInt64BE(0);
+    if (!COMPACTION_KEYS.includes(key.toString('latin1')) || value.length < 8) continue;
+    const revision = value.readBigInt64BE(0);
+    if (revision > compacted) compacted = revision;
   }
   return compacted;
 }
@@ -131,7 +136,7 @@ class Found {
 
   /** `compacted` is the revision up to which etcd has removed old ones. */
   state(usedBytes: number, compacted: bigint): Omit<StoredState, 'compacted' | 'alarms'> {
-    const { places, currentPages } = this;
+    const { places, currentPages, size } = this;
     const latestWrite = this.last.readBigInt64BE(0);
     const written = latestWrite > compacted ? latestWrite : compacted;
     // The revision of an etcd that nobody has written to.
@@ -139,7 +144,7 @@ class Found {
     let latest = 0;
     for (const { length } of places.values()) latest += length;
     const keys = [...places.keys()].sort();
-    return { revision, keys, places, currentPages, oldBytes: this.bytes - latest, usedBytes };
+    return { revision, keys, places, currentPages, oldBytes: this.bytes - latest, usedBytes, size };
   }
 }
 

@@ -6,12 +6,13 @@ import { keyBytes, type RawKey } from './keyPlaces';
 /** Revisions are numbers here, for arithmetic. They are exact up to 2^53. 0 is the latest. */
 export class PastReader {
   constructor(
-    private readonly etcd: Pick<EtcdReader, 'range'>,
+    private readonly etcd: Pick<EtcdReader, 'range' | 'readWrite'>,
     private readonly signal: AbortSignal,
   ) {}
 
   async get(key: RawKey, revision: number): Promise<KeyValue | undefined> {
-    return (await this.range({ key: keyBytes(key) }, revision)).kvs[0];
+    const written = this.etcd.readWrite?.(keyBytes(key), BigInt(revision));
+    return written ?? (await this.range({ key: keyBytes(key) }, revision)).kvs[0];
   }
 
   async keys(start: RawKey, end: RawKey, revision: number, limit: number): Promise<KeyValue[]> {

@@ -45,10 +45,10 @@ describe('a snapshot', () => {
     ]);
   });
 
-  it('refuses another revision, and a reply beyond the limit', async () => {
+  it('refuses a later revision, and a reply beyond the limit', async () => {
     const reader = await open(file);
-    await expect(reader.range({ ...registry, revision: 5n })).rejects.toThrow(
-      'a snapshot is read at its latest revision, 7, not at 5',
+    await expect(reader.range({ ...registry, revision: 8n })).rejects.toThrow(
+      'the snapshot has only revisions 1 to 7',
     );
     reader.close();
     const tight = await openSnapshot(file, { clock: systemClock, signal, byteBudget: 5000 });
