@@ -37,7 +37,8 @@ export const flags = {
     --continue=TOKEN --resource-version=1 --resource-version-match=Exact --stream=auto
     --feature-gates=EtcdRangeStream=true --serve-from=etcd --watch-cache-limit=64MiB
     --skip-unreadable --show-secrets --receipt=json --explain --metrics=get.prom
-    --show-managed-fields=false --no-headers --show-labels -L app --label-columns=app`),
+    --show-managed-fields=false --no-headers --show-labels -L app --label-columns=app
+    -w --watch --watch-only --output-watch-events --prefix=config/`),
   run: words(`
     -n web --namespace=web -o json --output=json --keep-going --skip-unreadable --show-secrets
     --feature-gates=EtcdRangeStream=true --receipt=json --metrics=run.prom`),

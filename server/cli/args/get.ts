@@ -1,5 +1,7 @@
 /** The arguments of `get`. */
+import { utf8 } from '../../common/bytes';
 import { FILTERS, readFilters, type FilterName } from '../../common/listFilters';
+import { rawPrefixWord } from '../../common/rawPrefix';
 import { cellText } from '../../common/text/escape';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import type { Environment } from '../context';
@@ -24,7 +26,7 @@ import {
 import { refuseRewrittenPath } from './gitBash';
 import { cacheGates, flagGates } from './gates';
 import { getHelp } from './help';
-import { servingSources, streamModes, type GetPlan, type ServeFrom } from './plan';
+import { servingSources, streamModes, type GetPlan, type ServeFrom, type WatchPlan } from './plan';
 import {
   ENGINE_GATES,
   LIST_OUTPUT,
@@ -115,6 +117,13 @@ export const LIST_FLAGS = {
 export const QUERY_FLAGS = {
   ...grouped('What to list:', {
     ...LIST_FLAGS,
+    prefix: text('--prefix <text>', 'List all keys that start with this text, as etcdctl does'),
+    watch: toggle('-w, --watch', 'After the list, print its changes until Ctrl-C'),
+    watchOnly: toggle('--watch-only', 'Print the changes without the list'),
+    outputWatchEvents: toggle(
+      '--output-watch-events',
+      'Mark each change as ADDED, MODIFIED or DELETED',
+    ),
     showManagedFields: {
       ...toggle(
         '--show-managed-fields',
@@ -172,17 +181,36 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     serveFrom: parseServeFrom(flags.serveFrom, given),
     metricsFile: readFlags(METRICS_FILE_FLAGS, given).metrics,
     explain: given.explain ?? false,
+    watch: parseWatch(given),
     connection: sourcePlan(given, env),
   };
+}
+
+function parseWatch(given: GetFlags): WatchPlan | undefined {
+  const { watch = false, watchOnly = false, outputWatchEvents = false } = given;
+  if (!watch && !watchOnly) {
+    if (outputWatchEvents) throw usageError('--output-watch-events needs --watch or --watch-only');
+    return undefined;
+  }
+  if (given.continue) throw usageError('a watch needs the whole list: leave out --continue');
+  if (given.limit !== undefined && given.follow !== true) {
+    throw usageError('a watch needs the whole list: use --chunk-size instead of --limit');
+  }
+  return { printsList: !watchOnly, printsEvents: outputWatchEvents };
 }
 
 type Target = Pick<ListRequest, 'resource' | 'name'>;
 
 export const EMPTY_PREFIX =
-  'an empty prefix would read every key of the cluster: name a resource, such as pods, or a prefix, such as /registry/pods/';
+  'an empty prefix would read every key of the cluster: name a resource, such as pods, or a prefix, such as /registry/pods/. To list every key, use "get --prefix="';
 
 function parseTarget(operands: readonly string[], given: GetFlags): Target {
   const [first, second, third] = operands;
+  if (given.prefix !== undefined) {
+    refuseRewrittenPath(given.prefix);
+    if (first === undefined) return { resource: rawPrefixWord(utf8(given.prefix)) };
+    throw usageError(`--prefix names the keys to list: leave out "${cellText(first)}"`);
+  }
   if (first === undefined) {
     throw usageError('get needs a resource, such as pods, or a prefix, such as /registry/pods/');
   }
@@ -192,7 +220,7 @@ function parseTarget(operands: readonly string[], given: GetFlags): Target {
   if (third !== undefined) {
     throw usageError(`get shows one object at a time: "${cellText(third)}" is a second name`);
   }
-  if (!first.startsWith('/')) return resourceTarget(first, second);
+  if (!/^[/"]/.test(first)) return resourceTarget(first, second);
   if (second === undefined) return { resource: first };
   throw usageError(`"${cellText(first)}" is a prefix: append the name to it`);
 }
@@ -230,7 +258,9 @@ function resourceTarget(first: string, second: string | undefined): Target {
   const [resource = '', joined, more] = first.split('/');
   const name = joined ?? second;
   if (resource === '' || more !== undefined || name === '') {
-    throw usageError(`"${cellText(first)}" is not RESOURCE, RESOURCE NAME or RESOURCE/NAME`);
+    throw usageError(
+      `"${cellText(first)}" is not RESOURCE, RESOURCE NAME or RESOURCE/NAME. For etcd keys, use get --prefix`,
+    );
   }
   if (joined !== undefined && second !== undefined) {
     throw usageError(

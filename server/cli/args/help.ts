@@ -49,6 +49,10 @@ export const getHelp: HelpText = {
   # List custom resources, or any etcd prefix
   etcd-list get widgets.example.com
   etcd-list get /registry/masterleases/
+  etcd-list get --prefix config/
+
+  # List pods, then print their changes
+  etcd-list get pods -n web -w --output-watch-events
 
   # List through the API server of a kubeconfig context
   etcd-list get pods -l app=nginx --context prod

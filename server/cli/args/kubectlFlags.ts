@@ -2,15 +2,15 @@
 
 const CONNECTS =
   'connect to etcd with --endpoints or --from-manifest, or put it in a kubeconfig and use --context';
-const ONCE = 'a list is read once. To see changes, run it again';
+const WITH_GET = 'to see changes, use "etcd-list get --watch"';
 const AS_JSON = 'use -o json and jq';
 const BY_NAME = 'name a resource, such as pods. For a query file, use "etcd-list run FILE"';
 const NOT_NEEDED = 'leave it out';
 
 const ADVICE: ReadonlyMap<string, string> = new Map([
-  ['-w', ONCE],
-  ['--watch', ONCE],
-  ['--watch-only', ONCE],
+  ['-w', WITH_GET],
+  ['--watch', WITH_GET],
+  ['--watch-only', WITH_GET],
   ['--sort-by', 'rows come in the order of their keys. To sort them, use -o json and jq'],
   ['--cluster', CONNECTS],
   ['--server', CONNECTS],

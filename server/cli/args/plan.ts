@@ -31,6 +31,11 @@ export interface TableOptions {
   readonly labelColumns: readonly string[];
 }
 
+export interface WatchPlan {
+  readonly printsList: boolean;
+  readonly printsEvents: boolean;
+}
+
 export interface GetPlan {
   readonly command: 'get';
   readonly request: ListRequest;
@@ -44,6 +49,7 @@ export interface GetPlan {
   readonly metricsFile: string | undefined;
   /** Estimate first, and compare that with the receipt. */
   readonly explain: boolean;
+  readonly watch?: WatchPlan | undefined;
   readonly connection: ConnectionPlan;
 }
 

@@ -66,25 +66,31 @@ export async function getInSession(
   // A server does not count a get as a list, so its metrics would show nothing.
   const countsCost = request.name === undefined;
   const serverReceipt = new ServerReceipt(plan.receipt, countsCost, context);
+  const engine = listEngine(session, plan.gates, context);
   const opened = await source.open(list, {
     signal: context.signal,
-    engine: listEngine(session, plan.gates, context),
+    engine,
     countsCost,
     onServedPage: serverReceipt.onPage,
   });
+  const writer = createWriter({ served: opened, list, plan, context });
+  const watch =
+    plan.watch && new (await import('../watchPrinter')).WatchPrinter(writer, plan, context);
   try {
-    return await withStore(storeRequest, opened, async (served) => {
+    const last = await withStore(storeRequest, opened, async (served) => {
       const reporter = new Reporter(context, plan.receipt, list.options.predicate.limit);
       const listing = { source, served, list, plan, context, reporter, serverReceipt };
-      const outcome = await printList(listing);
+      const outcome = await printList(listing, watch?.listWriter() ?? writer);
       const { total } = outcome.totals;
       if (estimate !== undefined && total !== undefined) {
         printEstimateComparison(estimate, reporter.listBytes, total, plan, context);
       }
       printFooter(outcome, listing);
       await explainEmptyList(outcome, listing);
-      return outcome.last?.continueToken ?? '';
+      return outcome.last;
     });
+    if (last !== undefined) await watch?.follow(source, list, last.resourceVersion, engine);
+    return last?.continueToken ?? '';
   } catch (error) {
     throw withoutSkipHint(plan, error);
   }
@@ -93,13 +99,14 @@ export async function getInSession(
 /** Throws `CliError` if the plan needs something that the source cannot do. */
 function checkSourceSupports(
   { cannot, etcd }: Source,
-  { request, serveFrom, explain }: GetPlan,
+  { request, serveFrom, explain, watch }: GetPlan,
 ): void {
   if (isPrefix(request) && cannot.keys !== undefined) throw usageError(cannot.keys);
   const needs: readonly (readonly [string, boolean, Ability])[] = [
     ['--stream', request.stream !== 'auto', 'chooseStream'],
     ['--skip-unreadable', request.skipUnreadable, 'skipUnreadable'],
     ['--explain', explain, 'receipt'],
+    [watch?.printsList === false ? '--watch-only' : '--watch', watch !== undefined, 'changes'],
     // A cache that serves one command needs no watch, so a snapshot will do.
     ['--serve-from', serveFrom.kind === 'watch-cache' && etcd === undefined, 'watchCache'],
   ];
@@ -120,10 +127,9 @@ interface Listing {
 }
 
 /** Writes the rows and the receipt. Throws what the list failed with. */
-async function printList(listing: Listing): Promise<ListOutcome> {
+async function printList(listing: Listing, writer: RowWriter): Promise<ListOutcome> {
   const { served, list, context, reporter, serverReceipt } = listing;
   const { signal } = context;
-  const writer = createWriter(listing);
   const skipped = new SkippedObjects((text) => warn(context, text));
   const events = listHandlers(writer, skipped, reporter, context);
   const outcome = await runList(list, events, { ...served, signal });
@@ -166,7 +172,12 @@ function listHandlers(
   };
 }
 
-function createWriter({ served, list: { target }, plan, context }: Listing): RowWriter {
+function createWriter({
+  served,
+  list: { target },
+  plan,
+  context,
+}: Pick<Listing, 'served' | 'list' | 'plan' | 'context'>): RowWriter {
   const { request, output, showSecrets, showManagedFields } = plan;
   const single = request.name !== undefined;
   return rowWriter(
@@ -175,6 +186,7 @@ function createWriter({ served, list: { target }, plan, context }: Listing): Row
       kind: target.kind,
       columns: target.columns,
       table: plan.table,
+      watch: plan.watch,
       single,
       namespaces: target.namespaced && (request.namespace === '' || single),
       showSecrets,
@@ -195,9 +207,9 @@ function createWriter({ served, list: { target }, plan, context }: Listing): Row
 function printFailure(
   error: unknown,
   { totals, page, rows }: ListOutcome,
-  { served: { counters }, plan: { receipt }, context, reporter, serverReceipt }: Listing,
+  { served: { counters }, plan: { receipt, watch }, context, reporter, serverReceipt }: Listing,
 ): void {
-  const token = isResumable(error) ? page.token : '';
+  const token = isResumable(error) && watch === undefined ? page.token : '';
   const failed = commandError(error);
   totals.failed(failed, token);
   reporter.finish(totals);

@@ -1,7 +1,13 @@
 /** Whole objects: JSON and YAML as one List, NDJSON and names as a line each. */
 import { indentedJson, jsonText } from '../../kube/print/json';
 import { yamlText } from '../../kube/print/yaml';
-import { jsonConverter, type Plain, type PlainOptions, type ToPlain } from './plain';
+import {
+  jsonConverter,
+  plainConverter,
+  type Plain,
+  type PlainOptions,
+  type ToPlain,
+} from './plain';
 import type { PrintedItem, PrintedEnd, RowWriter, Write } from './rows';
 import type { JsonObject } from '../../kube/decode/jsonValue';
 
@@ -110,6 +116,30 @@ export function yamlWriter(toPlain: ToPlain, write: Write): RowWriter {
     },
     fail: noop,
   };
+}
+
+/** A watch has no end, so each object is a document. As in kubectl, a JSON event takes one line. */
+export function watchWriter(
+  form: 'json' | 'ndjson' | 'yaml',
+  printsEvents: boolean,
+  options: PlainOptions,
+  write: Write,
+): RowWriter {
+  if (form !== 'yaml') {
+    const toJson = jsonConverter(options, form === 'json' && !printsEvents ? 0 : 'compact');
+    return lineWriter((item) => {
+      const text = toJson(item);
+      return text && printsEvents ? `{"type":"${item.event ?? 'ADDED'}","object":${text}}` : text;
+    }, write);
+  }
+  const toPlain = plainConverter(options);
+  let documents = 0;
+  return lineWriter((item) => {
+    const plain = toPlain(item);
+    if (plain === undefined) return undefined;
+    const value = printsEvents ? { object: plain.value, type: item.event ?? 'ADDED' } : plain.value;
+    return (documents++ > 0 ? '---\n' : '') + yamlText(value, plain.order).slice(0, -1);
+  }, write);
 }
 
 /** Prints one object, as `get RESOURCE NAME` does. A damaged object is printed, then throws. */

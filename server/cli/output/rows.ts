@@ -1,10 +1,14 @@
 /** The interface of output formats. */
 import type { ListItem } from '../../store/interfaces';
+import type { ListChange } from '../../store/watchList';
 import type { StoredValue } from '../../lists/targets/target';
 
 export type { StoredValue };
 
-export type PrintedItem = ListItem<StoredValue>;
+export interface PrintedItem extends ListItem<StoredValue> {
+  /** Absent for the rows of a list, which a watch shows as ADDED. */
+  readonly event?: ListChange<StoredValue>['type'];
+}
 
 export interface PrintedEnd {
   readonly resourceVersion: bigint;

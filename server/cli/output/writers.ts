@@ -1,13 +1,20 @@
 /** Picks the output format. */
 import type { Clock } from '../../common/clock';
-import type { OutputFormat } from '../args/plan';
+import type { OutputFormat, WatchPlan } from '../args/plan';
 import type { Style } from '../style';
 import { columnsFor, type ColumnFlags } from './columns';
-import { jsonWriter, lineWriter, ndjsonWriter, singleWriter, yamlWriter } from './documents';
+import {
+  jsonWriter,
+  lineWriter,
+  ndjsonWriter,
+  singleWriter,
+  watchWriter,
+  yamlWriter,
+} from './documents';
 import { nameLine } from './name';
 import { plainConverter, type PlainOptions } from './plain';
 import type { RowWriter, Write } from './rows';
-import { tableWriter } from './table';
+import { tableWriter, type TerminalColumn } from './table';
 
 export interface WriterOptions extends PlainOptions, Omit<ColumnFlags, 'wide' | 'grouped'> {
   readonly output: OutputFormat;
@@ -15,11 +22,16 @@ export interface WriterOptions extends PlainOptions, Omit<ColumnFlags, 'wide' | 
   readonly terminal: boolean;
   readonly style: Style;
   readonly clock: Clock;
+  readonly watch?: WatchPlan | undefined;
 }
 
 export function rowWriter(options: WriterOptions, write: Write): RowWriter {
+  const { output, watch } = options;
+  if (watch && (output === 'json' || output === 'ndjson' || output === 'yaml')) {
+    return watchWriter(output, watch.printsEvents, options, write);
+  }
   const toPlain = plainConverter(options);
-  switch (options.output) {
+  switch (output) {
     case 'table':
     case 'wide':
       return tableWriter(tableColumns(options), write, { ...options, ...options.table });
@@ -34,6 +46,12 @@ export function rowWriter(options: WriterOptions, write: Write): RowWriter {
   }
 }
 
+const EVENT_COLUMN: TerminalColumn = {
+  header: 'EVENT',
+  cell: ({ event = 'ADDED' }) => event.padEnd('MODIFIED'.length),
+};
+
 function tableColumns({ output, terminal: grouped, clock, ...rest }: WriterOptions) {
-  return columnsFor({ ...rest, wide: output === 'wide', grouped }, clock);
+  const columns = columnsFor({ ...rest, wide: output === 'wide', grouped }, clock);
+  return rest.watch?.printsEvents === true ? [EVENT_COLUMN, ...columns] : columns;
 }

@@ -21,6 +21,7 @@ import {
   replaceValue,
   spanFix,
 } from '../diagnostics';
+import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
 import { DIAGNOSTICS } from '../rules';
 import type { SelectorTarget, SelectorInfo, SelectorRequirement } from '../model';
 import {
@@ -208,8 +209,7 @@ const WATCH_IGNORES_TOKEN = 'Watches ignore continue tokens.';
 function checkWatch({ options }: ParsedRequest, diagnostics: Diagnostic[]): void {
   const watch = options.get('watch');
   if (watch === undefined || !isTrueOption(watch)) return;
-  const message = 'Watches are not supported: only the initial list is run.';
-  diagnostics.push(diagnostic('no-effect', message, valueSpan(watch)));
+  diagnostics.push(diagnostic('no-effect', RUNS_FIRST_LIST, valueSpan(watch)));
   const token = options.get('continue');
   if (token === undefined || token.text.text === '' || diagnostics.some(isError)) return;
   diagnostics.push(diagnostic('no-effect', WATCH_IGNORES_TOKEN, valueSpan(token)));

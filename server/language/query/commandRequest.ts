@@ -1,7 +1,7 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
 import { FILTERS } from '../../common/listFilters';
 import type { Span } from '../../kube/selectors';
-import { diagnostic, withReason, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
+import { diagnostic, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
 import { goParseBool } from '../../kube/goNumbers';
 import type { CompletionChoice } from '../model';
 import {
@@ -247,10 +247,10 @@ export class FlagUses {
   effectDiagnostics(): Diagnostic[] {
     return [...this.last.values()].flatMap((use) => {
       if (use.flag.value === 'switch' && !this.isOn(use.flag.name)) return [];
-      if (use.flag.effect === 'noEffect') return [diagnostic('idle-flag', use.flag.why, use.name)];
-      if (use.flag.effect !== 'refused') return [];
-      const error = diagnostic('query', use.flag.why, use.name);
-      return [WATCH_FLAGS.includes(use.flag.name) ? withReason('notRun', error) : error];
+      const { effect, name, why } = use.flag;
+      if (effect === 'refused') return [diagnostic('query', why, use.name)];
+      if (effect !== 'noEffect') return [];
+      return [diagnostic(WATCH_FLAGS.includes(name) ? 'no-effect' : 'idle-flag', why, use.name)];
     });
   }
 }

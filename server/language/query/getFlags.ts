@@ -101,6 +101,25 @@ export const GET_FLAGS = [
     about: 'Add a column for each of these labels; may be repeated',
   },
   {
+    name: 'prefix',
+    short: '',
+    value: 'text',
+    about: 'List all keys that start with this text, as etcdctl does',
+  },
+  {
+    name: 'watch',
+    short: 'w',
+    value: 'switch',
+    about: 'After the list, print its changes until Ctrl-C',
+  },
+  { name: 'watch-only', short: '', value: 'switch', about: 'Print the changes without the list' },
+  {
+    name: 'output-watch-events',
+    short: '',
+    value: 'switch',
+    about: 'Mark each change as ADDED, MODIFIED or DELETED',
+  },
+  {
     name: 'show-managed-fields',
     short: '',
     value: 'switch',

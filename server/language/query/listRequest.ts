@@ -4,6 +4,7 @@ import { nearest } from '../../common/nearest';
 import { cellText } from '../../common/text/escape';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { CONNECTION_HAS_NO_EFFECT, OUTPUT_HAS_NO_EFFECT, type ShellFlag } from '../shell/flags';
+import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
 import { wordPart } from '../../common/shell/words';
 import { documentSpan } from '../../common/sourceText/mappedText';
 import { append } from './append';
@@ -88,10 +89,16 @@ function readModeOf(uses: FlagUses, diagnostics: Diagnostic[]): QueryRequest['re
 }
 
 function parseResource(
-  { operands, anchor }: ParsedCommand,
+  { operands, anchor, uses }: ParsedCommand,
   diagnostics: Diagnostic[],
 ): RequestedResource | undefined {
   const [first, second] = operands;
+  const prefix = uses.stated('prefix');
+  if (prefix !== undefined) {
+    const message = 'Use either --prefix or a resource, not both.';
+    if (first !== undefined) diagnostics.push(diagnostic('query', message, first.span));
+    return { kind: 'prefix', prefix, isRaw: true };
+  }
   if (first === undefined) {
     const message = 'list needs a resource, such as pods, or a prefix, such as /registry/pods/.';
     diagnostics.push(diagnostic('query', message, anchor));
@@ -103,7 +110,7 @@ function parseResource(
   }
   const resource = { text: wordPart(first, 0), anchor: first.span };
   const { text } = first.text;
-  if (text.startsWith('/')) return { kind: 'prefix', prefix: resource };
+  if (/^[/"]/.test(text)) return { kind: 'prefix', prefix: resource };
   const wrong = resourceProblem(text);
   if (wrong === undefined) return { kind: 'word', resource, name: undefined };
   diagnostics.push(diagnostic('query', wrong, first.span));
@@ -146,6 +153,10 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
     value: 'whole',
     about: 'Read one page of up to n objects (default: all in one read)',
   },
+  prefix: { effect: 'request' },
+  watch: { effect: 'noEffect', why: RUNS_FIRST_LIST },
+  'watch-only': { effect: 'noEffect', why: RUNS_FIRST_LIST },
+  'output-watch-events': { effect: 'ignored' },
   follow: { effect: 'request' },
   continue: { effect: 'request', value: 'token' },
   'resource-version': { effect: 'request', value: 'version' },

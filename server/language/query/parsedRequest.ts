@@ -44,7 +44,8 @@ export type RequestedResource =
       readonly resource: OptionValue;
       readonly name: OptionValue | undefined;
     }
-  | { readonly kind: 'prefix'; readonly prefix: OptionValue };
+  /** With `isRaw`, the text is taken as etcdctl takes it. */
+  | { readonly kind: 'prefix'; readonly prefix: OptionValue; readonly isRaw?: true };
 
 export interface WordAtCursor {
   readonly kind: 'labels' | 'fields' | 'namespace' | 'resource' | 'token' | 'choice' | 'flag';

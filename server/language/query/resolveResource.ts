@@ -1,4 +1,6 @@
 /** Finds the resource that a request lists. Reads nothing from etcd. */
+import { utf8 } from '../../common/bytes';
+import { parseRawPrefix, rawPrefixWord } from '../../common/rawPrefix';
 import { goQuote } from '../../common/goText';
 import { qualifiedName } from '../../common/groupResource';
 import { nearest } from '../../common/nearest';
@@ -43,7 +45,7 @@ export function resolveQueryResource(
 ): ResolvedResource | undefined {
   switch (target.kind) {
     case 'prefix':
-      return resolvePrefix(target.prefix, options, diagnostics);
+      return resolvePrefix(target, options, diagnostics);
     case 'path':
       return resolvePathResource(target, options, diagnostics);
     case 'word':
@@ -279,13 +281,14 @@ function unknownPathResource({ group, resource }: PathResource): Diagnostic {
 /** Objects under a prefix can be selected only by their metadata. */
 const NO_RESOURCE = { group: '', resource: '' };
 
-export function resolvePrefix(
-  { text }: OptionValue,
+function resolvePrefix(
+  { prefix: { text }, isRaw }: Extract<RequestedResource, { kind: 'prefix' }>,
   options: QueryFileOptions,
   diagnostics: Diagnostic[],
 ): ResolvedResource | undefined {
-  const prefix = text.text;
-  const wrong = prefixProblem(prefix);
+  const prefix = isRaw ? rawPrefixWord(utf8(text.text)) : text.text;
+  const isQuoted = prefix.startsWith('"') && parseRawPrefix(prefix) !== undefined;
+  const wrong = isRaw || isQuoted ? undefined : prefixProblem(prefix);
   if (wrong !== undefined) {
     diagnostics.push(diagnostic('query', wrong, documentSpan(text)));
     return undefined;

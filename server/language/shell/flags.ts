@@ -234,6 +234,7 @@ const OTHER_NAMES: ReadonlyMap<string, string> = new Map([
   ['selectors', 'selector'],
   ['fields', 'field-selector'],
   ['field', 'field-selector'],
+  ['match', 'resource-version-match'],
 ]);
 
 /** An alias, else similar spellings, else flags that end with the word. */

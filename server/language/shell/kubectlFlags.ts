@@ -16,7 +16,7 @@ import {
 
 export const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-events'];
 
-const WATCH = 'Watches are not supported: remove the flag to run the initial list.';
+export const RUNS_FIRST_LIST = 'A query file runs only the first list of a watch.';
 const FILES = 'Files are not supported: name a resource.';
 const SUBRESOURCE = 'A subresource is not stored by itself: leave it out to read the object.';
 
@@ -47,9 +47,9 @@ export const KUBECTL_GET_FLAGS: readonly ShellFlag[] = [
   ignoredFlag('--allow-missing-template-keys', 'switch'),
   ignoredFlag('--server-print', 'switch'),
   ignoredFlag('--ignore-not-found', 'switch'),
-  refusedFlag('-w --watch', 'switch', WATCH),
-  refusedFlag('--watch-only', 'switch', WATCH),
-  refusedFlag('--output-watch-events', 'switch', WATCH),
+  otherFlag('-w --watch', 'switch', 'noEffect', RUNS_FIRST_LIST),
+  otherFlag('--watch-only', 'switch', 'noEffect', RUNS_FIRST_LIST),
+  ignoredFlag('--output-watch-events', 'switch'),
   refusedFlag('-f --filename', 'text', FILES),
   refusedFlag('-k --kustomize', 'text', FILES),
   refusedFlag('-R --recursive', 'switch', FILES),

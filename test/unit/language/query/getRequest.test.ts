@@ -97,7 +97,7 @@ describe('GET', () => {
         .map((each) => each[2])
         .sort(),
     ).toEqual([
-      'Watches are not supported: only the initial list is run.',
+      'A query file runs only the first list of a watch.',
       'resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden when continue is provided',
     ]);
   });
@@ -106,7 +106,7 @@ describe('GET', () => {
     const text = 'GET /api/v1/pods?watch=1&resourceVersion=5';
     expect(request(text)).toEqual({ ...pods, watch: true, resourceVersion: '5' });
     expect(found(text)).toEqual([
-      ['no-effect', '1', 'Watches are not supported: only the initial list is run.'],
+      ['no-effect', '1', 'A query file runs only the first list of a watch.'],
     ]);
     expect(request('GET /api/v1/watch/namespaces/web/pods')).toMatchObject({
       watch: true,

@@ -174,11 +174,6 @@ describe('kubectl get', () => {
       'yes',
       'invalid argument "yes" for "-A, --all-namespaces" flag: strconv.ParseBool: parsing "yes": invalid syntax',
     ],
-    [
-      'kubectl get pods -A -w',
-      '-w',
-      'Watches are not supported: remove the flag to run the initial list.',
-    ],
     ['kubectl get -A -f x.yaml pods', '-f', 'Files are not supported: name a resource.'],
     [
       'kubectl get pods a -n web --subresource status',

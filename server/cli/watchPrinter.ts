@@ -1,0 +1,129 @@
+/** `get --watch`: prints a list, and then its changes. */
+import { latin1 } from '../common/bytes';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+import { duration } from '../common/text/time';
+import {
+  followList,
+  type FollowHandlers,
+  type FollowState,
+  type WatchCost,
+} from '../lists/followList';
+import type { ListEngine, PreparedList } from '../lists/prepare';
+import type { Source } from '../sources/source';
+import type { GetPlan } from './args/plan';
+import { closedByReader, note, warn, type Context } from './context';
+import { describeError } from './describeError';
+import type { PrintedItem, RowWriter } from './output/rows';
+import { SkippedObjects } from './output/unreadable';
+
+const STATUS_INTERVAL_MS = 250;
+
+type RowsByKey = Map<string, PrintedItem>;
+
+export class WatchPrinter {
+  /** Kept to print what changed during a gap in the watch, as an informer does. */
+  private rows: RowsByKey = new Map();
+
+  constructor(
+    private readonly writer: RowWriter,
+    private readonly plan: Pick<GetPlan, 'watch' | 'receipt'>,
+    private readonly context: Context,
+  ) {}
+
+  /** For the first list. */
+  listWriter(): RowWriter {
+    const rows = async (items: readonly PrintedItem[]): Promise<void> => {
+      addRows(this.rows, items);
+      if (this.plan.watch?.printsList === true) await this.writer.rows(items);
+    };
+    return { ...this.writer, rows };
+  }
+
+  /** Always rejects: with the reason of the context's signal, or with what ended the watch. */
+  async follow(
+    source: Source,
+    list: PreparedList,
+    revision: bigint,
+    engine: ListEngine,
+  ): Promise<void> {
+    const { context } = this;
+    const { notes, signal } = context;
+    let cost: WatchCost = { read: 0, matched: 0, bytes: 0 };
+    let state: FollowState | undefined;
+    let listed: RowsByKey = new Map();
+    const skipped = new SkippedObjects((text) => warn(context, text));
+    const handlers: FollowHandlers = {
+      change: ({ type, item }) => {
+        if (type === 'DELETED') this.rows.delete(latin1(item.key));
+        else addRows(this.rows, [item]);
+        return this.print([{ ...item, event: type }]);
+      },
+      rows: (items) => addRows(listed, items),
+      state: async (next) => {
+        reportState(next, state, context);
+        state = next;
+        if (next.kind === 'listing') listed = new Map();
+        if (next.kind !== 'listed') return;
+        await this.print([...differences(this.rows, listed)]);
+        this.rows = listed;
+      },
+      cost: (total) => {
+        cost = total;
+      },
+      skipped: ({ key, error }) => skipped.add(key, error),
+    };
+    const timer = setInterval(() => {
+      // A program behind a pipe may write to the same terminal.
+      if (!context.rows.isTTY) return;
+      notes.status(
+        `${state?.kind === 'watching' ? 'watching' : 'not current'}: ${watchCostText(cost)}`,
+      );
+    }, STATUS_INTERVAL_MS);
+    try {
+      await followList(source, list, handlers, { revision, signal, engine });
+      signal.throwIfAborted();
+    } finally {
+      clearInterval(timer);
+      skipped.end();
+      const total =
+        this.plan.receipt === 'json'
+          ? JSON.stringify({ type: 'watch', ...cost })
+          : `watch: ${watchCostText(cost)}`;
+      if (!closedByReader(signal)) notes.line(total);
+    }
+  }
+
+  private async print(items: readonly PrintedItem[]): Promise<void> {
+    await this.writer.rows(items);
+    await this.writer.pageEnd();
+  }
+}
+
+const watchCostText = ({ read, matched, bytes }: WatchCost): string =>
+  `${counted(read, 'change')} read · ${thousands(matched)} matched · ${bytesText(bytes)}`;
+
+function addRows(rows: RowsByKey, items: readonly PrintedItem[]): void {
+  for (const item of items) rows.set(latin1(item.key), item);
+}
+
+function* differences(before: RowsByKey, after: RowsByKey): Generator<PrintedItem> {
+  for (const [key, item] of before) if (!after.has(key)) yield { ...item, event: 'DELETED' };
+  for (const [key, item] of after) {
+    const old = before.get(key);
+    if (old?.modRevision !== item.modRevision) yield { ...item, event: old ? 'MODIFIED' : 'ADDED' };
+  }
+}
+
+function reportState(state: FollowState, before: FollowState | undefined, context: Context): void {
+  if (state.kind === 'broken' && before?.kind !== 'broken') {
+    warn(context, `the watch broke, and keeps trying: ${describeError(state.error).text}`);
+  } else if (state.kind === 'expired') {
+    const when = state.retryInMs > 0 ? ` in ${duration(state.retryInMs)}` : '';
+    warn(
+      context,
+      `410 Gone: some changes can no longer be read. Listing again${when}, to print the differences`,
+    );
+  } else if (state.kind === 'watching' && before !== undefined && before.kind !== 'watching') {
+    note(context, 'watching again');
+  }
+}

@@ -1,0 +1,126 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { utf8 } from '../../../server/common/bytes';
+import { startDemoEtcd, type DemoEtcdOptions } from '../../../server/sources/demo/demoEtcd';
+import { runCommand } from '../../cli/inProcess';
+import { PATIENT, runningWatch } from './runningWatch';
+
+const PASSWORD = btoa('open sesame');
+const keyOf = (name: string): Uint8Array => utf8(`/registry/secrets/web/${name}`);
+
+/** An etcd with the Secrets a, b and c. */
+async function cluster(options: DemoEtcdOptions = {}) {
+  const etcd = await startDemoEtcd(options);
+  onTestFinished(() => etcd.stop());
+  const put = (name: string, app = 'web'): void => {
+    const metadata = { name, namespace: 'web', labels: { app } };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: { password: PASSWORD } };
+    etcd.store.put(keyOf(name), utf8(JSON.stringify(secret)));
+  };
+  for (const name of ['a', 'b', 'c']) put(name);
+  const env = { ETCDCTL_ENDPOINTS: etcd.endpoint };
+  return { ...etcd, put, env, watch: (words: string) => runningWatch(words.split(' '), env) };
+}
+
+const firstTwoColumns = (table: string): string[] =>
+  table
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split(/ +/, 2).join(' '));
+
+describe('get --watch', () => {
+  it('prints the list, the changes that match, and at Ctrl-C their cost', async () => {
+    const { put, watch } = await cluster();
+    const { stdout, stderr, interrupt } = await watch(
+      'secrets -n web -l app=web -w --output-watch-events --chunk-size=2',
+    );
+    put('other', 'db');
+    put('a');
+    put('b', 'db');
+    await expect
+      .poll(() => firstTwoColumns(stdout()), PATIENT)
+      .toEqual(['EVENT NAME', 'ADDED a', 'ADDED b', 'ADDED c', 'MODIFIED a', 'DELETED b']);
+    expect(await interrupt()).toBe(130);
+    expect(stderr()).toMatch(/^\{"type":"watch","read":3,"matched":2,"bytes":\d+\}$/m);
+  });
+
+  it.each(['json', 'yaml', 'ndjson'])('masks Secrets in %s until asked', async (form) => {
+    const { put, store, watch } = await cluster();
+    const flags = ['', ' --output-watch-events', ' --show-secrets'];
+    const runs = await Promise.all(flags.map((flag) => watch(`secrets -w -o ${form}${flag}`)));
+    put('a');
+    store.delete(keyOf('b'));
+    for (const { stdout } of runs)
+      await expect.poll(() => stdout().match(/password/g)?.length, PATIENT).toBe(5);
+    expect(runs.map(({ stdout }) => stdout().includes(PASSWORD))).toEqual([false, false, true]);
+  });
+
+  it('prints only the differences after a 410, and goes on', async () => {
+    let release = (): void => undefined;
+    const held = new Promise<void>((resolve) => (release = resolve));
+    const { put, store, watch } = await cluster({
+      onCall: (method) => (method.includes('Watch') ? held : undefined),
+    });
+    const { stdout, stderr } = await watch('secrets -n web --watch-only --output-watch-events');
+    put('a');
+    store.delete(keyOf('b'));
+    put('d');
+    store.compact(store.revision);
+    release();
+    await expect.poll(stderr, PATIENT).toMatch(/410 Gone.*watching again/s);
+    put('e');
+    await expect
+      .poll(() => firstTwoColumns(stdout()), PATIENT)
+      .toEqual(['EVENT NAME', 'DELETED b', 'MODIFIED a', 'ADDED d', 'ADDED e']);
+  });
+
+  it('warns when etcd goes away', async () => {
+    const etcd = await cluster();
+    const { stderr } = await etcd.watch('secrets -w');
+    await etcd.stop();
+    await expect.poll(stderr, PATIENT).toContain('warning: the watch broke');
+  });
+
+  it.each([
+    ['pods --output-watch-events', 'needs --watch or --watch-only'],
+    ['pods -w --limit=5', 'use --chunk-size instead of --limit'],
+    ['pods -w --continue=abc', 'leave out --continue'],
+    ['pods --prefix a', 'leave out "pods"'],
+  ])('refuses %s', async (words, text) => {
+    const { code, stderr } = await runCommand(['get', ...words.split(' ')], await cluster());
+    expect([code, stderr]).toEqual([2, expect.stringContaining(text)]);
+  });
+
+  it.each(['list secrets -w', 'kubectl get secrets -A -w --output-watch-events'])(
+    'runs "%s" in a query file as its first list',
+    async (input) => {
+      const { env } = await cluster();
+      const { code, stdout, stderr } = await runCommand(['run', '-', '-oname'], { env, input });
+      expect([code, stdout]).toEqual([0, 'secret/a\nsecret/b\nsecret/c\n']);
+      expect(stderr).toContain('only the first list of a watch');
+    },
+  );
+});
+
+describe('get --prefix', () => {
+  it('takes the text as it is, also in a query file', async () => {
+    const { store, env } = await cluster();
+    for (const key of ['fo', 'foo', 'foo//a', 'food', 'fop']) store.put(utf8(key), utf8('1'));
+    const runs = await Promise.all([
+      runCommand(['get', '--prefix', 'foo', '--chunk-size=1', '-oname'], { env }),
+      runCommand(['get', '"foo"', '-oname'], { env }),
+      runCommand(['run', '-', '-oname'], { env, input: 'list --prefix foo' }),
+      runCommand(['run', '-', '-oname'], { env, input: `list '"foo"'` }),
+    ]);
+    for (const { stdout, stderr } of runs) expect(stdout, stderr).toBe('foo\nfoo//a\nfood\n');
+  });
+
+  it('watches every key if it is empty, and masks Secrets among them', async () => {
+    const { store, put, watch } = await cluster();
+    const { stdout } = await watch('--prefix= -w -o ndjson');
+    put('a');
+    store.put(utf8('mode'), utf8('dark'));
+    await expect.poll(stdout, PATIENT).toContain('"value":"dark"');
+    expect(stdout().match(/password/g)).toHaveLength(4);
+    expect(stdout()).not.toContain(PASSWORD);
+  });
+});
