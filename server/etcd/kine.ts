@@ -4,7 +4,7 @@
  */
 import { isEtcdError } from './errors';
 import type { CallOptions, RangeReply, RangeRequest } from './interfaces';
-import { isReadable, kineRange, type KineFeatures } from './kineRange';
+import { isReadable, kineRange, type KineFeatures, isNul } from './kineRange';
 import type { ResponseHeader } from './rpc/messages';
 
 /** etcd names its cluster and member in each reply. kine has neither. */
@@ -64,6 +64,13 @@ export class KineReads {
     const read = async (possible: RangeRequest): Promise<RangeReply> =>
       (await this.calls.read(possible, options)).reply;
     return this.#features === undefined ? read(request) : kineRange(this.#features, request, read);
+  }
+
+  /** kine streams nothing, and reports no error, from a key to the open end. */
+  async canStream({ key, rangeEnd }: RangeRequest, options?: CallOptions): Promise<boolean> {
+    if (rangeEnd === undefined || !isNul(rangeEnd) || isNul(key)) return true;
+    if (!this.isKine && !this.#isOther) await this.identify(options);
+    return !this.isKine;
   }
 
   /** Detects features with a read that every kine refuses, naming the first option it lacks. */

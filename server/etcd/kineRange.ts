@@ -40,7 +40,7 @@ export async function kineRange(
 }
 
 const slash = 0x2f;
-const isNul = (key: Uint8Array): boolean => key.length === 1 && key[0] === 0;
+export const isNul = (key: Uint8Array): boolean => key.length === 1 && key[0] === 0;
 
 /** The innermost directory that holds the range, with its slash. */
 function directoryOf(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array {

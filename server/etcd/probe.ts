@@ -1,5 +1,5 @@
 /** Asks an etcd whether it has the RangeStream RPC. A version number is no proof (rule S4). */
-import { prefixEnd } from '../common/bytes';
+import { prefixEnd, prefixStart } from '../common/bytes';
 import { describeEtcdError } from './describe';
 import { EtcdError, isLearnerRefusal } from './errors';
 import type { CallOptions, EtcdReader } from './interfaces';
@@ -21,7 +21,12 @@ export async function probeRangeStream(
   prefix: Uint8Array,
   options?: CallOptions,
 ): Promise<RangeStreamProbe> {
-  const request = { key: prefix, rangeEnd: prefixEnd(prefix), limit: 1n, keysOnly: true };
+  const request = {
+    key: prefixStart(prefix),
+    rangeEnd: prefixEnd(prefix),
+    limit: 1n,
+    keysOnly: true,
+  };
   try {
     for await (const { endpoint } of reader.rangeStream(request, options)) {
       return { answer: 'supported', endpoint };

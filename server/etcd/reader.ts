@@ -115,6 +115,10 @@ export class Reader implements EtcdReader {
     request: RangeRequest,
     options?: CallOptions,
   ): AsyncGenerator<RangeStreamChunk, void, undefined> {
+    if (!(await this.#reads.canStream(request, options))) {
+      yield await this.range(request, options);
+      return;
+    }
     const idleMs = this.#session.totalMs(options);
     const opened = await this.#openStream(request, options).catch(async (error: unknown) => {
       if (this.#reads.isIdentified || refusedByKine(error) === undefined) throw error;
