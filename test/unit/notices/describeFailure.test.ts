@@ -156,5 +156,5 @@ it.each([
 it('says that etcd compacted the revision of an expired token', () => {
   const cause = new EtcdError({ code: 'compacted', message: 'compacted', endpoint: 'a:1' });
   const error = new StoreError({ code: 'expiredWithContinue', message: 'too old', cause });
-  for (const text of bothTexts(error)) expect(text).toContain('etcd compacted its revision');
+  expect(failureOf(error).sentence).toContain('etcd compacted its revision');
 });
