@@ -75,6 +75,7 @@ const shipped = [
   'extension/docs/images/query-file.png',
   'extension/docs/images/token.png',
   'extension/docs/images/usage.png',
+  'extension/docs/images/watch.png',
   'extension/docs/limits.md',
   'extension/docs/query-files.md',
   'extension/docs/receipt.md',
