@@ -20,7 +20,13 @@ import { resolveResource } from './targets/resolveResource';
 import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from './targets/target';
 import { RequestError } from './errors';
 import type { ListNotice } from './notices';
-import { isPrefix, optionProblems, parseFilters, type ListRequest } from './request';
+import {
+  isPrefix,
+  namespaceAsSelector,
+  optionProblems,
+  parseFilters,
+  type ListRequest,
+} from './request';
 import type { Lookup } from './targets/lookup';
 
 /** An open connection, and the resources that earlier lists looked up. */
@@ -115,11 +121,8 @@ export function listForTarget(request: ListRequest, target: ListTarget): Prepare
   return { request, target, options, keyPrefix: keyPrefixOf(target, options.key) };
 }
 
-/** A namespace has keys in every resource, so below a prefix it becomes a field selector. */
 function listInNamespace(request: ListRequest, target: ListTarget): PreparedList {
-  const { namespace, fieldSelector } = request;
-  const term = `metadata.namespace=${namespace.replace(/[\\,=]/g, '\\$&')}`;
-  const selecting = { ...request, namespace: '', fieldSelector: `${fieldSelector},${term}` };
+  const selecting = namespaceAsSelector(request);
   // Other selectors need the object itself.
   const keysSuffice = isUnfiltered(parseFilters(request, target.fieldTransform));
   return { ...listForTarget(selecting, keysSuffice ? withKeyNamespaces(target) : target), request };

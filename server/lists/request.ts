@@ -46,6 +46,15 @@ export const readingFlags = ({ stream, skipUnreadable }: ListRequest): string[] 
 export const isPrefix = ({ resource }: Pick<ListRequest, 'resource'>): boolean =>
   isKeyPrefix(resource);
 
+/** A namespace has keys in every resource, so below a prefix it can only be a filter. */
+export function namespaceAsSelector<T extends Pick<ListRequest, 'namespace' | 'fieldSelector'>>(
+  request: T,
+): T {
+  if (request.namespace === '') return request;
+  const term = `metadata.namespace=${request.namespace.replace(/[\\,=]/g, '\\$&')}`;
+  return { ...request, namespace: '', fieldSelector: `${request.fieldSelector},${term}` };
+}
+
 /** With a name, turns the list into a get of that object. */
 export const withName = (request: ListRequest, name: string | undefined): ListRequest =>
   name === undefined ? request : { ...request, name, fieldSelector: '', limit: 0n, toEnd: false };

@@ -72,11 +72,14 @@ export function decodeContinue(token: string, keyPrefix: Uint8Array): DecodedTok
 }
 
 /** False for a token that cannot be read. */
-export function continuesAtLatest(token: string): boolean {
+export const continuesAtLatest = (token: string): boolean => (tokenRevision(token) ?? 0n) < 0n;
+
+/** Undefined if the token is empty or cannot be read. */
+export function tokenRevision(token: string): bigint | undefined {
   try {
-    return token !== '' && readFields(token).rv < 0n;
+    return token === '' ? undefined : readFields(token).rv;
   } catch {
-    return false;
+    return undefined;
   }
 }
 

@@ -139,11 +139,6 @@ describe('usage errors exit with 2', () => {
     ['a name without its namespace', ['pods', 'pod-001'], 'add -n with the namespace of "pod-001"'],
     ['an invalid name', ['pods', 'a%2Fb', '-n', 'web'], '"a%2Fb" is not a valid name'],
     ['a path that leaves the prefix', ['/registry/../x/'], 'invalid key'],
-    [
-      'a namespace for a prefix',
-      ['/registry/pods/', '-n', 'web'],
-      '--namespace cannot be used with a prefix',
-    ],
     ['an empty prefix', ['/'], 'an empty prefix would read every key'],
     ['a limit in words', ['pods', '--limit=ten'], '--limit: "ten" is not a whole number'],
     [

@@ -44,12 +44,6 @@ const refuses = (args: string, text: string): SourceRequest => ({
   failure: 'badRequest',
 });
 
-const ONE_REVISION: Exception = {
-  why: 'a snapshot is read only at its latest revision',
-  failure: 'etcd',
-  text: 'a snapshot is read at its latest revision',
-};
-
 const onlyEtcd = (why: string): Exception => ({ why, failure: 'badRequest', text: why });
 
 export const REQUESTS: readonly SourceRequest[] = [
@@ -94,13 +88,11 @@ export const REQUESTS: readonly SourceRequest[] = [
     args,
     failure: 'expired',
     text: '410 Gone',
-    snapshot: ONE_REVISION,
   })),
   {
     args: `events --continue=${tokenAfter('press/web.1', 2n)}`,
     failure: 'expiredWithContinue',
     text: `continue token: ${tokenAfter('press/web.1', -1n)}`,
-    snapshot: ONE_REVISION,
   },
   {
     args: 'events web.1 -n press --resource-version=99999999',

@@ -29,6 +29,8 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],
   ['an API server does not show its keys', /, starting right after .*/g],
   ['the command that lists resources differs', /; "[\w -]+resources" lists .*/g],
+  ['an API server has no history', /\. If it was deleted, .*/g],
+  ['only a snapshot names its revisions', /(?<=^this revision is compacted).*/gm],
   ['the cluster keeps writing', /(?<=^ {2}revision |compacts revision |current: )\d+/gm],
   ['and a token holds the revision', /(?<=more follow, continue token: )\S+/g],
 ];

@@ -27,6 +27,7 @@ import { refuseRewrittenPath } from './gitBash';
 import { cacheGates, flagGates } from './gates';
 import { getHelp } from './help';
 import { servingSources, streamModes, type GetPlan, type ServeFrom, type WatchPlan } from './plan';
+import { REVISION, revisionOptions } from './revision';
 import {
   ENGINE_GATES,
   LIST_OUTPUT,
@@ -137,7 +138,9 @@ export const QUERY_FLAGS = {
   ...CONNECTION_FLAGS,
 };
 
-const FLAGS = { ...QUERY_FLAGS, ...METRICS_FILE_FLAGS };
+const PAST_FLAGS = grouped('What to list:', { revision: REVISION });
+
+const FLAGS = { ...QUERY_FLAGS, ...PAST_FLAGS, ...METRICS_FILE_FLAGS };
 
 export type GetFlags = Given<typeof FLAGS>;
 
@@ -159,6 +162,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
   const flags = readFlags(LIST_FLAGS, given);
   const { namespace, showLabels, labelColumns } = flags;
   const isAll = flags.allNamespaces || namespace === undefined;
+  const revision = parseRevision(given);
   return {
     command: 'get',
     request: {
@@ -171,7 +175,9 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
       resourceVersionMatch: flags.resourceVersionMatch ?? '',
       skipUnreadable: flags.skipUnreadable,
       stream: flags.stream,
+      ...(revision !== undefined && revisionOptions(revision, flags.continue)),
     },
+    revision,
     output: flags.output,
     showSecrets: flags.showSecrets,
     showManagedFields: given.showManagedFields ?? true,
@@ -197,6 +203,16 @@ function parseWatch(given: GetFlags): WatchPlan | undefined {
     throw usageError('a watch needs the whole list: use --chunk-size instead of --limit');
   }
   return { printsList: !watchOnly, printsEvents: outputWatchEvents };
+}
+
+function parseRevision(given: GetFlags): bigint | undefined {
+  const { revision } = readFlags(PAST_FLAGS, given);
+  if (revision === undefined) return undefined;
+  if (given.resourceVersion !== undefined || given.resourceVersionMatch !== undefined)
+    throw usageError('use either --revision, or --resource-version with --resource-version-match');
+  if (given.watch || given.watchOnly)
+    throw usageError('--revision cannot be watched: "etcd-list history" shows the changes since');
+  return revision;
 }
 
 type Target = Pick<ListRequest, 'resource' | 'name'>;

@@ -39,6 +39,8 @@ export interface WatchPlan {
 export interface GetPlan {
   readonly command: 'get';
   readonly request: ListRequest;
+  /** Look up the resource as it was defined at this revision. */
+  readonly revision?: bigint | undefined;
   readonly output: OutputFormat;
   readonly showSecrets: boolean;
   readonly showManagedFields: boolean;

@@ -8,6 +8,7 @@ import { isPrefix } from '../../lists/request';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
 import type { Ability } from '../../protocol/sources';
 import type { OpenList, Source } from '../../sources/source';
+import { sourceAtRevision } from '../../sources/sourceAtRevision';
 import { isStoreError, isUnreadable } from '../../store/errors';
 import { ListFailedError } from '../../store/interfaces';
 import { listSurprises } from '../../notices/listSurprises';
@@ -16,6 +17,7 @@ import { closedByReader, note, warn, type Context } from '../context';
 import { commandError, emptyRootAdvice, unreadableText } from '../describeError';
 import { CliError, failure, usageError } from '../exit';
 import { estimateBefore, printEstimateComparison } from '../explain/estimateGet';
+import { withMaskNote } from '../maskNote';
 import { noticePrinter } from '../notices';
 import { showsLabels } from '../output/columns';
 import type { RowWriter } from '../output/rows';
@@ -51,7 +53,7 @@ export async function getInSession(
   const { request, output } = plan;
   const showsKeysOnly = output === 'name' || (output === 'table' && !showsLabels(plan.table));
   const showsWholeObject = ['json', 'yaml', 'ndjson'].includes(output);
-  const list = await source.prepare(request, {
+  const list = await definingSource(source, plan).prepare(request, {
     signal: context.signal,
     notice: noticePrinter(context),
     needsContent: !showsKeysOnly,
@@ -73,7 +75,9 @@ export async function getInSession(
     countsCost,
     onServedPage: serverReceipt.onPage,
   });
-  const writer = createWriter({ served: opened, list, plan, context });
+  const plainWriter = createWriter({ served: opened, list, plan, context });
+  const mayMask = showsWholeObject && !plan.showSecrets && plan.receipt === 'text';
+  const writer = mayMask ? withMaskNote(plainWriter, list.target, context) : plainWriter;
   const watch =
     plan.watch && new (await import('../watchPrinter')).WatchPrinter(writer, plan, context);
   try {
@@ -94,6 +98,13 @@ export async function getInSession(
   } catch (error) {
     throw withoutSkipHint(plan, error);
   }
+}
+
+/** A custom resource may have been changed or removed since `--revision`. */
+function definingSource(source: Source, { revision }: GetPlan): Source {
+  if (revision === undefined) return source;
+  if (source.etcd !== undefined) return sourceAtRevision(source.etcd, revision, source.cannot);
+  throw usageError('a context has no history: --revision needs etcd or a snapshot');
 }
 
 /** Throws `CliError` if the plan needs something that the source cannot do. */

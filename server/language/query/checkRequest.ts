@@ -297,13 +297,8 @@ function statedNamespace(
   target: ResolvedResource | undefined,
   diagnostics: Diagnostic[],
 ): string {
-  if (target?.isPrefix === true) {
-    const message = 'Append the namespace to the prefix.';
-    diagnostics.push(diagnostic('query', message, anchor));
-    return '';
-  }
   if (request.allNamespaces) return '';
-  if (target?.namespaced === false) {
+  if (target?.namespaced === false && !target.isPrefix) {
     diagnostics.push(notNamespaced(request, target, anchor));
     return '';
   }

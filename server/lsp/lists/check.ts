@@ -123,10 +123,7 @@ function checkNamespace(query: ListQuery, known: KnownTarget): QueryProblem[] {
   const problem = (severity: QueryProblem['severity'], message: string): QueryProblem[] => [
     fieldProblem(query, 'namespace', severity, message),
   ];
-  if (known.kind === 'target' && known.target.kind === 'values') {
-    return problem('error', 'Append the namespace to the prefix.');
-  }
-  if (known.kind === 'target' && !known.target.namespaced) {
+  if (known.kind === 'target' && known.target.kind === 'objects' && !known.target.namespaced) {
     const { name } = known.target;
     return problem('warning', `${name} are not namespaced: the namespace has no effect.`);
   }

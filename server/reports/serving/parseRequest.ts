@@ -1,4 +1,5 @@
 /** Parses the texts of a request, or returns the API server's refusal. */
+import { namespaceAsSelector } from '../../lists/request';
 import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { qualifiedName } from '../../common/groupResource';
 import { utf8 } from '../../common/bytes';
@@ -87,7 +88,11 @@ export function parseRequest(asked: ExplainRequest): ParseResult {
     return parseList(named ? asGet(asked) : asked, requestedResourceOf(asked));
   // A key prefix includes the storage root, and its selectable fields are unknown.
   const path = word.replace(/\/+$/, '');
-  return parseList(asked, { ...unknownResource(word), path, namespaced: false });
+  return parseList(namespaceAsSelector(asked), {
+    ...unknownResource(word),
+    path,
+    namespaced: false,
+  });
 }
 
 /** Without the gate `WatchList`, a watch may not state `sendInitialEvents`. */

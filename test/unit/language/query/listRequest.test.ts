@@ -56,7 +56,6 @@ describe('list', () => {
     ],
     ['list /', '/', 'Enter a prefix such as /registry/pods/: an empty one would read every key.'],
     ['list /registry/../x', '/registry/../x', 'invalid key: "/registry/../x"'],
-    ['list /registry/pods/ -n web', '-n', 'Append the namespace to the prefix.'],
     [
       'list pods --chunk-size=5',
       '--chunk-size',

@@ -8,6 +8,10 @@ import { runApp } from '../../../../server/cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '../../../../server/common/bytes';
 import { systemClock } from '../../../../server/common/clock';
 import { EtcdError } from '../../../../server/etcd/errors';
+import { plainRequest } from '../../../../server/lists/request';
+import { openSource } from '../../../../server/sources/openSource';
+import { sourceAtRevision } from '../../../../server/sources/sourceAtRevision';
+import { encodeContinue } from '../../../../server/store/continueToken';
 import { SnapshotFileError } from '../../../../server/sources/snapshot/errors';
 import { openSnapshot } from '../../../../server/sources/snapshot/openSnapshot';
 import { runs } from '../../../support/testSize';
@@ -54,6 +58,29 @@ describe('a snapshot', () => {
     const tight = await openSnapshot(file, { clock: systemClock, signal, byteBudget: 5000 });
     await expect(tight.range(registry)).rejects.toMatchObject({ code: 'replyTooLarge' });
     tight.close();
+  });
+
+  it('shows an older revision as the latest one, and ends a watch from before it with 410', async () => {
+    const storage = { root: '/registry', encryption: undefined };
+    const latest = await openSource(
+      { kind: 'snapshot', path: file, signal, byteBudget: 2 ** 20, ...storage },
+      { clock: systemClock },
+    );
+    const past = sourceAtRevision(latest.etcd, 3n, latest.cannot);
+    const { reader } = past.etcd;
+    expect(await reader.range(registry)).toMatchObject({ revision: 3n, count: 2n });
+    await expect(reader.range({ ...registry, revision: 4n })).rejects.toMatchObject({
+      code: 'futureRevision',
+    });
+    const list = await past.prepare(plainRequest('pods', '', 0n), { signal, notice: () => {} });
+    for (const [source, afterRevision] of [
+      [latest, 6n],
+      [past, 2n],
+    ] as const) {
+      const events = source.watch(list, { afterRevision, signal })[Symbol.asyncIterator]();
+      await expect(events.next()).rejects.toMatchObject({ code: 'expired' });
+    }
+    latest.close();
   });
 
   it('that is closed leaves the file that got its descriptor alone', async () => {
@@ -116,6 +143,31 @@ describe('--snapshot', () => {
       file,
     );
     expect([code, printed]).toEqual([0, 'pod/a\npod/c\n']);
+  });
+
+  it('points to the history of a deleted Pod, and prints it at an older revision', async () => {
+    const get = ['get', 'pod/b', '-n', 'web', '-o', 'name', '--snapshot', file];
+    expect((await run(...get)).said).toContain('If it was deleted, "etcd-list history"');
+    expect((await run(...get, '--revision=4')).printed).toBe('pod/b\n');
+  });
+
+  it.each([
+    ['0', 2, '"0" is not a revision'],
+    ['9223372036854775808', 2, 'is not a revision'],
+    ['8', 1, 'Too large resource version: 8, current: 7'],
+    ['4 --resource-version=4', 2, 'use either --revision'],
+    ['4 -w', 2, '--revision cannot be watched'],
+    [`4 --continue=${encodeContinue(utf8('/a'), utf8('/'), 5n)}`, 2, 'for another revision'],
+  ])('refuses --revision %s', async (args, exitCode, why) => {
+    const { code, said } = await run(
+      'get',
+      'pods',
+      '--snapshot',
+      file,
+      '--revision',
+      ...args.split(' '),
+    );
+    expect([code, said]).toEqual([exitCode, expect.stringContaining(why)]);
   });
 
   it('shows what takes the space, to the byte', async () => {
