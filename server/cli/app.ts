@@ -103,6 +103,8 @@ async function runCommand(plan: Plan, context: Context, version: string): Promis
       return (await import('./commands/compare')).runCompare(plan, context);
     case 'resources':
       return (await import('./commands/resources')).runResources(plan, context).then(done);
+    case 'history':
+      return (await import('./commands/history')).runHistory(plan, context).then(done);
     case 'usage':
       return (await import('./commands/usage')).runUsage(plan, context).then(done);
     case 'serverUsage':

@@ -3,6 +3,7 @@ export interface Style {
   bold(text: string): string;
   dim(text: string): string;
   red(text: string): string;
+  green(text: string): string;
   yellow(text: string): string;
 }
 
@@ -14,6 +15,7 @@ export function makeStyle(colour: boolean): Style {
     bold: paint(colour, 1, 22),
     dim: paint(colour, 2, 22),
     red: paint(colour, 31, 39),
+    green: paint(colour, 32, 39),
     yellow: paint(colour, 33, 39),
   };
 }

@@ -8,6 +8,7 @@ import { SelectorError } from '../kube/selectors/types';
 import { NotFoundError, RequestError, TokenLoopError } from '../lists/errors';
 import { ScrapeError } from '../metrics/scrape/errors';
 import type { Failure } from '../protocol/failure';
+import { NoHistoryError } from '../sources/history/errors';
 import { BoltError, SnapshotFileError } from '../sources/snapshot/errors';
 import { StoreError } from '../store/errors';
 import { ListFailedError } from '../store/interfaces';
@@ -52,6 +53,7 @@ function failureText(error: unknown, remedies: Remedies): FailureText {
   if (error instanceof ClusterError) return clusterFailure(error, remedies);
   if (error instanceof SnapshotFileError) return snapshotFailure(error.cause, error.path);
   if (error instanceof BoltError) return snapshotFailure(error);
+  if (error instanceof NoHistoryError) return { code: 'badRequest', text: error.message };
   if (error instanceof ScrapeError) {
     return {
       code: 'badRequest',

@@ -27,6 +27,8 @@ export type Ability =
   /** Fill our own watch cache. */
   | 'watchCache'
   | 'compare'
+  /** List the earlier revisions of objects. */
+  | 'history'
   /** Read every value to measure usage. */
   | 'exactUsage';
 

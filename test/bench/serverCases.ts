@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesText, thousands } from '../../server/common/text/numbers';
+import type { History } from '../../server/protocol/history';
 import { startApiServer } from '../cluster/apiServer';
 import { makeCertificates } from '../support/certificates';
 import { startEtcd, type EtcdOptions, type RunningEtcd } from '../support/etcdServer';
@@ -146,6 +147,18 @@ export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
       floor: { name: 'openssl sha256', command: ['openssl', 'sha256', file] },
       peers: [],
       expected: `${pods} objects, ${bytes} bytes`,
+    };
+    const [first] = storedPods(pods);
+    const [namespace = '', name = ''] = first![0].split('/').slice(-2);
+    const pod = ['pods', name, '-n', namespace, '--snapshot', file, '-ojson'];
+    const readTypes = fromJson((json) => (json as History).changes.map(({ type }) => type).join());
+    yield {
+      name: 'history of one Pod in that snapshot',
+      ours: etcdList(['history', ...pod], readTypes),
+      floor: { name: 'get of that Pod', command: etcdList(['get', ...pod], readTypes).command },
+      peers: [],
+      expected: 'changed,created',
+      since: '0.8.0',
     };
   });
 }

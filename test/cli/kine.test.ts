@@ -84,6 +84,12 @@ describe.each([
     }
   });
 
+  it('refuses history', async () => {
+    const { code, stderr } = await run('history', 'pods');
+    expect(code).toBe(2);
+    expect(stderr).toContain('this server is kine');
+  });
+
   it('returns the first page, and the next one from its token', async () => {
     const first = await get('pods', '-A', '--limit=2', '--receipt=json');
     expect(first.stdout).toBe(pods('a1', 'a2'));

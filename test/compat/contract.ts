@@ -83,6 +83,7 @@ export const connectingCommands = [
   'explain',
   'compare',
   'usage',
+  'history',
   'audit',
   'doctor',
   'resources',

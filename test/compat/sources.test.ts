@@ -112,6 +112,40 @@ describe('a snapshot with history', () => {
     expect(result.stdout + result.stderr).not.toMatch(new RegExp(`aisle|${secret}`));
   });
 
+  it('history lists the changes of an object, and get reads it as it was', async () => {
+    const stock = ['cm', 'stock', '-n', 'shop', '--snapshot=history.db.gz', '-o', 'json'];
+    const found = jsonOf(await run('history', ...stock, '--limit=1', '--diff', '--show-secrets'));
+    const text: unknown = expect.any(String);
+    const place = {
+      key: '/registry/configmaps/shop/stock',
+      keyHex: text,
+      namespace: 'shop',
+      name: 'stock',
+    };
+    const states = { before: text, after: text };
+    const change = {
+      revision: text,
+      type: 'changed',
+      fields: ['data.shelf'],
+      writer: 'counter',
+      time: text,
+    };
+    expect(found).toMatchObject({
+      changes: [{ ...place, ...states, ...change, texts: states }],
+      oldestRevision: text,
+      latestRevision: text,
+      isLive: false,
+      hasMore: true,
+      unreadable: 0,
+      cost: { requests: 0, bytes: 0, replayedRevisions: 0 },
+    });
+    const { before } = (found as { changes: [{ before: string }] }).changes[0];
+    const old = jsonOf(await run('get', ...stock, `--revision=${before}`));
+    expect(old).toMatchObject({ metadata: { resourceVersion: before } });
+    const flags = ['-A', '-l', 'app', '--deleted', '--yes', '--snapshot=history.db.gz', '-ojson'];
+    expect(jsonOf(await run('history', 'cm', ...flags))).toMatchObject({ changes: [] });
+  });
+
   it('usage reads zip, and reports on one resource in one namespace', async () => {
     writeFileSync(join(dir, 'history.zip'), zipOf({ 'etcd-snapshot': history }));
     const result = await run(

@@ -3,6 +3,7 @@ import type { AuditPlan, AuditQueryPlan } from './audit';
 import type { ComparePlan } from './compare';
 import type { DemoPlan } from './demo';
 import type { ExplainPlan } from './explain';
+import type { HistoryPlan } from './history';
 import type { LintPlan } from './lint';
 import type { MetricsPlan } from './metrics';
 import type { OverviewPlan } from './overview';
@@ -14,6 +15,7 @@ export type Plan =
   | McpPlan
   | CompletionPlan
   | GetPlan
+  | HistoryPlan
   | TokenPlan
   | SourcePlan
   | UsagePlan

@@ -72,6 +72,17 @@ fails instead. Lists with both a limit and a selector are always read in pages.
 server does. It stops if the resource needs more than --watch-cache-limit.`,
 };
 
+export const historyHelp: HelpText = {
+  examples: `
+  # Show how an object changed
+  etcd-list history configmaps settings -n shop --diff
+
+  # Find deleted objects in a snapshot
+  etcd-list history deployments --deleted --snapshot backup.db`,
+  notes: `
+Kubernetes keeps only 5 to 10 minutes of history. A key that ends in a slash is a prefix.`,
+};
+
 export const completionHelp: HelpText = {
   examples: `
   # bash or zsh: add this to ~/.bashrc, or with zsh to ~/.zshrc after compinit

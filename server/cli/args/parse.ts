@@ -19,6 +19,7 @@ import {
 } from './flags';
 import { getCommand } from './get';
 import * as help from './help';
+import { historyCommand } from './history';
 import { lintCommand } from './lint';
 import { mcpCommand } from './mcp';
 import { metricsCommand } from './metrics';
@@ -121,6 +122,7 @@ export function buildProgram(options: ParseOptions, printed: string[], accept: A
     plan: connecting('resources'),
   });
   add('usage', usageCommand);
+  add('history', historyCommand);
   add('lint', lintCommand);
   add('run', runCommand);
   add('explain', explainCommand);
@@ -163,7 +165,7 @@ const QUESTIONS: readonly (readonly [question: string, commands: readonly string
   ['What is wrong with my cluster?', ['overview', 'mcp']],
   ['What does this list cost?', ['get', 'explain', 'compare', 'run']],
   ['Who loads my cluster?', ['audit', 'metrics']],
-  ['What fills my etcd?', ['usage', 'resources']],
+  ['What fills my etcd?', ['usage', 'resources', 'history']],
   ['Is this selector or token right?', ['lint', 'token']],
   ['How do I get started?', ['demo', 'doctor', 'probe', 'completion', 'help']],
 ];

@@ -18,7 +18,7 @@ const VALUES: ReadonlyMap<string, readonly string[]> = new Map<string, readonly 
   ['--resource-version-match', ['Exact', 'NotOlderThan']],
 ]);
 
-const TAKES_RESOURCE: ReadonlySet<string> = new Set(['get', 'explain', 'compare']);
+const TAKES_RESOURCE: ReadonlySet<string> = new Set(['get', 'explain', 'compare', 'history']);
 
 /** `words` follow the program's name. The last one is being typed, and may be empty. */
 export function candidates(program: Command, words: readonly string[]): ShellCandidate[] {

@@ -54,6 +54,7 @@ const CANNOT = {
   skipUnreadable: 'an API server cannot skip unreadable objects',
   watchCache: 'an API server decides by itself whether it uses its watch cache',
   compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
+  history: 'an API server has no history of objects: connect to etcd or open a snapshot',
   exactUsage: 'an API server reports only estimates: connect to etcd or open a snapshot',
 } as const;
 

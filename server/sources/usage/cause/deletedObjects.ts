@@ -4,10 +4,15 @@
  */
 import { latin1 } from '../../../common/bytes';
 import type { KeyValue } from '../../../etcd/interfaces';
-import type { KeyPlaces, RawKey } from './keyPlaces';
+import type { KeyPlaces, RawKey } from '../../history/keyPlaces';
 import type { KeyHistory } from './totals';
 import { originOfValue } from './origins';
-import { spread, storedBytes, type PastReader, type RevisionWindow } from './pastReader';
+import {
+  spread,
+  storedBytes,
+  type PastReader,
+  type RevisionWindow,
+} from '../../history/pastReader';
 
 /** The current keys from `start` to the start of the next block. */
 interface Block {

@@ -20,7 +20,7 @@ import { openHistory, type HistoryReader } from './historyReader';
 import { Inspector } from './inspector';
 import { UsageTotals } from './totals';
 import { isWorthReading, summarizeUsage } from './summarize';
-import { PastReader } from './pastReader';
+import { PastReader } from '../../history/pastReader';
 import { UsageSelection } from './selection';
 import { withHistory } from './withHistory';
 

@@ -5,14 +5,14 @@ import type { EtcdReader, KeyValue, OldRevision } from '../../../etcd/interfaces
 import { rootBytes } from '../../../kube/resources/resources';
 import type { DatabaseUsage, HistoryBasis, FamilyOrigin } from '../../../protocol/etcdUsage';
 import { DeletedObjects } from './deletedObjects';
-import { Heaviest } from './heaviest';
+import { Heaviest } from '../../history/heaviest';
 import { MAX_COMPARED } from './inspector';
-import type { RawKey } from './keyPlaces';
+import type { RawKey } from '../../history/keyPlaces';
 import { originOfValue } from './origins';
 import type { KeyHistory, UsageTotals } from './totals';
 import { MAX_REWRITTEN } from './summarize';
 import { LiveHistory } from './liveHistory';
-import type { PastReader } from './pastReader';
+import type { PastReader } from '../../history/pastReader';
 import type { UsageSelection } from './selection';
 
 export interface FoundHistory {

@@ -1,17 +1,21 @@
 /** Reads the few objects that a report names, for their writers and their changing fields. */
 import { isEtcdError } from '../../../etcd/errors';
 import type { KeyValue } from '../../../etcd/interfaces';
-import { DecodeError, TransformError } from '../../../kube/decode/errors';
-import { decodeObject } from '../../../kube/decode/object';
-import { readByKey, type EncryptedStorage } from '../../../kube/encryption/encryption';
-import { metadataFields } from '../../../kube/fields/selectableFields';
+import type { EncryptedStorage } from '../../../kube/encryption/encryption';
 import { isMasked, toPrintable } from '../../../kube/print/printable';
 import type { RewrittenObject } from '../../../protocol/etcdUsage';
 import type { StoredEntry } from '../../source';
-import { changedPaths, findAuthor, findWriter, findWriteTime, pathText } from './changes';
-import type { RawKey } from './keyPlaces';
+import {
+  changedPaths,
+  findAuthor,
+  findWriter,
+  findWriteTime,
+  pathText,
+} from '../../history/changes';
+import { withObject } from '../../history/compareStates';
+import type { RawKey } from '../../history/keyPlaces';
 import type { Example, KeyHistory } from './totals';
-import type { PastReader } from './pastReader';
+import type { PastReader } from '../../history/pastReader';
 import type { JsonObject } from '../../../kube/decode/jsonValue';
 
 export type Writes = Pick<RewrittenObject, 'writer' | 'fields' | 'revisions'>;
@@ -154,16 +158,12 @@ export class Inspector {
   private decode(kv: StoredEntry | undefined): JsonObject | undefined {
     if (kv === undefined) return undefined;
     const { key, modRevision } = kv;
-    try {
-      const object = decodeObject(readByKey(this.storage, kv.value, key), metadataFields(true));
+    return withObject(kv, this.storage, (object) => {
       // Even the field names of these may be secret.
       if (isMasked(object, key)) return undefined;
       const { value, damage } = toPrintable(object, { key, modRevision, reveal: true });
       return damage === undefined ? value : undefined;
-    } catch (error) {
-      if (error instanceof DecodeError || error instanceof TransformError) return undefined;
-      throw error;
-    }
+    });
   }
 }
 

@@ -6,10 +6,10 @@ import { latin1 } from '../../../common/bytes';
 import { groupBy } from '../../../common/groupBy';
 import type { KeyValue } from '../../../etcd/interfaces';
 import type { FamilyOrigin } from '../../../protocol/etcdUsage';
-import { Heaviest } from './heaviest';
-import type { KeyPlaces, RawKey } from './keyPlaces';
+import { Heaviest } from '../../history/heaviest';
+import type { KeyPlaces, RawKey } from '../../history/keyPlaces';
 import type { KeyHistory } from './totals';
-import { spread, storedBytes, type PastReader } from './pastReader';
+import { spread, storedBytes, type PastReader } from '../../history/pastReader';
 
 interface Rewritten {
   readonly key: RawKey;

@@ -7,7 +7,7 @@ import { DecodeError } from '../../../kube/decode/errors';
 import { isObject, member, parseJsonObject } from '../../../kube/decode/jsonText';
 import { WireReader, WireType } from '../../../kube/decode/wire';
 import type { FamilyOrigin } from '../../../protocol/etcdUsage';
-import { familyStem, type KeyPlace } from './keyPlaces';
+import { familyStem, type KeyPlace } from '../../history/keyPlaces';
 import type { JsonValue } from '../../../kube/decode/jsonValue';
 
 /** The length limit of a Kubernetes name. The API server does not limit all fields read here. */

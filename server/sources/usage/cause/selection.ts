@@ -5,7 +5,7 @@ import { normalizeRoot } from '../../../kube/resources/resources';
 import { findTarget, type ListConnection } from '../../../lists/prepare';
 import type { VisitedResource } from '../measureUsage';
 import type { UsageScope } from '../../../protocol/etcdUsage';
-import { rawKeyText, type KeyPlaces, type RawKey } from './keyPlaces';
+import { rawKeyText, type KeyPlaces, type RawKey } from '../../history/keyPlaces';
 
 const EDGE = Uint8Array.of(0);
 

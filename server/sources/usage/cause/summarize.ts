@@ -10,7 +10,7 @@ import {
   type KeyTotals,
 } from '../../../protocol/etcdUsage';
 import type { Inspector } from './inspector';
-import { rawKeyText } from './keyPlaces';
+import { rawKeyText } from '../../history/keyPlaces';
 import type {
   Example,
   Family,

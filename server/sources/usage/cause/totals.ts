@@ -2,8 +2,8 @@
 import { latin1 } from '../../../common/bytes';
 import type { KeyValue } from '../../../etcd/interfaces';
 import type { FamilyOrigin } from '../../../protocol/etcdUsage';
-import { Heaviest } from './heaviest';
-import { KeyPlaces, type KeyPlace, type RawKey } from './keyPlaces';
+import { Heaviest } from '../../history/heaviest';
+import { KeyPlaces, type KeyPlace, type RawKey } from '../../history/keyPlaces';
 import { originOfName, originOfValue } from './origins';
 
 /** The replaced and deleted revisions of one key. */

@@ -5,7 +5,7 @@ import { systemClock } from '../../../../server/common/clock';
 import type { OldRevision } from '../../../../server/etcd/interfaces';
 import { openSnapshot } from '../../../../server/sources/snapshot/openSnapshot';
 import { addStoredHistory } from '../../../../server/sources/usage/cause/historyReader';
-import { familyStem } from '../../../../server/sources/usage/cause/keyPlaces';
+import { familyStem } from '../../../../server/sources/history/keyPlaces';
 import { UsageTotals } from '../../../../server/sources/usage/cause/totals';
 
 it('visits the old revisions of a snapshot, and reads each of them', async () => {

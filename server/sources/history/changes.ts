@@ -1,7 +1,7 @@
 /** Compares revisions of an object, and finds the writer in `managedFields`. Returns no value. */
-import { isObject, member } from '../../../kube/decode/jsonText';
-import { listAt, textAt, valueAt } from '../../../lists/targets/jsonFields';
-import type { JsonObject, JsonValue } from '../../../kube/decode/jsonValue';
+import { isObject, member } from '../../kube/decode/jsonText';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
 
 /** Member names. An item of a list is `[]`. */
 export type Path = readonly string[];
@@ -40,6 +40,7 @@ interface Manager {
   readonly name: string;
   /** Differs between two entries, and between two writes that are a second apart. */
   readonly stamp: string;
+  readonly time: string;
   readonly fields: Value;
 }
 
@@ -49,7 +50,8 @@ function managersOf(object: JsonObject): Manager[] {
   return listAt(object, 'metadata', 'managedFields').flatMap((entry) => {
     const name = textAt(entry, 'manager');
     const stamp = STAMP_FIELDS.map((field) => textAt(entry, field)).join(' ');
-    return name === '' ? [] : [{ name: safeName(name), stamp, fields: valueAt(entry, 'fieldsV1') }];
+    const [time, fields] = [textAt(entry, 'time'), valueAt(entry, 'fieldsV1')];
+    return name === '' ? [] : [{ name: safeName(name), stamp, time, fields }];
   });
 }
 
@@ -66,7 +68,26 @@ function onlyName(managers: readonly Manager[]): string | undefined {
   return other === undefined ? name : undefined;
 }
 
-/** Who made the change. Undefined unless one manager fits. */
+/** The writer and time, if the entry of one manager has a new time or more fields. */
+export function findStatedWrite(
+  older: JsonObject,
+  newer: JsonObject,
+): { writer?: string; time?: string } {
+  const before = managersOf(older);
+  // An entry also changes when another writer takes or removes its fields.
+  const [entry, other] = managersOf(newer).filter(({ stamp, fields }) =>
+    before.every((old) => old.stamp !== stamp || hasMoreFields(old.fields, fields)),
+  );
+  if (entry === undefined || other !== undefined) return {};
+  return { writer: entry.name, ...(entry.time !== '' && { time: entry.time }) };
+}
+
+function hasMoreFields(older: Value, newer: Value): boolean {
+  if (!isObject(newer) || !isObject(older)) return isObject(newer);
+  return Object.entries(newer).some(([name, each]) => hasMoreFields(member(older, name), each));
+}
+
+/** Who most likely made the change. Undefined unless one manager fits. */
 export function findWriter(
   older: JsonObject,
   newer: JsonObject,

@@ -1,12 +1,12 @@
 /** Finds the resource, namespace and name of any key, also of a deleted one. */
-import { utf8Lossy } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
+import { utf8Lossy } from '../../common/bytes';
+import { qualifiedName } from '../../common/groupResource';
 import {
   discoverNextProbe,
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
-} from '../../../kube/resources/resources';
+} from '../../kube/resources/resources';
 import { Heaviest } from './heaviest';
 
 /** A key with one character for each byte: it sorts as in etcd, and can be the key of a map. */

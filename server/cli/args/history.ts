@@ -1,0 +1,55 @@
+/** The arguments of `history`. */
+import type { ListRequest } from '../../lists/request';
+import { DEFAULT_CHANGES } from '../../protocol/history';
+import { usageError } from '../exit';
+import { parseCount } from '../quantities';
+import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';
+import { contextFlags, sourceWords } from './contextFlags';
+import { parsed, readFlags, toggle, type CommandSpec, type Values } from './flags';
+import { getPlan, SELECTION_FLAGS } from './get';
+import { historyHelp } from './help';
+import { outputFlag, SHOW_SECRETS } from './sharedFlags';
+
+const OWN_FLAGS = {
+  deleted: toggle('--deleted', 'Show only deletions'),
+  diff: toggle('--diff', 'Show each change line by line'),
+  limit: parsed(
+    '--limit <n>',
+    `Show the last n changes, 0 for all (default: ${DEFAULT_CHANGES})`,
+    (name, raw) => Number(parseCount(name, raw, 'give 0 for all changes')) || Infinity,
+  ),
+  output: outputFlag(['table', 'json']),
+  showSecrets: SHOW_SECRETS,
+  yes: toggle('-y, --yes', 'Do not ask before etcd replays many revisions'),
+};
+
+const FLAGS = {
+  namespace: SELECTION_FLAGS.namespace,
+  allNamespaces: SELECTION_FLAGS.allNamespaces,
+  selector: SELECTION_FLAGS.selector,
+  ...OWN_FLAGS,
+  // Hidden, and accepted only to say that a context has no history.
+  context: { ...contextFlags().context, help: undefined },
+  ...CONNECTION_FLAGS,
+};
+
+export interface HistoryPlan extends Values<typeof OWN_FLAGS> {
+  readonly command: 'history';
+  readonly request: ListRequest;
+  readonly connection: ConnectionPlan;
+  readonly connectionWords: readonly string[];
+}
+
+export const historyCommand: CommandSpec<typeof FLAGS, HistoryPlan> = {
+  description: 'Show the earlier revisions of objects, also of deleted ones',
+  help: historyHelp,
+  operands: { '[resource|key]': '', '[name]': '' },
+  flags: FLAGS,
+  plan(operands, given, { env }) {
+    if (operands.length === 0) throw usageError('history needs a resource, such as pods, or a key');
+    const own = readFlags(OWN_FLAGS, given);
+    const { limit: _limit, ...selection } = given;
+    const { request, connection } = getPlan(operands, selection, env);
+    return { command: 'history', ...own, request, connection, connectionWords: sourceWords(given) };
+  },
+};

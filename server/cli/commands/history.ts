@@ -1,0 +1,132 @@
+/** `history`: the revisions that etcd still has. */
+import { createPatch, OMIT_HEADERS } from 'diff';
+import { rawPrefixWord } from '../../common/rawPrefix';
+import { keepSlashes, untrustedShellWord } from '../../common/shellWord';
+import { cellText } from '../../common/text/escape';
+import { bytesText } from '../../common/text/numbers';
+import { alignTable } from '../../common/text/table';
+import { mapInTurns } from '../../common/turns';
+import { isPrefix } from '../../lists/request';
+import {
+  DEFAULT_CHANGES,
+  fieldsText,
+  historyNotes,
+  replayQuestion,
+  unsearchedText,
+  type Change,
+  type History,
+} from '../../protocol/history';
+import { keysOf, readHistory } from '../../sources/history/readHistory';
+import type { HistoryPlan } from '../args/history';
+import { note, throttledStatus, type Context } from '../context';
+import { failure, usageError } from '../exit';
+import { noteEmptyRoot, noticePrinter } from '../notices';
+import { withSession } from '../session';
+import type { Style } from '../style';
+
+/** A diff takes time in the square of the changed lines. */
+export const MAX_DIFF_LINES = 3000;
+
+export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
+  const { request, limit = DEFAULT_CHANGES, deleted, diff, showSecrets } = plan;
+  const { signal, notes, rows } = context;
+  return withSession(plan, context, async ({ source }) => {
+    if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
+    const list = await source.prepare(request, { signal, notice: noticePrinter(context) });
+    const isOneKey = keysOf(list).rangeEnd === undefined;
+    if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace))
+      throw usageError('-l and -n cannot be used with one key: end a prefix with a slash');
+    const showStatus = throttledStatus(context);
+    notes.status('reading the history …');
+    const query = { list, limit, onlyDeleted: deleted, withTexts: diff, reveal: showSecrets };
+    const history = await readHistory(source, query, {
+      signal,
+      onProgress: ({ bytes }) => showStatus(() => `reading the history: ${bytesText(bytes)} …`),
+      confirm: async (revisions) => {
+        notes.clearStatus();
+        return (
+          plan.yes || (await context.confirm?.(`${replayQuestion(revisions)} [y/N] `)) === true
+        );
+      },
+    }).finally(() => notes.clearStatus());
+    const { changes } = history;
+    if (plan.output === 'json') {
+      await rows.write(`${JSON.stringify(history, undefined, 2)}\n`);
+    } else if (changes.length === 0) {
+      const hint = isOneKey && isPrefix(request) ? '; end a prefix with a slash' : '';
+      notes.line(`no ${deleted ? 'deletions' : 'changes'} found${hint}`);
+      if (!isPrefix(request)) await noteEmptyRoot(source, context);
+    } else if (diff) {
+      const diffs = await mapInTurns(changes, (each) => diffText(each, context.rowStyle), context);
+      for (const text of diffs) await rows.write(text);
+    } else {
+      await rows.write(tableText(changes, plan, isOneKey));
+    }
+    printFooter(history, plan, context);
+  });
+}
+
+function tableText(changes: readonly Change[], plan: HistoryPlan, isOneKey: boolean): string {
+  const columns = new Map<string, (change: Change) => string>();
+  columns.set('REVISION', ({ revision }) => revision).set('CHANGE', ({ type }) => type);
+  if (!isOneKey && isPrefix(plan.request)) columns.set('KEY', ({ key }) => key);
+  else if (!isOneKey) columns.set('OBJECT', objectName);
+  if (plan.deleted) {
+    columns.set('LAST STATE AT', ({ before }) => before ?? '<compacted>');
+  } else {
+    columns.set('TIME', ({ time }) => time ?? '<unknown>');
+    columns.set('WRITER', ({ writer }) => writer ?? '<unknown>').set('FIELDS', fieldsText);
+  }
+  const cells = changes.map((each) => [...columns.values()].map((cell) => cellText(cell(each))));
+  return `${alignTable([[...columns.keys()], ...cells]).join('\n')}\n`;
+}
+
+const objectName = ({ namespace, name }: Change): string =>
+  namespace === '' ? name : `${namespace}/${name}`;
+
+function diffText(change: Change, style: Style): string {
+  const { revision, key, type, writer, time, texts, unknown } = change;
+  const origin = (writer ? ` by ${writer}` : '') + (time ? ` at ${time}` : '');
+  const title = style.bold(cellText(`revision ${revision}: ${key} ${type}${origin}`));
+  if (unknown !== undefined || texts === undefined) return `${title}\n${fieldsText(change)}\n\n`;
+  const maxEditLength = type === 'changed' ? MAX_DIFF_LINES : Infinity;
+  const options = { context: 3, maxEditLength, headerOptions: OMIT_HEADERS };
+  const patch =
+    createPatch('', texts.before, texts.after, '', '', options) ??
+    '(too many lines changed; -o json has both states)\n';
+  const paint = (line: string): string => {
+    if (line.startsWith('-')) return style.red(line);
+    return line.startsWith('+') ? style.green(line) : line;
+  };
+  return `${title}\n${patch.split('\n').map(cellText).map(paint).join('\n')}\n`;
+}
+
+/** Throws `CliError` if the changes that were asked for may be incomplete. */
+function printFooter(history: History, plan: HistoryPlan, context: Context): void {
+  const { changes, hasMore, unsearched } = history;
+  const deletion = changes.find(({ type, before }) => type === 'deleted' && before !== undefined);
+  if (deletion !== undefined) {
+    const command = lastStateCommand(deletion, plan, context);
+    context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
+  }
+  if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
+  if (changes.some(({ unknown }) => unknown === 'unreadable'))
+    note(context, 'to compare encrypted objects, give their keys with --encryption-config');
+  for (const text of historyNotes(history)) note(context, text);
+  if (unsearched === undefined) return;
+  const text = unsearchedText(unsearched);
+  const isFull = changes.length === (plan.limit ?? DEFAULT_CHANGES);
+  if (isFull || unsearched.reason === 'earlierObjects') return note(context, text);
+  throw failure(unsearched.reason === 'tooMany' ? text : `${text}. Use --snapshot, or --yes`);
+}
+
+function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Context): string {
+  const { namespace, name, keyHex, before = '' } = change;
+  // A name that starts with a dash would be read as a flag.
+  const object =
+    isPrefix(plan.request) || name.startsWith('-')
+      ? [rawPrefixWord(Buffer.from(keyHex, 'hex')), '--limit=1']
+      : [plan.request.resource, name, ...(namespace === '' ? [] : ['-n', namespace])];
+  const words = ['get', ...object, `--revision=${before}`, '-o', 'yaml', ...plan.connectionWords];
+  return keepSlashes([invocation.program, ...words.map(untrustedShellWord)].join(' '));
+}

@@ -1,0 +1,90 @@
+/** The revisions that etcd still has of some objects, and their wording. */
+import { cellText } from '../common/text/escape';
+import { bytesText, counted, thousands } from '../common/text/numbers';
+
+export const DEFAULT_CHANGES = 20;
+/** A live etcd is never asked to replay more revisions than this. */
+export const MAX_REPLAYED = 50_000;
+const MAX_NAMED_FIELDS = 4;
+
+export interface Change {
+  readonly revision: string;
+  readonly type: 'created' | 'changed' | 'deleted';
+  readonly key: string;
+  readonly keyHex: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** The revisions at which the two states can be read. */
+  readonly before?: string;
+  readonly after?: string;
+  readonly fields?: readonly string[];
+  /** Why the two states cannot be compared. */
+  readonly unknown?: 'compacted' | 'unreadable';
+  readonly writer?: string;
+  readonly time?: string;
+  /** YAML without `managedFields`. Empty for a missing state. */
+  readonly texts?: { readonly before: string; readonly after: string; readonly masked: boolean };
+}
+
+/** The older part of a live etcd's history, if it was left out. */
+export interface Unsearched {
+  readonly upTo: string;
+  /** How many revisions etcd would have to replay. */
+  readonly revisions: number;
+  readonly reason: 'notConfirmed' | 'tooMany' | 'earlierObjects';
+}
+
+/** Of a live etcd. */
+export interface HistoryCost {
+  requests: number;
+  bytes: number;
+  replayedRevisions: number;
+}
+
+export interface History {
+  /** Newest first. */
+  readonly changes: readonly Change[];
+  readonly oldestRevision: string;
+  readonly latestRevision: string;
+  readonly isLive: boolean;
+  /** The limit left out older changes. */
+  readonly hasMore: boolean;
+  readonly unsearched?: Unsearched;
+  /** Changes that a selector skipped because their labels cannot be read. */
+  readonly unreadable: number;
+  readonly cost: HistoryCost;
+}
+
+export function fieldsText({ fields, unknown }: Change): string {
+  if (unknown === 'compacted') return '(the state before is compacted)';
+  if (unknown === 'unreadable') return '(encrypted or unreadable)';
+  if (fields === undefined) return '';
+  const named = cellText(fields.slice(0, MAX_NAMED_FIELDS).join(', ')) || '(same content)';
+  const more = fields.length - MAX_NAMED_FIELDS;
+  return more > 0 ? `${named} and ${thousands(more)} more` : named;
+}
+
+export const replayQuestion = (revisions: number): string =>
+  `Search further back? etcd must read ${thousands(revisions)} revisions of all keys, which delays its writes.`;
+
+export function unsearchedText({ upTo, revisions, reason }: Unsearched): string {
+  const start = `revisions up to ${upTo} were not searched`;
+  if (reason === 'earlierObjects') return `${start} for an earlier object of this name`;
+  const why = `${start}: etcd would have to read ${thousands(revisions)} revisions of all keys`;
+  if (reason === 'notConfirmed') return why;
+  return `${why}, and the limit is ${thousands(MAX_REPLAYED)}. Save a snapshot, and read that`;
+}
+
+export function historyNotes(history: History): string[] {
+  const { oldestRevision, latestRevision, unreadable, cost } = history;
+  const notes = [
+    `the history begins at revision ${oldestRevision} and ends at ${latestRevision}; Kubernetes keeps only 5 to 10 minutes`,
+  ];
+  if (unreadable > 0) notes.push(`skipped ${counted(unreadable, 'change')} with unreadable labels`);
+  if (!history.isLive) return notes;
+  return [
+    ...notes,
+    'to keep this history, save a snapshot now: etcdctl snapshot save FILE',
+    `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}; etcd replayed ${counted(cost.replayedRevisions, 'revision')}`,
+  ];
+}

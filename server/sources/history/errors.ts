@@ -1,0 +1,4 @@
+/** The source has no history that we can read. The message says why. */
+export class NoHistoryError extends Error {
+  override readonly name = 'NoHistoryError';
+}

@@ -1,0 +1,122 @@
+/**
+ * Finds writes in a live etcd. For a watch from the past, etcd replays the revisions of all keys
+ * under a lock. So an existing key is walked with Range, and watches go back in growing steps.
+ */
+import { compareBytes, equalBytes, latin1 } from '../../common/bytes';
+import { progressIsSound } from '../../etcd/features';
+import type { EtcdReader, KeyValue, WatchEvent } from '../../etcd/interfaces';
+import { MAX_REPLAYED, type Unsearched } from '../../protocol/history';
+import { NoHistoryError } from './errors';
+import { PastReader, storedBytes } from './pastReader';
+import { keepNewest, type FoundWrites, type Search, type Write } from './search';
+
+/** Revisions that etcd replays without a question. A large database may have large revisions. */
+export const UNASKED = { always: 500, ifSmall: 5000, smallBytes: 500_000_000 } as const;
+/** etcd drops a progress request until the watch has caught up. */
+const PROGRESS_INTERVAL_MS = 50;
+
+export async function searchLive(etcd: EtcdReader, search: Search): Promise<FoundWrites> {
+  const { keys, limit, signal } = search;
+  const status = await etcd.status(etcd.currentEndpoint, { signal });
+  search.cost.requests++;
+  if (status.isKine)
+    throw new NoHistoryError('history needs etcd or a snapshot, and this server is kine');
+  const past = new PastReader(countingReader(etcd, search), signal);
+  const { oldest, latest } = await past.window(keys.key);
+  const walks = keys.rangeEnd === undefined && !search.onlyDeleted;
+  let writes: Write[] = [];
+  /** All later revisions have been searched. */
+  let upTo = latest;
+
+  let kv = walks ? await past.get(latin1(keys.key), latest) : undefined;
+  const exists = kv !== undefined;
+  while (kv !== undefined && writes.length <= limit) {
+    upTo = Number(kv.modRevision) - 1;
+    const prevKv = upTo < oldest ? undefined : await past.get(latin1(keys.key), upTo);
+    writes.push(toWrite({ type: 'put', kv, ...(prevKv && { prevKv }) }));
+    kv = prevKv;
+  }
+
+  const unasked = status.dbSizeInUseBytes > UNASKED.smallBytes ? UNASKED.always : UNASKED.ifSmall;
+  for (const step of [UNASKED.always, unasked, Infinity]) {
+    const after = Math.max(oldest, latest - step);
+    if (after >= upTo || writes.length > limit) continue;
+    const revisions = latest - after;
+    const reason = revisions > unasked ? await whyNotReplay(revisions, exists, search) : undefined;
+    if (reason !== undefined)
+      return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
+    search.cost.replayedRevisions = revisions;
+    writes = writes.concat(await replay(etcd, search, { after, upTo, version: status.version }));
+    upTo = after;
+  }
+
+  const first = walks && upTo === oldest ? await past.get(latin1(keys.key), oldest) : undefined;
+  if (first !== undefined) writes.push(toWrite({ type: 'put', kv: first }));
+  return { writes, oldest, latest };
+}
+
+async function whyNotReplay(
+  revisions: number,
+  exists: boolean,
+  { confirm }: Search,
+): Promise<Unsearched['reason'] | undefined> {
+  if (exists) return 'earlierObjects';
+  if (revisions > MAX_REPLAYED) return 'tooMany';
+  return (await confirm(revisions)) ? undefined : 'notConfirmed';
+}
+
+/** The writes between two revisions, newest first. */
+async function replay(
+  etcd: EtcdReader,
+  search: Search,
+  { after, upTo, version }: { after: number; upTo: number; version: string },
+): Promise<Write[]> {
+  const { keys, signal, cost } = search;
+  // Older releases report progress too early. Among all keys, an event marks the end instead.
+  const hasProgress = progressIsSound(version);
+  const watched = hasProgress ? keys : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+  const request = { ...watched, startRevision: BigInt(after + 1), prevKv: true, fragment: true };
+  const watch = etcd.watch(request, { signal });
+  cost.requests++;
+  const timer = setInterval(() => hasProgress && watch.requestProgress(), PROGRESS_INTERVAL_MS);
+  const writes: Write[] = [];
+  try {
+    for await (const { events, revision, partial } of watch) {
+      for (const event of events) {
+        cost.bytes += storedBytes(event.kv) + (event.prevKv ? storedBytes(event.prevKv) : 0);
+        if (event.kv.modRevision <= upTo && (hasProgress || includes(keys, event.kv)))
+          keepNewest(writes, toWrite(event), search);
+      }
+      search.onProgress?.(cost);
+      const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
+      if (reached > upTo || (reached === upTo && !partial)) break;
+    }
+  } finally {
+    clearInterval(timer);
+  }
+  return writes.reverse();
+}
+
+function includes({ key, rangeEnd }: Search['keys'], kv: KeyValue): boolean {
+  if (rangeEnd === undefined) return equalBytes(kv.key, key);
+  const isOpen = equalBytes(rangeEnd, Uint8Array.of(0));
+  return compareBytes(kv.key, key) >= 0 && (isOpen || compareBytes(kv.key, rangeEnd) < 0);
+}
+
+const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({
+  key: latin1(kv.key),
+  revision: Number(kv.modRevision),
+  isDeletion: type === 'delete',
+  before: () => prevKv,
+  after: () => (type === 'delete' ? undefined : kv),
+});
+
+const countingReader = (etcd: EtcdReader, search: Search): Pick<EtcdReader, 'range'> => ({
+  async range(request, options) {
+    search.cost.requests++;
+    const reply = await etcd.range(request, options);
+    search.cost.bytes += reply.bytes;
+    search.onProgress?.(search.cost);
+    return reply;
+  },
+});

@@ -1,0 +1,43 @@
+/** How much of its past `history` asks a live etcd to replay. */
+import { expect, it, onTestFinished } from 'vitest';
+import { utf8 } from '../../../server/common/bytes';
+import { MAX_REPLAYED, type History } from '../../../server/protocol/history';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { runCommand } from '../../cli/inProcess';
+
+/** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites `/busy/key`. */
+async function start(laterWrites: number) {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const value = utf8('1');
+  for (const name of ['gone', 'kept', 'kept']) etcd.store.put(utf8(`/app/${name}`), value);
+  etcd.store.delete(utf8('/app/gone'));
+  etcd.store.putAll(
+    utf8('/busy/key'),
+    Array.from({ length: laterWrites }, () => value),
+  );
+  return async (...words: string[]) => {
+    const result = await runCommand(['history', ...words, '-ojson', '--endpoints', etcd.endpoint]);
+    const { changes, cost } = JSON.parse(result.stdout) as History;
+    return { ...result, found: changes.length, replayed: cost.replayedRevisions };
+  };
+}
+
+it('needs --yes to replay many revisions', async () => {
+  const history = await start(6000);
+  const refused = await history('/app/gone');
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 5000 });
+  expect(refused.stderr).toContain('6,004 revisions of all keys. Use --snapshot, or --yes');
+  expect(await history('/app/gone', '--yes')).toMatchObject({ code: 0, found: 2, replayed: 6004 });
+});
+
+it('requires a snapshot above the limit, except for an existing key or recent changes', async () => {
+  const history = await start(MAX_REPLAYED);
+  const refused = await history('/app/', '--yes');
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 5000 });
+  expect(refused.stderr).toContain('the limit is 50,000. Save a snapshot');
+  const kept = await history('/app/kept');
+  expect(kept).toMatchObject({ code: 0, found: 2, replayed: 0 });
+  expect(kept.stderr).toContain('not searched for an earlier object of this name');
+  expect(await history('/busy/')).toMatchObject({ code: 0, found: 20, replayed: 500 });
+});
