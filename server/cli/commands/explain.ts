@@ -1,4 +1,5 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { mapInTurns } from '../../common/turns';
 import { withoutWebTokens } from '../../common/webTokens';
 import { TargetError } from '../../lists/targets/errors';
@@ -58,7 +59,7 @@ async function estimateAll(
     const { asked, facts } = one;
     const list =
       asked && (await measureSource(asked, source, facts, options).catch(onMeasureFailed));
-    if (list?.stored.keys === 0 && !asked?.resource.startsWith('/')) {
+    if (list?.stored.keys === 0 && !isKeyPrefix(asked?.resource ?? '')) {
       await noteEmptyRoot(source, context);
     }
     all.push(estimated(withResolvedRequest(one, list?.asked), list?.stored));

@@ -1,4 +1,5 @@
 /** The output of `explain`: short, verbose or as JSON. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { cellText, truncate } from '../../common/text/escape';
 import { wrapText } from '../../common/text/wrapText';
 import { withoutWebTokens } from '../../common/webTokens';
@@ -109,7 +110,7 @@ function advise({ missing }: Summary, { asked, isMeasured }: Explained, plan: Ex
       ? ''
       : `${unknown}: add ${missing === 'matchRate' ? '--match-rate' : '--object-size'}.`;
   }
-  const hasEtcd = plan.asksSource || asked?.resource.startsWith('/') === true;
+  const hasEtcd = plan.asksSource || isKeyPrefix(asked?.resource ?? '');
   return `${unknown}: add ${hasEtcd ? '--measure to read a sample' : '--context NAME to measure your cluster'}.`;
 }
 
