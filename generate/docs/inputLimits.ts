@@ -10,6 +10,7 @@ import { defaultKeepalive } from '../../server/etcd/client';
 import { MAX_ALIASED_PER_CHARACTER, MAX_ALIASED_SIZE } from '../../server/kube/decode/yamlData';
 import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
 import { MANIFEST_LIMITS } from '../../server/language/manifest/limits';
+import { MAX_NAMED_KEYS } from '../../server/sources/countStorage';
 import { MAX_PREFIXES } from '../../server/lists/targets/discover';
 import { MAX_DEFINITIONS_MIB } from '../../server/lists/targets/resolveResource';
 import { MAX_BYTES as MAX_SHORT_NAME_BYTES } from '../../server/lists/targets/shortNames';
@@ -88,6 +89,10 @@ const OF_COMMANDS: readonly Row[] = [
     `${count(MAX_LEVEL_ENTRIES)} keys and prefixes`,
   ],
   ['`resources`', `${count(MAX_PREFIXES)} prefixes`],
+  [
+    '`resources --storage -o json`',
+    `names ${count(MAX_NAMED_KEYS)} keys for each finding, and counts all`,
+  ],
   ['`audit`', `${count(MAX_GROUPS)} rows, each with ${count(MAX_ROW_NAMESPACES)} namespaces`],
   ['namespaces that `audit` counts on etcd', `the ${MAX_COUNTED_NAMESPACES} most listed`],
   [

@@ -140,6 +140,8 @@ export interface MemberStatus {
   readonly memberId: bigint;
   /** Absent for a snapshot. */
   readonly clusterId?: bigint;
+  /** Indexes in the raft log; 0 if not reported. Absent for a snapshot. */
+  readonly raft?: { readonly committed: bigint; readonly applied: bigint };
   readonly isLearner: boolean;
   /** What the member reports about itself, alarms such as NOSPACE included; untrusted text. */
   readonly errors: readonly string[];

@@ -160,6 +160,7 @@ export class Reader implements EtcdReader {
       leader: message.leader,
       memberId: message.header?.memberId ?? 0n,
       clusterId: message.header?.clusterId ?? 0n,
+      raft: { committed: message.raftIndex, applied: message.raftAppliedIndex },
       isLearner: message.isLearner,
       errors: message.errors,
       isKine,

@@ -4,7 +4,7 @@ import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
 import { mayStream } from '../store/streamRule';
 import type { TokenEffect } from './pages';
-import type { EncryptedNote, MisplacedNote, UnconvertedNote } from './targets/itemNotes';
+import type { MisplacedNote, StorageNote, UnconvertedNote } from './targets/itemNotes';
 import type { LookupNotice } from './targets/lookupNotice';
 import type { ListRequest } from './request';
 
@@ -22,7 +22,7 @@ export type ListNotice =
   | { readonly kind: 'inexactToken'; readonly key: Uint8Array; readonly effect: TokenEffect }
   /** The prefix is itself a key, with none below it. */
   | { readonly kind: 'prefixIsKey' }
-  | EncryptedNote
+  | StorageNote
   | MisplacedNote
   | UnconvertedNote
   | { readonly kind: 'nonObjects'; readonly values: number; readonly encoded: number };

@@ -1,7 +1,7 @@
 /** Runs a list for the command line, the panel or a query file. */
 import type { EtcdReader } from '../etcd/interfaces';
 import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
-import { EncryptedNotes, MisplacedNotes, UnconvertedNotes } from './targets/itemNotes';
+import { MisplacedNotes, StorageNotes, UnconvertedNotes } from './targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
 import type { StoredValue } from './targets/target';
 import { NotFoundError } from './errors';
@@ -65,13 +65,17 @@ export async function runList(
   }
   const paged = { ...list, store, toEnd: list.request.toEnd };
   const onPage = (page: Page): Promise<void> => handlers.page(page, totals);
-  const hooks = { ...createPageHooks(list, handlers), onPage, signal, measured };
+  const storage = new StorageNotes(list.target);
+  const hooks = { ...createPageHooks(list, handlers, storage), onPage, signal, measured };
   let outcome = await readPages(paged, hooks, totals);
   if (mayBeKey(list, outcome)) {
     const { predicate } = list.options;
     const singleKey = { ...list.options, recursive: false, predicate: { ...predicate, limit: 0n } };
     outcome = await readPages({ ...paged, options: singleKey }, hooks, totals);
     if (outcome.rows > 0) handlers.notice({ kind: 'prefixIsKey' });
+  }
+  if (servedFrom !== 'apiServer' && !signal.aborted) {
+    for (const note of storage.notes()) handlers.notice(note);
   }
   if (outcome.error === undefined && nonObjects !== undefined && nonObjects.values > 0) {
     handlers.notice({ kind: 'nonObjects', ...nonObjects });
@@ -82,12 +86,9 @@ export async function runList(
 function createPageHooks(
   { request, target }: PreparedList,
   handlers: ListHandlers,
+  storage: StorageNotes,
 ): Omit<PageHooks<StoredValue>, 'signal'> {
-  const itemNotes = [
-    new EncryptedNotes(target.name),
-    new MisplacedNotes(target),
-    new UnconvertedNotes(request.resource, target),
-  ];
+  const itemNotes = [new MisplacedNotes(target), new UnconvertedNotes(request.resource, target)];
   let hasFallenBack = false;
   return {
     stream: request.stream,
@@ -96,6 +97,7 @@ function createPageHooks(
     onItems: (items) => {
       for (const notes of itemNotes)
         for (const note of notes.notesFor(items)) handlers.notice(note);
+      storage.add(items);
       return handlers.rows(items);
     },
     onFallback: (reason) => {

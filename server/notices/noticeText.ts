@@ -2,10 +2,9 @@
 import { utf8Lossy } from '../common/bytes';
 import { cellText } from '../common/text/escape';
 import { counted, thousands } from '../common/text/numbers';
-import { upperFirst } from '../common/text/sentences';
 import { keyText } from '../kube/print/keyText';
 import type { ListNotice } from '../lists/notices';
-import type { EncryptedNote } from '../lists/targets/itemNotes';
+import type { StorageNote } from '../lists/targets/itemNotes';
 import type { LookupNotice, SomeDefinitions } from '../lists/targets/lookupNotice';
 
 export interface NoticeAdvice {
@@ -32,8 +31,14 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return `the continue token cannot carry the key ${keyText(notice.key)}, which is not UTF-8 or not a clean path: the next page ${EFFECTS[notice.effect]}`;
     case 'prefixIsKey':
       return 'this prefix is itself a key, and has no keys below it';
-    case 'encrypted':
-      return encryptedText(notice, advice);
+    case 'encrypted': {
+      const text = `${objectsAre(notice)} ${notice.error.sentence}.`;
+      return notice.error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
+    }
+    case 'notEncrypted':
+      return `${objectsAre(notice)} not encrypted.`;
+    case 'storedAs':
+      return `${objectsAre(notice)} stored as ${notice.stored}, not as ${notice.shown}.`;
     case 'misplaced':
       return `The object at ${utf8Lossy(notice.key)} is named ${JSON.stringify(notice.name)}.`;
     case 'moreMisplaced':
@@ -59,10 +64,9 @@ function nonObjectsText(values: number, encoded: number): string {
   return `no selector selects ${thousands(values)} of the values read, because they are not objects that can be decoded${some}`;
 }
 
-function encryptedText({ resource, error }: EncryptedNote, advice: NoticeAdvice): string {
-  const title = resource.includes('.') ? resource : upperFirst(resource);
-  const text = `${title} are ${error.sentence}.`;
-  return error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
+function objectsAre({ count, total }: StorageNote): string {
+  if (total === 1) return 'This object is';
+  return `${thousands(count)} of ${thousands(total)} listed objects ${count === 1 ? 'is' : 'are'}`;
 }
 
 export function lookupText(notice: LookupNotice): string {

@@ -27,6 +27,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only etcd is searched by reading definitions', /^note: reading .*definitions? of .*\n/gm],
   ['only etcd is read in place of a watch cache', /^note: with resourceVersion=.*\n/gm],
   ['only an API server converts built-in objects', /^note: showing the stored version .*\n/gm],
+  ['an API server hides the stored version', /^note: .* stored as .*\n/gm],
   ['an API server does not show its keys', /, starting right after .*/g],
   ['the command that lists resources differs', /; "[\w -]+resources" lists .*/g],
   ['an API server has no history', /\. If it was deleted, .*/g],

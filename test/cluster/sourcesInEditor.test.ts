@@ -18,6 +18,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only an API server converts built-in objects', /^showing the stored version .*/i],
   ['an API server has no history', / If it was deleted, .*/],
   ['only a snapshot names its revisions', /(?<=is compacted \(410 Gone\)).*/],
+  ['an API server hides the stored version', /^.* stored as .*/],
   ['the cluster keeps writing', /(?<=current: )\d+/],
 ];
 

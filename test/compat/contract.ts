@@ -38,7 +38,7 @@ export const flags = {
     --feature-gates=EtcdRangeStream=true --serve-from=etcd --watch-cache-limit=64MiB
     --skip-unreadable --show-secrets --receipt=json --explain --metrics=get.prom
     --show-managed-fields=false --no-headers --show-labels -L app --label-columns=app
-    -w --watch --watch-only --output-watch-events --prefix=config/`),
+    -w --watch --watch-only --output-watch-events --prefix=config/ --show-storage`),
   run: words(`
     -n web --namespace=web -o json --output=json --keep-going --skip-unreadable --show-secrets
     --feature-gates=EtcdRangeStream=true --receipt=json --metrics=run.prom`),
@@ -64,7 +64,7 @@ export const flags = {
     --since=2026-05-04T09:00 --until=0s --caller=reporter --verbose
     --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
   doctor: [],
-  resources: [],
+  resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
   overview: words('--interval=10s --anonymize -o json --output=json'),
 };

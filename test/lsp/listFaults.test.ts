@@ -341,7 +341,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
     ]);
     const advice = 'Add "encryptionConfig" to the connection in etcdList.connections';
     const notices = client.events.flatMap(({ body }) => (body.kind === 'notice' ? body.text : []));
-    expect(notices).toEqual([`Pods are encrypted by aescbc (key1). ${advice} to read them.`]);
+    expect(notices).toEqual([`This object is encrypted by aescbc (key1). ${advice} to read them.`]);
     const selected = await list(client, { labelSelector: 'app=web' });
     expect(selected.failure?.sentence).toContain(
       `${etcd.root}/pods/a/1 cannot be read: encrypted by aescbc (key1). ${advice} to read it;`,

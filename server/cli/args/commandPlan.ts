@@ -7,6 +7,7 @@ import type { HistoryPlan } from './history';
 import type { LintPlan } from './lint';
 import type { MetricsPlan } from './metrics';
 import type { OverviewPlan } from './overview';
+import type { ResourcesPlan } from './resources';
 import type { RunPlan } from './run';
 import type { ServerUsagePlan, UsagePlan } from './usage';
 import type { GetPlan, TokenPlan, SourcePlan, CompletionPlan, McpPlan } from './plan';
@@ -18,6 +19,7 @@ export type Plan =
   | HistoryPlan
   | TokenPlan
   | SourcePlan
+  | ResourcesPlan
   | UsagePlan
   | ServerUsagePlan
   | DemoPlan

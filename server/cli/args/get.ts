@@ -109,6 +109,7 @@ export const LIST_FLAGS = {
   ),
   headers: toggle('--no-headers', 'Print the table without its header'),
   showLabels: toggle('--show-labels', 'Add a column with all labels'),
+  showStorage: toggle('--show-storage', 'Add columns with the stored version and encryption key'),
   showSecrets: SHOW_SECRETS,
   receipt: RECEIPT,
   labelColumns: LABEL_COLUMNS,
@@ -160,7 +161,10 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
   // With --context, a web token would reach the API server's logs as part of a URL.
   if (hasWebToken(given.continue ?? '')) throw usageError(`--continue: ${WEB_TOKEN_WARNING}`);
   const flags = readFlags(LIST_FLAGS, given);
-  const { namespace, showLabels, labelColumns } = flags;
+  const { namespace, showLabels, showStorage, labelColumns } = flags;
+  if (showStorage && flags.output !== 'table' && flags.output !== 'wide') {
+    throw usageError(`--show-storage needs a table: leave out -o ${flags.output}`);
+  }
   const isAll = flags.allNamespaces || namespace === undefined;
   const revision = parseRevision(given);
   return {
@@ -181,7 +185,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     output: flags.output,
     showSecrets: flags.showSecrets,
     showManagedFields: given.showManagedFields ?? true,
-    table: { hasHeaders: given.headers ?? true, showLabels, labelColumns },
+    table: { hasHeaders: given.headers ?? true, showLabels, showStorage, labelColumns },
     receipt: flags.receipt,
     gates: flagGates(flags.featureGates),
     serveFrom: parseServeFrom(flags.serveFrom, given),

@@ -150,7 +150,9 @@ export const probeHelp: HelpText = {
   etcd-list probe --endpoints 10.0.0.5:2379 --cacert ca.pem --cert client.pem --key client-key.pem`,
   notes: `
 Shows the version, role and alarms of each endpoint. To find out about RangeStream, it reads one key
-as a stream. The answer is supported, not supported, or unknown with the reason.`,
+as a stream. The answer is supported, not supported, or unknown with the reason.
+
+Name all members in --endpoints: it warns if they have different revisions at the same raft index.`,
 };
 
 export const doctorHelp: HelpText = {
@@ -166,10 +168,12 @@ repair the first one, and the exit code is 1.`,
 export const resourcesHelp: HelpText = {
   examples: `
   etcd-list resources --endpoints 10.0.0.5:2379
-  etcd-list resources --context prod`,
+  etcd-list resources --context prod
+  etcd-list resources secrets --storage --snapshot backup.db`,
   notes: `
 Finds resources with a few reads of single keys and counts each with one request. The only values
-that are read are definitions of custom resources.
+that are read are definitions of custom resources. --storage reads all values, and needs no
+encryption key.
 
 With --context, the counts come from the API server's metrics, which it updates about once a minute.
 If you may not read them, all served resources are shown without counts.`,

@@ -4,8 +4,8 @@ import { ExitCode, usageError } from '../exit';
 import { normalizeArgv } from './argv';
 import { auditCommand } from './audit';
 import { compareCommand } from './compare';
-import { CONNECTION_FLAGS, LIVE_CONNECTION_FLAGS } from './connection';
-import { contextFlags, sourcePlan, type SourceFlags } from './contextFlags';
+import { LIVE_CONNECTION_FLAGS } from './connection';
+import { sourcePlan, type SourceFlags } from './contextFlags';
 import { demoCommand } from './demo';
 import { explainCommand } from './explain';
 import {
@@ -26,6 +26,7 @@ import { metricsCommand } from './metrics';
 import { overviewCommand } from './overview';
 import { HelpShown, translateParserError } from './parserErrors';
 import { shells, type SourcePlan } from './plan';
+import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
@@ -115,12 +116,7 @@ export function buildProgram(options: ParseOptions, printed: string[], accept: A
     flags: LIVE_CONNECTION_FLAGS,
     plan: connecting('doctor'),
   });
-  add('resources', {
-    description: 'Count the objects of each resource',
-    help: help.resourcesHelp,
-    flags: { ...contextFlags(), ...CONNECTION_FLAGS },
-    plan: connecting('resources'),
-  });
+  add('resources', resourcesCommand);
   add('usage', usageCommand);
   add('history', historyCommand);
   add('lint', lintCommand);

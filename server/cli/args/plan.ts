@@ -28,6 +28,7 @@ export type ServeFrom =
 export interface TableOptions {
   readonly hasHeaders: boolean;
   readonly showLabels: boolean;
+  readonly showStorage?: boolean;
   readonly labelColumns: readonly string[];
 }
 
@@ -80,7 +81,7 @@ export type TokenPlan =
 
 /** Of the commands that have only connection flags. */
 export interface SourcePlan {
-  readonly command: 'probe' | 'doctor' | 'resources';
+  readonly command: 'probe' | 'doctor';
   readonly connection: ConnectionPlan;
 }
 

@@ -110,9 +110,12 @@ function definingSource(source: Source, { revision }: GetPlan): Source {
 /** Throws `CliError` if the plan needs something that the source cannot do. */
 function checkSourceSupports(
   { cannot, etcd }: Source,
-  { request, serveFrom, explain, watch }: GetPlan,
+  { request, serveFrom, table, explain, watch }: GetPlan,
 ): void {
   if (isPrefix(request) && cannot.keys !== undefined) throw usageError(cannot.keys);
+  if (table.showStorage && cannot.keys !== undefined) {
+    throw usageError('--show-storage needs etcd or a snapshot, not a context');
+  }
   const needs: readonly (readonly [string, boolean, Ability])[] = [
     ['--stream', request.stream !== 'auto', 'chooseStream'],
     ['--skip-unreadable', request.skipUnreadable, 'skipUnreadable'],

@@ -2,6 +2,7 @@
 import { cellText } from '../../common/text/escape';
 import { bytesText } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
+import { findDivergence } from '../../etcd/divergence';
 import type { EtcdReader, MemberStatus } from '../../etcd/interfaces';
 import { probeRangeStream, type RangeStreamProbe } from '../../etcd/probe';
 import { rootBytes } from '../../kube/resources/resources';
@@ -28,10 +29,12 @@ async function memberLines(etcd: EtcdReader, context: Context): Promise<string[]
   const rows = [['ENDPOINT', 'VERSION', 'REVISION', 'DB SIZE', 'MEMBER', 'ROLE']];
   const problems: string[] = [];
   const failures: unknown[] = [];
+  const members: string[] = [];
   for (const endpoint of etcd.endpoints) {
     try {
       const status = await etcd.status(endpoint, { signal: context.signal });
       rows.push([endpoint, ...memberCells(status)]);
+      if (!status.isKine) members.push(endpoint);
       problems.push(...status.errors.map((text) => `${endpoint} reports: ${cellText(text)}`));
     } catch (error) {
       if (context.signal.aborted) throw error;
@@ -41,7 +44,14 @@ async function memberLines(etcd: EtcdReader, context: Context): Promise<string[]
     }
   }
   if (failures.length === etcd.endpoints.length) throw failures[0];
+  const diverged = await findDivergence(etcd, members, context.signal);
+  if (diverged.length > 0) warn(context, divergenceText(diverged));
   return [...alignTable(rows, { isRight: isRightAligned }), ...problems];
+}
+
+function divergenceText(members: readonly MemberStatus[]): string {
+  const revisions = members.map(({ endpoint, revision }) => `${revision} on ${endpoint}`);
+  return `the members hold different data: at the same applied raft index ${members[0]?.raft?.applied}, the revision is ${revisions.join(', ')}. Save a snapshot of each member before you repair any.`;
 }
 
 function memberCells(status: MemberStatus): string[] {

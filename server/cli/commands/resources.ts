@@ -7,14 +7,16 @@ import { alignTable } from '../../common/text/table';
 import { keyText } from '../../kube/print/keyText';
 import type { CountedResource } from '../../sources/source';
 import { MAX_PREFIXES } from '../../lists/targets/discover';
-import type { SourcePlan } from '../args/plan';
+import type { ResourcesPlan } from '../args/resources';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot } from '../notices';
 import { withSession } from '../session';
+import { printStorage } from './storage';
 
-export function runResources(plan: SourcePlan, context: Context): Promise<void> {
+export function runResources(plan: ResourcesPlan, context: Context): Promise<void> {
   const { notes, rows, signal } = context;
   return withSession(plan, context, async ({ source }) => {
+    if (plan.storage) return printStorage(source, plan, context);
     const onProgress = (count: number): void =>
       notes.status(`looking for prefixes, ${count} found …`);
     const resources = await source.resources(signal, { withDetails: true, onProgress });

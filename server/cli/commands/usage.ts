@@ -1,13 +1,12 @@
 /** `usage`: what takes the space in an etcd. */
 import { cellText } from '../../common/text/escape';
 import { bytesText, thousands } from '../../common/text/numbers';
-import type { EtcdReader } from '../../etcd/interfaces';
 import type { EtcdUsage } from '../../protocol/etcdUsage';
 import { etcdReport, outsideText, readCostText } from '../../reports/usage/etcdReport';
 import type { Source } from '../../sources/source';
 import type { UsagePlan } from '../args/usage';
+import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';
-import { usageError } from '../exit';
 import { noteEmptyRoot } from '../notices';
 import { requireEtcd, withSource } from '../session';
 import { usageCsv, usageJson } from '../usage/etcdFormats';
@@ -15,11 +14,8 @@ import { printUsage } from '../usage/printUsage';
 
 export function runUsage(plan: UsagePlan, context: Context): Promise<void> {
   return withSource(plan.connection, context, async (source) => {
-    const { isExact } = plan;
-    if (isExact && !plan.skipsQuestion && !(await agrees(requireEtcd(source).reader, context))) {
-      context.notes.line('nothing was read');
-      return;
-    }
+    const asks = plan.isExact && !plan.skipsQuestion;
+    if (asks && !(await confirmFullRead('--exact', requireEtcd(source).reader, context))) return;
     await measure(source, plan, context);
   });
 }
@@ -49,15 +45,4 @@ function noteLeftOut(usage: EtcdUsage, context: Context): void {
   for (const { alarm } of usage.alarms) warn(context, `etcd has the alarm ${alarm}`);
   const outside = outsideText(usage);
   if (outside !== '') note(context, `CSV leaves out ${outside}; -o json has them`);
-}
-
-async function agrees(etcd: EtcdReader, { signal, confirm }: Context): Promise<boolean> {
-  const status = await etcd.status(etcd.currentEndpoint, { signal });
-  const size = bytesText(Number(status.dbSizeInUseBytes || status.dbSizeBytes));
-  if (confirm === undefined) {
-    throw usageError(
-      `--exact asks before it reads up to ${size}, and there is no terminal: use --yes`,
-    );
-  }
-  return confirm(`Read all values? The database has ${size} in use. [y/N] `);
 }

@@ -6,6 +6,7 @@ import { printAge } from '../../common/text/time';
 import { keyText } from '../../kube/print/keyText';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
+import { storageCells } from '../../lists/targets/storedForm';
 import type { TableOptions } from '../args/plan';
 import { foreignEncoding } from './encoding';
 import type { PrintedItem } from './rows';
@@ -35,6 +36,7 @@ export function columnsFor(choice: ColumnFlags, clock: Clock): TerminalColumn[] 
     { header: 'REVISION', right: true, cell: (item) => item.modRevision.toString() },
     { header: 'SIZE', right: true, cell: (item) => digits(item.size) },
   ];
+  if (choice.table?.showStorage) shared.push(...STORAGE_COLUMNS);
   if (choice.kind === 'values') {
     return [
       { header: 'KEY', cell: (item) => keyText(item.key) },
@@ -89,6 +91,11 @@ function resourceColumns(
     cell: (item) => cellText(readCells(item)[i] ?? ''),
   }));
 }
+
+const STORAGE_COLUMNS: readonly TerminalColumn[] = [
+  { header: 'STORED AS', cell: ({ object }) => cellText(storageCells(object)[0]) },
+  { header: 'ENCRYPTION', cell: ({ object }) => cellText(storageCells(object)[1]) },
+];
 
 const kindColumn: TerminalColumn = { header: 'KIND', cell: ({ object }) => kindText(object) };
 

@@ -32,10 +32,14 @@ export function conversionOf({ apiVersion, kind }: ItemType, group = ''): Conver
   if (type === 'v1 Event' && group === 'events.k8s.io') return toServedEvent;
   if (type === 'apps/v1 StatefulSet') return withClaimTypes;
   if (type === 'apiextensions.k8s.io/v1beta1 CustomResourceDefinition') return toServedDefinition;
-  const version = RENAMED.get(type);
-  if (version === undefined) return undefined;
-  const served = `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}`;
-  return (stored) => ({ ...stored, apiVersion: served });
+  const served = renamedVersion({ apiVersion, kind });
+  return served === undefined ? undefined : (stored) => ({ ...stored, apiVersion: served });
+}
+
+/** The `apiVersion` that we print in place of the stored one, if only its name differs. */
+export function renamedVersion({ apiVersion, kind }: ItemType): string | undefined {
+  const version = RENAMED.get(`${apiVersion} ${kind}`);
+  return version && `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}`;
 }
 
 /** The API server names the type of volume claim templates, which are stored without. */

@@ -1,7 +1,9 @@
 /** Notes about listed objects that are encrypted, named unlike their etcd key, or in another version. */
 import { utf8Lossy } from '../../common/bytes';
 import { namesOf } from '../../kube/decode/object';
+import type { StoredObject } from '../../kube/decode/storedObject';
 import { EncryptedObject } from '../../kube/encryption/encryptedObject';
+import { renamedVersion } from '../../kube/print/servedVersion';
 import type { ListItem } from '../../store/interfaces';
 import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
 
@@ -11,11 +13,13 @@ import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target
  */
 const MAX_NOTES = 5;
 
-export interface EncryptedNote {
-  readonly kind: 'encrypted';
-  readonly resource: string;
-  readonly error: EncryptedObject['error'];
-}
+type StoredState =
+  | { readonly kind: 'encrypted'; readonly error: EncryptedObject['error'] }
+  | { readonly kind: 'notEncrypted' }
+  | { readonly kind: 'storedAs'; readonly stored: string; readonly shown: string };
+
+/** `count` of the `total` listed objects are in this state. */
+export type StorageNote = StoredState & { readonly count: number; readonly total: number };
 
 export type MisplacedNote =
   /** `name` includes the namespace, if there is one. */
@@ -51,23 +55,46 @@ export class UnconvertedNotes {
   }
 }
 
-export class EncryptedNotes {
-  private readonly seen = new Set<string>();
+/** Counts the objects that stay encrypted, and those stored in another version than the list's. */
+export class StorageNotes {
+  private total = 0;
+  private plain = 0;
+  /** By the reason why it stays encrypted, or else by its stored version. */
+  private readonly groups = new Map<string, { state: StoredState | undefined; count: number }>();
 
-  /** `resource` is a name such as `secrets`. */
-  constructor(private readonly resource: string) {}
+  constructor(private readonly target: ListTarget) {}
 
-  /** One note for each new provider and key. */
-  notesFor(items: readonly ListItem<StoredValue>[]): EncryptedNote[] {
-    const notes: EncryptedNote[] = [];
-    for (const { object } of items) {
-      if (!(object.object instanceof EncryptedObject)) continue;
-      const { error } = object.object;
-      if (this.seen.has(error.sentence) || this.seen.size >= MAX_NOTES) continue;
-      this.seen.add(error.sentence);
-      notes.push({ kind: 'encrypted', resource: this.resource, error });
+  add(items: readonly ListItem<StoredValue>[]): void {
+    if (this.target.kind !== 'objects') return;
+    this.total += items.length;
+    for (const item of items) {
+      const { object, decryptedWith } = item.object;
+      if (object === undefined) continue;
+      const isClosed = object instanceof EncryptedObject;
+      if (!isClosed && decryptedWith === undefined) this.plain++;
+      const id = isClosed ? object.error.sentence : (object.storedVersion ?? object.apiVersion);
+      const group = this.groups.get(id);
+      if (group === undefined) this.groups.set(id, { state: this.describe(object), count: 1 });
+      else group.count++;
     }
+  }
+
+  notes(): StorageNote[] {
+    const { total, plain } = this;
+    const notes: StorageNote[] = [...this.groups.values()]
+      .flatMap(({ state, count }) => (state ? [{ ...state, count, total }] : []))
+      .slice(0, MAX_NOTES);
+    if (plain > 0 && plain < total) notes.push({ kind: 'notEncrypted', count: plain, total });
     return notes;
+  }
+
+  private describe(object: StoredObject): StoredState | undefined {
+    if (object instanceof EncryptedObject) return { kind: 'encrypted', error: object.error };
+    const { objectKind, groupResource, version } = this.target;
+    const stored = object.storedVersion ?? object.apiVersion;
+    const isCustom = objectKind !== undefined && version !== '';
+    const shown = isCustom ? `${groupResource.group}/${version}` : renamedVersion(object);
+    return shown && shown !== stored ? { kind: 'storedAs', stored, shown } : undefined;
   }
 }
 

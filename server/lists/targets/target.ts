@@ -221,7 +221,7 @@ export function customTarget(
 }
 
 /** Throws `DecodeError` with the API server's text for a version that it cannot convert. */
-function requireVersion({ apiVersion }: StoredObject, stored: ReadonlySet<string>): void {
+export function requireVersion({ apiVersion }: StoredObject, stored: ReadonlySet<string>): void {
   if (stored.size === 0 || stored.has(apiVersion)) return;
   throw new DecodeError(`request to convert CR from an invalid group/version: ${apiVersion}`);
 }

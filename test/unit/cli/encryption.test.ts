@@ -88,7 +88,7 @@ describe('without the encryption config', () => {
     const { code, said, printed } = await run('get', 'secrets', '--chunk-size=1');
     expect([code, printed]).toEqual([0, expect.stringMatching(/^web +a .*\nweb +b /m)]);
     const note =
-      'Secrets are encrypted by aescbc (key1). Add --encryption-config FILE to read them.';
+      '2 of 2 listed objects are encrypted by aescbc (key1). Add --encryption-config FILE to read them.';
     expect(said.split(note)).toHaveLength(2);
   });
 
@@ -152,7 +152,7 @@ describe('without the encryption config', () => {
   it('names the KMS plugin', async () => {
     const { said } = await run('get', 'configmaps');
     expect(said).toContain(
-      'Configmaps are encrypted by the KMS plugin vault, which only the API server can use.',
+      'This object is encrypted by the KMS plugin vault, which only the API server can use.',
     );
   });
 });
@@ -219,5 +219,76 @@ describe('with the encryption config', () => {
     ]);
     expect(said).not.toContain('c2hvcnQ=');
     expect(etcd.calls).toHaveLength(before);
+  });
+});
+
+describe('objects that are stored in several ways', () => {
+  beforeAll(() => {
+    const put = (path: string, value: Uint8Array) => etcd.store.put(utf8(`/mixed/${path}`), value);
+    const plain = (value: object): Uint8Array => utf8(JSON.stringify(value));
+    const object = (apiVersion: string, kind: string, name: string): object => ({
+      apiVersion,
+      kind,
+      metadata: { name, namespace: 'web' },
+    });
+    put('secrets/web/a', encrypted(object('v1', 'Secret', 'a')));
+    put('secrets/web/b', plain(object('v1', 'Secret', 'b')));
+    put('events/web/lost', utf8('k8s:enc:aescbc:v1:\u001b[2J:xxxx'));
+    put('apiextensions.k8s.io/customresourcedefinitions/lamps.example.com', plain(definition));
+    put('example.com/lamps/web/old', plain(object('example.com/v0', 'Lamp', 'old')));
+    put('resourceclaims/web/c', plain(object('resource.k8s.io/v1beta2', 'ResourceClaim', 'c')));
+    for (let i = 0; i < 7; i++) put(`pods/web/${i}`, utf8('damaged'));
+  });
+  const onMixed = (command: string) => run(...command.split(' '), '--root=/mixed');
+
+  it('counts encrypted and plain objects across pages', async () => {
+    const { said } = await onMixed('get secrets --chunk-size=1');
+    expect(said).toContain('1 of 2 listed objects is encrypted by aescbc (key1).');
+    expect(said).toContain('1 of 2 listed objects is not encrypted.');
+  });
+
+  it('names the stored version of a built-in object that it prints in another', async () => {
+    const { said } = await onMixed('get resourceclaims.resource.k8s.io -o yaml');
+    expect(said).toContain('stored as resource.k8s.io/v1beta2, not as resource.k8s.io/v1.');
+  });
+
+  it.each([
+    'secrets',
+    'secrets -l !app',
+    'secrets --serve-from=watch-cache --resource-version=0',
+    '/mixed/secrets/',
+  ])('shows the key of each object in get %s', async (words) => {
+    const command = `get ${words} --show-storage --encryption-config=right`;
+    expect((await onMixed(command)).printed).toMatch(/ v1 +aescbc \(key1\)\n.* v1 +none\n$/);
+  });
+
+  it('names damaged objects, missing keys and versions that the definition lacks', async () => {
+    const { printed } = await onMixed('resources --storage -y --encryption-config=right');
+    expect(printed).toContain('pods: 7 objects are unreadable\n  /mixed/pods/web/0: ');
+    expect(printed).toContain('and 2 more');
+    expect(printed).toContain('lost: encrypted by aescbc (\\x1b[2J), and the encryption config');
+    expect(printed).toContain('old: request to convert CR from an invalid group/version');
+    expect(printed).not.toContain('\u001b');
+  });
+
+  it('counts one resource as JSON, without the keys', async () => {
+    const { printed } = await onMixed('resources secret --storage -y -o json');
+    const stored = [
+      { apiVersion: null, encryption: { provider: 'aescbc', keyName: 'key1' }, objects: 1 },
+      { apiVersion: 'v1', encryption: null, objects: 1 },
+    ];
+    expect(JSON.parse(printed)).toMatchObject({
+      resources: [{ resource: 'secrets', stored, unreadable: { count: 0, items: [] } }],
+    });
+  });
+
+  it.each([
+    ['resources --storage', 'use --yes'],
+    ['resources secrets', 'need --storage'],
+    ['resources /mixed/ --storage', 'not a prefix'],
+    ['get secrets --show-storage -o json', 'needs a table'],
+  ])('refuses %s', async (command, text) => {
+    const { code, said } = await onMixed(command);
+    expect([code, said]).toEqual([2, expect.stringContaining(text)]);
   });
 });

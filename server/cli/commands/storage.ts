@@ -1,0 +1,72 @@
+/** `resources --storage`: the versions and encryption keys that objects are stored with. */
+import { utf8 } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import { indentedJson } from '../../kube/print/json';
+import { keyText } from '../../kube/print/keyText';
+import { rootBytes } from '../../kube/resources/resources';
+import { discoverPrefixes, MAX_PREFIXES } from '../../lists/targets/discover';
+import { countStorage, type NamedKeys, type ResourceStorage } from '../../sources/countStorage';
+import type { Source } from '../../sources/source';
+import { CountingReader, PinnedReader } from '../../sources/usage/readers';
+import type { ResourcesPlan } from '../args/resources';
+import { confirmFullRead } from '../confirmFullRead';
+import { note, warn, type Context } from '../context';
+import { noteEmptyRoot, noticePrinter } from '../notices';
+import { storageText } from '../output/storageText';
+import { requireEtcd } from '../session';
+
+export async function printStorage(
+  source: Source,
+  { resource, output, skipsQuestion }: ResourcesPlan,
+  context: Context,
+): Promise<void> {
+  const { notes, rows, signal } = context;
+  const { reader, root, encryption } = requireEtcd(source);
+  if (!skipsQuestion && !(await confirmFullRead('--storage', reader, context))) return;
+  const counting = new CountingReader(reader);
+  const [etcd, { cost }] = [new PinnedReader(counting), counting];
+  const lookup = { signal, notice: noticePrinter(context) };
+  const target = resource && (await source.findTarget({ resource, namespace: '' }, lookup));
+  const prefixes = target
+    ? [{ prefix: utf8(target.path.slice(1)), isKey: false, namespaced: target.namespaced }]
+    : await discoverPrefixes(etcd, rootBytes(root), signal);
+  const onPage = (name: string): void =>
+    notes.status(`${bytesText(cost.bytes)} read; counting ${cellText(name)} …`);
+  const resources: ResourceStorage[] = [];
+  const skipped: string[] = [];
+  for (const prefix of prefixes) {
+    const storage = await countStorage({ etcd, root, encryption, signal }, prefix, onPage);
+    if (storage === undefined) skipped.push(keyText(prefix.prefix));
+    else if (storage.stored.length > 0) resources.push(storage);
+  }
+  notes.clearStatus();
+  const report = { resources: resources.map(resourceJson), skipped, cost };
+  if (output === 'json') await rows.write(`${indentedJson(report)}\n`);
+  else if (resources.length > 0) await rows.write(storageText(resources, rows.isTTY));
+  else notes.line('no objects found');
+  if (resources.length === 0) await noteEmptyRoot(source, context);
+  if (prefixes.length >= MAX_PREFIXES) {
+    warn(context, `more than ${thousands(MAX_PREFIXES)} prefixes: the rest is not shown`);
+  }
+  if (skipped.length > 0)
+    note(context, `skipped, since they are not resources: ${skipped.join(', ')}`);
+  note(context, `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}`);
+  note(context, 'older revisions and backups may need keys and versions that are not listed here');
+}
+
+function resourceJson({ resource, storageVersion, stored, ...keys }: ResourceStorage): JsonObject {
+  const keysJson = ({ count, items }: NamedKeys): JsonObject => ({ count, items });
+  return {
+    resource,
+    storageVersion: storageVersion ?? null,
+    stored: stored.map(({ apiVersion = null, encryption, objects }) => ({
+      apiVersion,
+      encryption: encryption ? { ...encryption } : null,
+      objects,
+    })),
+    notInStorageVersion: keysJson(keys.notInStorageVersion),
+    unreadable: keysJson(keys.unreadable),
+  };
+}

@@ -1,0 +1,106 @@
+/** Counts the objects of a resource by stored version and encryption key. Reads every value. */
+import { utf8Lossy } from '../common/bytes';
+import { qualifiedName } from '../common/groupResource';
+import type { KeyValue } from '../etcd/interfaces';
+import { encryptionKeyOf } from '../kube/decode/encoding';
+import { DecodeError, TransformError } from '../kube/decode/errors';
+import { decodeObject } from '../kube/decode/object';
+import { readByKey } from '../kube/encryption/encryption';
+import { metadataFields } from '../kube/fields/selectableFields';
+import { keyText } from '../kube/print/keyText';
+import {
+  itemTypeOf,
+  resourceOfOwner,
+  resourceOfPrefix,
+  rootBytes,
+} from '../kube/resources/resources';
+import { readDefinition, type StorageRead } from '../lists/targets/definitions';
+import { rangeOfPrefix, type StoredPrefix } from '../lists/targets/discover';
+import type { StoredForm } from '../lists/targets/storedForm';
+import { requireVersion } from '../lists/targets/target';
+import { readValuePages } from '../store/readPages';
+
+export const MAX_NAMED_KEYS = 1000;
+const MAX_PAGE = 5000;
+
+/** Counts all keys, and names the first ones. */
+export class NamedKeys {
+  count = 0;
+  readonly items: { readonly key: string; readonly reason: string }[] = [];
+
+  add({ key }: KeyValue, reason: string): void {
+    if (this.count++ < MAX_NAMED_KEYS) this.items.push({ key: keyText(key), reason });
+  }
+}
+
+export interface ResourceStorage {
+  readonly resource: string;
+  readonly isCustom: boolean;
+  /** Undefined without a readable definition. */
+  readonly storageVersion: string | undefined;
+  readonly stored: readonly (StoredForm & { readonly objects: number })[];
+  readonly notInStorageVersion: NamedKeys;
+  readonly unreadable: NamedKeys;
+}
+
+/** Undefined if the prefix belongs to no resource. */
+export async function countStorage(
+  from: StorageRead,
+  prefix: StoredPrefix,
+  onPage: (resource: string) => void,
+): Promise<ResourceStorage | undefined> {
+  const { root, encryption } = from;
+  const owner = resourceOfOwner(resourceOfPrefix(utf8Lossy(prefix.prefix)));
+  if (owner === undefined || prefix.isKey) return undefined;
+  const [resource, isCustom] = [qualifiedName(owner), owner.custom];
+  const versions = isCustom ? await definedVersions(from, resource) : [];
+  const storageVersion = versions.find(({ storage }) => storage)?.apiVersion;
+  const defined = new Set(versions.map(({ apiVersion }) => apiVersion));
+  const [fields, itemType] = [metadataFields(true), isCustom ? undefined : itemTypeOf(owner)];
+  const [notInStorageVersion, unreadable] = [new NamedKeys(), new NamedKeys()];
+
+  const checkVersion = (kv: KeyValue): string | undefined => {
+    let apiVersion: string | undefined;
+    try {
+      const plain = readByKey({ root, encryption }, kv.value, kv.key);
+      const object = decodeObject(plain, fields, itemType);
+      apiVersion = object.apiVersion;
+      if (storageVersion !== undefined && apiVersion !== storageVersion) {
+        notInStorageVersion.add(kv, `stored as ${apiVersion}`);
+      }
+      requireVersion(object, defined);
+    } catch (error) {
+      if (error instanceof DecodeError) unreadable.add(kv, error.message);
+      else if (!(error instanceof TransformError)) throw error;
+      // In these two cases, nothing suggests that the API server lacks the key too.
+      else if (!['noConfig', 'kms'].includes(error.reason)) unreadable.add(kv, error.sentence);
+    }
+    return apiVersion;
+  };
+
+  const counts = new Map<string, ResourceStorage['stored'][number]>();
+  const { key: start, rangeEnd: end } = rangeOfPrefix(rootBytes(root), prefix);
+  for await (const { kvs } of readValuePages({ ...from, start, end }, MAX_PAGE)) {
+    for (const kv of kvs) {
+      const form = { apiVersion: checkVersion(kv), encryption: encryptionKeyOf(kv.value) };
+      const id = JSON.stringify(form);
+      counts.set(id, { ...form, objects: (counts.get(id)?.objects ?? 0) + 1 });
+    }
+    onPage(resource);
+  }
+  const stored = [...counts.values()].sort((a, b) => b.objects - a.objects);
+  return { resource, isCustom, storageVersion, stored, notInStorageVersion, unreadable };
+}
+
+async function definedVersions(
+  from: StorageRead,
+  resource: string,
+): Promise<{ apiVersion: string; storage: boolean }[]> {
+  try {
+    const { group = '', versions = [] } = (await readDefinition(from, resource)) ?? {};
+    return versions.map(({ name, storage }) => ({ apiVersion: `${group}/${name}`, storage }));
+  } catch (error) {
+    if (error instanceof DecodeError) return [];
+    throw error;
+  }
+}
