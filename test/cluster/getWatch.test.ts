@@ -14,6 +14,8 @@ const PATH = '/api/v1/namespaces/default/configmaps';
 const asPrinted = (text: string): string => text;
 /** kubectl indents JSON by four spaces, and we by two. */
 const unindented = (text: string): string => text.replace(/^ +/gm, '');
+/** Our YAML quotes the key "." of managedFields, as in a list. */
+const withBareDots = (text: string): string => text.replaceAll('".":', '.:');
 /** The columns after NAME differ on purpose. */
 const eventAndName = (text: string): string => text.replace(/^(\S+ +\S+).*/gm, '$1');
 
@@ -23,9 +25,9 @@ const FORMS = [
   ['-l app=web -w -o name --output-watch-events', asPrinted],
   ['-l app=web -w -o json', unindented],
   ['-l app=web -w -o json --output-watch-events', asPrinted],
-  ['-l app=web -w -o yaml', asPrinted],
-  ['-l app=web -w -o yaml --output-watch-events', asPrinted],
-  ['first -w -o yaml', asPrinted],
+  ['-l app=web -w -o yaml', withBareDots],
+  ['-l app=web -w -o yaml --output-watch-events', withBareDots],
+  ['first -w -o yaml', withBareDots],
 ] as const;
 
 /** Resolves when kubectl watches. Returns its output so far. */
