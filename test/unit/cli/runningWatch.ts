@@ -17,7 +17,9 @@ export async function runningWatch(args: readonly string[], env: Environment = {
     kept.stop.abort(new StoppedError('interrupt'));
     return ended;
   };
-  onTestFinished(async () => void (await interrupt()));
+  onTestFinished(async () => {
+    await interrupt();
+  });
   const stderr = (): string => kept.notes.join('\n');
   await expect.poll(stderr, PATIENT).toMatch(/"type":"(total|apiServer)"|error:/);
   expect(stderr()).not.toContain('error:');
