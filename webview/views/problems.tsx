@@ -16,10 +16,13 @@ const names: Readonly<Partial<Record<QueryField, string>>> = {
 
 /** A list that returned rows knows better than the labels that were read before it. */
 export function problemsOf(
-  { check, unmatched, run, query }: PanelState,
+  { check, unmatched, run, watch, query }: PanelState,
   fields: readonly QueryField[],
 ): readonly QueryProblem[] {
-  const hasRows = run !== null && run.rowCount > 0 && sameSelection(run.query, query);
+  const hasRows =
+    run !== null &&
+    (run.rowCount > 0 || Boolean(watch.rows?.length)) &&
+    sameSelection(run.query, query);
   const all = [...(check?.problems ?? []), ...(hasRows ? [] : unmatched)];
   return all.filter(({ field }) => fields.includes(field));
 }
