@@ -44,6 +44,7 @@ import { RestartPolicy } from './lsp/restartPolicy';
 import { TraceChannel } from './lsp/traceChannel';
 import { Metrics } from './metrics/metrics';
 import { ClusterProblems } from './objects/clusterProblems';
+import { HistoryView } from './objects/historyView';
 import { ObjectDocuments } from './objects/objectDocuments';
 import { OverviewSession } from './overview/overviewSession';
 import { ListPanel } from './panel/listPanel';
@@ -91,6 +92,7 @@ export function activate(context: ExtensionContext): void {
   });
   const extension = context.extensionUri;
   const objects = new ObjectDocuments(lsp);
+  const historyView = new HistoryView(lsp, status, objects);
   const access = editorAccess(status);
   const comparison = new WaysComparison(extension, { lsp, access });
   const recent = new RecentTree(context.workspaceState);
@@ -101,7 +103,7 @@ export function activate(context: ExtensionContext): void {
     connections,
     memory: recent.memory,
     everywhere: context.globalState,
-    workbench: createWorkbench(log, objects, comparison, largeReads),
+    workbench: createWorkbench(log, objects, historyView, comparison, largeReads),
     log: (text) => log.warn(text),
   });
   const inform = (text: string): void => log.info(text);
@@ -119,7 +121,7 @@ export function activate(context: ExtensionContext): void {
     'diagnosis',
     (name, tab) => new DoctorSession(name, connections, tab),
   );
-  const explorer = new Explorer({ lsp, status, connections, panel, recent });
+  const explorer = new Explorer({ lsp, status, connections, panel, recent, historyView });
   const audits = new AuditPages({ extension, lsp, connections, panel, access });
   const clusterProblems = new ClusterProblems(lsp, status);
   const parts = {
@@ -128,6 +130,7 @@ export function activate(context: ExtensionContext): void {
     metrics,
     audits,
     objects,
+    historyView,
     explorer,
     usage,
     overviews,

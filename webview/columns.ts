@@ -49,9 +49,15 @@ const after: readonly GridColumn[] = [
   { id: 'version', title: 'REVISION', copy: ({ version }) => version },
 ];
 
+/** Shown only if the user chooses them. */
+const storageColumns: readonly GridColumn[] = [
+  { id: 'stored-as', title: 'STORED AS', copy: ({ storage }) => storage?.[0] ?? '' },
+  { id: 'encryption', title: 'ENCRYPTION', copy: ({ storage }) => storage?.[1] ?? '' },
+];
+
 /**
  * All that can be shown of a list's rows, in order.
- * @param isJson Sizes are those of the objects' JSON, not of the stored values.
+ * @param isJson An API server sent the objects as JSON, so their stored size and form are unknown.
  */
 export function allColumns(list: ListColumns | null, isJson = false): readonly GridColumn[] {
   const headers = list?.headers ?? [];
@@ -64,7 +70,7 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   const rest = after.map((column) =>
     isJson && column.id === 'size' ? { ...column, title: 'JSON SIZE' } : column,
   );
-  return [...before, ...own, ...rest];
+  return [...before, ...own, ...rest, ...(isJson ? [] : storageColumns)];
 }
 
 const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = '' }) => value };
@@ -98,7 +104,8 @@ export function wantedColumns(
 ): readonly string[] {
   const saying = ({ copy }: GridColumn): boolean =>
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
-  const all = columns.filter(saying).map(({ id }) => id);
+  const usual = columns.filter((column) => !storageColumns.includes(column));
+  const all = usual.filter(saying).map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
   const first = ['age', '=NODE', 'size'].filter((id) => ids.includes(id));
   return [...new Set([...essentialColumns(columns, ids), ...first, ...ids])];

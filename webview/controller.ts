@@ -413,6 +413,12 @@ export class Controller {
     this.send('openObject', params);
   }
 
+  showHistory({ key }: WatchedRow): void {
+    const { run } = this.store.state;
+    if (!run || reportOtherConnection(this.store)) return;
+    this.send('showHistory', { resource: run.query.resource, key });
+  }
+
   /** The host opens the comparison's page, which asks before it reads. */
   compare(): void {
     if (!this.requireIntended() || !this.requireConnection()) return;

@@ -6,3 +6,6 @@ export const isManifestContext = 'etcdList.isManifest';
 
 /** Set while the active editor shows an object whose values can be revealed. */
 export const isMaskedContext = 'etcdList.isMasked';
+
+/** Set once a history was read. Until then its view is hidden. */
+export const hasHistoryContext = 'etcdList.hasHistory';

@@ -20,7 +20,7 @@ import { tokenText } from './tokenArgument';
 
 export function commandHandlers(services: Services): CommandHandlers {
   const { context, log, lsp, settings, secrets, connections, status, panel, queries } = services;
-  const { metrics, audits, objects, explorer, history } = services;
+  const { metrics, audits, objects, explorer, history, historyView } = services;
   const { commands } = names;
   return {
     [commands.listResources]: () => panel.show(),
@@ -51,6 +51,8 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.openStoredObject]: (argument) => objects.openNamed(argument),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
+    [commands.showHistory]: (argument) => historyView.show(objects.historySubject(argument)),
+    [commands.openChange]: (row) => historyView.open(row),
     [commands.copySelector]: async (text) => {
       if (typeof text === 'string') await copyToClipboard(text, 'the selector');
     },

@@ -9,6 +9,7 @@ import type { Explorer } from '../explorer/explorer';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';
 import type { ClusterProblems } from '../objects/clusterProblems';
+import type { HistoryView } from '../objects/historyView';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import type { History } from '../panel/history';
 import type { ListPanel } from '../panel/listPanel';
@@ -32,7 +33,11 @@ export interface Services {
   readonly queries: Queries;
   readonly metrics: Metrics;
   readonly audits: AuditPages;
-  readonly objects: Pick<ObjectDocuments, 'reveal' | 'toggleManagedFields' | 'openNamed'>;
+  readonly objects: Pick<
+    ObjectDocuments,
+    'reveal' | 'toggleManagedFields' | 'openNamed' | 'historySubject'
+  >;
+  readonly historyView: Pick<HistoryView, 'show' | 'open'>;
   readonly clusterProblems: Pick<ClusterProblems, 'check'>;
   readonly explorer: Pick<Explorer, 'handlers' | 'list' | 'expandWhenOpen'>;
   readonly usage: UsagePanels;

@@ -10,6 +10,7 @@ import type { Connections } from '../connections/connections';
 import { DEMO, recordedSource } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
+import type { HistoryView } from '../objects/historyView';
 import type { ListPanel } from '../panel/listPanel';
 import { canRun, type EditorAccess } from '../queries/access';
 import { copyText } from '../queries/copies';
@@ -26,6 +27,7 @@ export interface ExplorerSetup {
   readonly connections: Connections;
   readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
   readonly recent: RecentTree;
+  readonly historyView: Pick<HistoryView, 'show'>;
 }
 
 /** The list that shows the point: few Pods match, and many are read. */
@@ -86,6 +88,10 @@ export class Explorer {
         const request = { query: listOfNode(row(node)), continueOf: null, follow: true };
         const text = await copyText(this.setup.lsp, request.query, request, 'kubectl', env.shell);
         await copyToClipboard(text, 'kubectl');
+      },
+      [commands.showDeleted]: (node: unknown) => {
+        const { resource, namespace } = storedNode(node);
+        return this.setup.historyView.show({ resource, namespace });
       },
       [commands.copyKeyPrefix]: (node: unknown) =>
         copyToClipboard(storedNode(node).prefix, 'the key prefix'),

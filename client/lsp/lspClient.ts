@@ -47,6 +47,7 @@ const LONG_READS: readonly LspRequest[] = [
   'etcdList/list',
   'etcdList/watch',
   'etcdList/usage',
+  'etcdList/history',
   'etcdList/checkCluster',
   'etcdList/overview',
   'etcdList/compareWays',

@@ -11,6 +11,9 @@ import {
   workspace,
 } from 'vscode';
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
+import type { TextDocumentShowOptions } from 'vscode';
+import type { Change } from '../../server/protocol/history';
+import type { HistorySubject } from '../../server/protocol/historyParams';
 import type { OpenedObject, OpenObjectParams } from '../../server/protocol/model';
 import { commands } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
@@ -49,6 +52,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private readonly lensesChanged = new EventEmitter<void>();
   readonly onDidChangeCodeLenses = this.lensesChanged.event;
   private readonly shown = new Map<string, Shown>();
+  /** By URI, for the documents that offer a history. */
+  private readonly subjects = new Map<string, HistorySubject>();
   private readonly subscriptions;
 
   constructor(private readonly lsp: LspCaller) {
@@ -57,7 +62,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       this.lensesChanged,
       workspace.registerTextDocumentContentProvider(objectScheme, this),
       languages.registerCodeLensProvider({ scheme: objectScheme }, this),
-      workspace.onDidCloseTextDocument(({ uri }) => this.shown.delete(uri.toString())),
+      workspace.onDidCloseTextDocument(({ uri }) => {
+        this.shown.delete(uri.toString());
+        this.subjects.delete(uri.toString());
+      }),
       window.onDidChangeActiveTextEditor(() => this.noteMasked()),
     ];
   }
@@ -69,7 +77,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   provideTextDocumentContent(uri: Uri): string | Promise<string> {
     const address = addressIn(uri.query);
-    if (address !== undefined) return this.namedText(address);
+    if (address !== undefined) return this.namedText(uri, address);
     const shown = this.shown.get(uri.toString());
     if (shown !== undefined) {
       const { object, params, isWhole } = shown;
@@ -79,9 +87,12 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     return '# This object was read in an earlier session. Open it again from the list.\n';
   }
 
-  private namedText(address: ObjectAddress): Promise<string> {
+  private namedText(uri: Uri, address: ObjectAddress): Promise<string> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openNamedObject', address)).then(
-      (object) => objectText(object),
+      (object) => {
+        this.offerHistory(uri, object, address.resource);
+        return objectText(object);
+      },
       (error: unknown) =>
         objectText({ text: '', warning: failureOfRequest(error).sentence, masked: false }),
     );
@@ -98,15 +109,31 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   provideCodeLenses({ uri }: { readonly uri: Uri }): CodeLens[] {
     const shown = this.shown.get(uri.toString());
-    if (!shown) return [];
     const lens = (title: string, command: string): CodeLens =>
       new CodeLens(new Range(0, 0, 0, 0), { title, command, arguments: [uri.toString()] });
+    const history = this.subjects.has(uri.toString())
+      ? [lens('Show history', commands.showHistory)]
+      : [];
+    if (!shown) return history;
     const { object, isWhole } = shown;
     const managed = isWhole ? 'Hide managedFields' : 'Show managedFields';
     return [
       ...(object.masked ? [lens(reveal, commands.revealValues)] : []),
       ...(object.wholeText === undefined ? [] : [lens(managed, commands.toggleManagedFields)]),
+      ...history,
     ];
+  }
+
+  private offerHistory(uri: Uri, object: OpenedObject, resource: string): void {
+    const { historyKey: key, connectionNumber } = object;
+    if (key !== undefined) this.subjects.set(uri.toString(), { resource, key, connectionNumber });
+  }
+
+  historySubject(argument: unknown): HistorySubject {
+    const subject = this.subjects.get(documentName(argument));
+    if (subject === undefined)
+      throw refused('Open an object of an etcd or a snapshot first: a context has no history.');
+    return subject;
   }
 
   /** Acts on the document that a lens names, or else on the active editor. */
@@ -119,9 +146,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 
   private named(argument: unknown): Shown | undefined {
-    const active = window.activeTextEditor?.document.uri.toString();
-    const name = typeof argument === 'string' ? argument : active;
-    return name === undefined ? undefined : this.shown.get(name);
+    return this.shown.get(documentName(argument));
   }
 
   /** A lens names the document; else the active editor's is meant. Rejects with one sentence. */
@@ -167,15 +192,42 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const isWhole =
       new Set(read.map(([{ text }]) => text.replace(/^ {2}resourceVersion: .*$/m, ''))).size === 1;
     const sides = read.map(([object, exact]) => this.keep(object, exact, isWhole));
-    const name = objectName(objectPath(read[0]?.[0].title ?? '').slice(1));
-    const title = `${name} (revision ${revisions.join(' ↔ ')})`;
-    const options = { viewColumn: ViewColumn.Beside, preview: true };
-    await vscodeCommands.executeCommand(
-      'vscode.diff',
-      ...sides.map(({ uri }) => uri),
-      title,
-      options,
-    );
+    await this.showSides(sides, { viewColumn: ViewColumn.Beside, preview: true });
+  }
+
+  /** Shows the texts that came with the change, which outlast a compaction. */
+  async showChange(
+    change: Change,
+    { resource, connectionNumber = 0 }: HistorySubject,
+  ): Promise<void> {
+    const { texts, keyHex: key } = change;
+    const title = `${change.key.split('/').slice(-2).join('/')}.yaml`;
+    const warning =
+      change.type === 'deleted'
+        ? `The last state before its deletion at revision ${change.revision}.`
+        : '';
+    const sides = (['before', 'after'] as const).flatMap((side) => {
+      const revision = change[side];
+      if (revision === undefined || !texts?.[side]) return [];
+      const object = { title, text: texts[side], warning, masked: texts.masked, connectionNumber };
+      const params = { key, revision, resource, reveal: false, needsRevision: true };
+      return [this.keep({ ...object, historyKey: key }, params)];
+    });
+    if (sides.length === 0)
+      throw refused(`The object of revision ${change.revision} is compacted or unreadable.`);
+    await this.showSides(sides, { preview: true, preserveFocus: true });
+  }
+
+  /** Shows two states in the diff editor, and a single one as a document. */
+  private async showSides(
+    sides: readonly Shown[],
+    options: TextDocumentShowOptions,
+  ): Promise<void> {
+    const name = objectName(objectPath(sides[0]?.object.title ?? '').slice(1));
+    const title = `${name} (revision ${sides.map(({ params }) => params.revision).join(' ↔ ')})`;
+    const [left, right] = sides.map(({ uri }) => uri);
+    if (right) await vscodeCommands.executeCommand('vscode.diff', left, right, title, options);
+    else await vscodeCommands.executeCommand('vscode.open', left, options, title);
     if (sides.some(({ object }) => object.masked)) void this.offerToReveal(name, sides);
   }
 
@@ -185,6 +237,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const uri = Uri.from({ scheme: objectScheme, path: objectPath(object.title), query });
     const shown = { uri, object, params, isWhole };
     this.shown.set(uri.toString(), shown);
+    this.offerHistory(uri, object, params.resource);
     return shown;
   }
 
@@ -224,6 +277,12 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     this.changed.fire(uri);
     this.lensesChanged.fire();
   }
+}
+
+/** The URI that a lens passes, or else that of the active editor. */
+function documentName(argument: unknown): string {
+  if (typeof argument === 'string') return argument;
+  return window.activeTextEditor?.document.uri.toString() ?? '';
 }
 
 /** A function, so that TypeScript does not narrow the value across an `await`. */

@@ -46,6 +46,7 @@ export interface Workbench {
   /** Calls `afterDialog` unless it knew the answer without asking. */
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
   /** Cancelling the token ends the etcd call; no editor opens after that. */
+  showHistory(subject: Params<'showHistory'>): Promise<void>;
   openObject(params: Params<'openObject'>, token: CancellationToken): Promise<void>;
   /** Opens the comparison's page, which asks before it reads. */
   compare(query: ListQuery): Promise<void>;
@@ -218,6 +219,7 @@ export class Bridge {
       keepColumns: ({ resource, choice }) =>
         this.columnChoices.keep(resource, choice).then(nothing),
       commands: ask('etcdList/commands'),
+      showHistory: (subject) => workbench.showHistory(subject).then(nothing),
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),

@@ -5,6 +5,7 @@ import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';
 import { showDone } from '../common/statusMessage';
 import type { WaysComparison } from '../compare/comparison';
+import type { HistoryView } from '../objects/historyView';
 import type { ObjectDocuments } from '../objects/objectDocuments';
 import { saveFile } from '../common/saveFile';
 import { saveQuery } from '../queries/saveQuery';
@@ -20,6 +21,7 @@ const filters: Record<ExportFormat, Record<string, string[]>> = {
 export function createWorkbench(
   log: LogOutputChannel,
   objects: ObjectDocuments,
+  historyView: HistoryView,
   comparison: WaysComparison,
   largeReads: LargeReads,
 ): Workbench {
@@ -41,6 +43,7 @@ export function createWorkbench(
         : largeReads.confirm(text, resource, afterDialog),
     openObject: ({ row, ...params }, token) =>
       objects.open({ ...params, key: row.key, reveal: false }, token),
+    showHistory: (subject) => historyView.show(subject),
     compare: (query) => comparison.run(query, false),
   };
 }

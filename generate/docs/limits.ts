@@ -11,6 +11,7 @@ import { MAX_WITH_LENSES as MAX_SELECTORS } from '../../server/lsp/language/sele
 import { MAX_DELAY_MS, MIN_DELAY_MS } from '../../server/lsp/language/diagnosticsPublisher';
 import { MAX_NAMESPACES } from '../../server/sources/source';
 import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
+import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
 import { MAX_CACHES } from '../../server/lsp/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
@@ -126,6 +127,7 @@ const OF_VS_CODE: readonly Row[] = [
     'characters of a cell or value that the panel shows, filters and copies',
     count(MAX_CELL_LENGTH),
   ],
+  ['changes in the view **etcd history**', count(MAX_SHOWN_CHANGES)],
   ['watch caches at a time', count(MAX_CACHES)],
   ['runs in **History**', count(maxRuns)],
   [

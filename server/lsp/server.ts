@@ -42,6 +42,7 @@ import { connectionFacts, type KnownServer } from './connectionFacts';
 import { registerList } from './lists/list';
 import { registerWatch } from './lists/watch';
 import { LabelStore } from './labelIndexes/labelStore';
+import { registerHistory } from './lists/history';
 import { registerOpenObject } from './lists/openObject';
 import { registerOverview } from './overview';
 import { progressStarter } from './progress';
@@ -117,6 +118,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerMeasure(router, shared);
   registerQueryCommands(router, holder);
   registerOpenObject(router, holder);
+  registerHistory(router, holder, startProgress);
   registerToken(router, holder);
   registerMetrics(router, systemClock, metrics);
   registerAudit(router, shared, notify);

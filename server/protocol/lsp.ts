@@ -27,6 +27,8 @@ import {
   type StoredSize,
   type KeyLevel,
 } from './explorer';
+import type { History } from './history';
+import { HistoryParams } from './historyParams';
 import { HoverPlace, type HoverText } from './hover';
 import { HoverMetricParams, ReadMetricsParams, ScrapePart, type MetricsRead } from './metrics';
 import {
@@ -115,6 +117,7 @@ export const requestParams = {
   'etcdList/explainList': ExplainParams,
   'etcdList/openObject': OpenObjectParams,
   'etcdList/openNamedObject': ObjectAddress,
+  'etcdList/history': HistoryParams,
   'etcdList/decodeToken': DecodeTokenParams,
   'etcdList/encodeToken': EncodeTokenParams,
   'etcdList/hoverToken': HoverTokenParams,
@@ -198,6 +201,7 @@ interface Results {
   'etcdList/explainList': ExplainedList;
   'etcdList/openObject': OpenedObject;
   'etcdList/openNamedObject': OpenedObject;
+  'etcdList/history': History;
   'etcdList/decodeToken': TokenFacts;
   'etcdList/encodeToken': TokenFacts;
   /** Null if there is no token under the pointer. */

@@ -152,6 +152,8 @@ export interface ListRow {
   readonly cells?: readonly string[];
   /** The start of a value that is not an object. It may be a password: never store or log it. */
   readonly value?: string;
+  /** The stored version and the encryption. Sent with `ListParams.cells`, but not by a context. */
+  readonly storage?: readonly string[];
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */
@@ -347,6 +349,8 @@ export interface OpenedObject {
   /** Lines shown once above the text; empty for none. */
   readonly warning: string;
   readonly masked: boolean;
+  /** The object's key in hex; absent if the source has no history. */
+  readonly historyKey?: string;
   /** Identifies the connection that read the object. */
   readonly connectionNumber: number;
 }

@@ -28,6 +28,9 @@ export const commands = {
   openStoredObject: 'etcdList.openStoredObject',
   revealValues: 'etcdList.revealValues',
   toggleManagedFields: 'etcdList.toggleManagedFields',
+  showHistory: 'etcdList.showHistory',
+  showDeleted: 'etcdList.showDeleted',
+  openChange: 'etcdList.openChange',
   copySelector: 'etcdList.copySelector',
   showMetrics: 'etcdList.showMetrics',
   readMetrics: 'etcdList.readMetrics',
@@ -104,11 +107,12 @@ export const queryDocuments: readonly (
 /** Names of the pages shown beside query files. `package.json` uses them to turn on word wrap. */
 export const pages = { folder: '/etcd LIST' } as const;
 
-/** Views of the explorer in the activity bar. */
+/** Views of the explorer in the activity bar, and the history below the editors. */
 export const views = {
   connections: 'etcdList.connectionsView',
   queries: 'etcdList.queriesView',
   recent: 'etcdList.recentView',
+  history: 'etcdList.historyView',
 } as const;
 
 /** The type of the panel, for its serializer. */

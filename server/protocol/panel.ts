@@ -1,4 +1,5 @@
 /** Messages between the panel's page and the extension host, which `panelRpc.ts` carries. */
+import type { HistorySubject } from './historyParams';
 import type { KeyLevel, PrefixParams } from './explorer';
 import type { TextFindings } from './errorAdvice';
 import type { Failure } from './errors';
@@ -116,6 +117,7 @@ export interface PanelRequests {
     };
     result: null;
   };
+  showHistory: { params: HistorySubject; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };
   encodeToken: { params: EncodeTokenParams; result: TokenFacts };
   copy: {

@@ -114,7 +114,11 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     const expected = await etcd.request('etcdList/openObject', params);
     expect(expected.text).toContain(text);
     const opened = await reader.request('etcdList/openObject', params);
-    expect(opened).toEqual({ ...expected, connectionNumber: opened.connectionNumber });
+    expect(opened).toEqual({
+      ...expected,
+      historyKey: undefined,
+      connectionNumber: opened.connectionNumber,
+    });
   });
 
   it('gives the same verdict on a token', async () => {

@@ -56,7 +56,7 @@ async function answerOf(client: Client, params: ListParams): Promise<Answer> {
   const { failure } = await running.catch(() => refusalOf(running));
   const total = failure ? undefined : (await running).total;
   const events = client.events.filter(({ listId }) => listId === params.listId);
-  const rows = rowsOf(client, params.listId).map(({ size, ...row }) => row);
+  const rows = rowsOf(client, params.listId).map(({ size, storage, ...row }) => row);
   const object = { resource: params.query.resource, revision: '', reveal: false };
   const opened =
     rows[0] && (await client.request('etcdList/openObject', { ...object, key: rows[0].key }));

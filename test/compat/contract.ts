@@ -456,6 +456,7 @@ export const vscodeCommands = words(`
   listResources inspectToken connect connectDemo disconnect probe statusMenu toggleRangeStream
   forgetPasswords showLog openTerminal runQuery runQueryToEnd runQueryBeside runAllQueries
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
+  showHistory showDeleted openChange
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
@@ -466,7 +467,9 @@ export const vscodeCommands = words(`
 
 /** VS Code keeps people's layout and progress by these ids. */
 export const viewContainer = 'etcdList';
-export const views = words('etcdList.connectionsView etcdList.queriesView etcdList.recentView');
+export const views = words(
+  'etcdList.connectionsView etcdList.queriesView etcdList.recentView etcdList.historyView',
+);
 export const walkthrough = 'firstList';
 export const walkthroughSteps = words('list cost token stream selectors overview audit error own');
 export const mcpProvider = 'etcdList';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { HistorySubject } from '../../server/protocol/historyParams';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { compressed } from '../support/compressed';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
@@ -35,6 +36,9 @@ it('refuses to open an object that was listed over another connection', async ()
     sentence:
       'The connection has changed since this object was listed: list again, and open it from there.',
   });
+  const subject = { resource: 'pods', key, connectionNumber: number ?? -1 };
+  const history = client.request('etcdList/history', { subject, limit: 20, confirmed: false });
+  expect((await refusalOf(history)).failure.sentence).toContain('The connection has changed');
   expect(other.calls).toHaveLength(calls);
   expect((await client.request('etcdList/openObject', params)).connectionNumber).not.toBe(number);
 });
@@ -102,13 +106,23 @@ describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ 
       const open = (key = '') =>
         client.request('etcdList/openObject', { key, revision, resource: 'pods', reveal: false });
 
-      await writer.put(keyOf('changed'), pod('changed', 'new'));
+      expect((await open(changed)).warning).toBe('');
+      const changedAt = await writer.put(keyOf('changed'), pod('changed', 'new'));
       const latest = await writer.delete(keyOf('deleted'));
       expect(await open(changed)).toMatchObject({
-        warning: '',
+        warning: `Changed since it was listed: its latest revision is ${changedAt}.`,
         text: expect.stringContaining('color: old') as string,
       });
+      expect((await open(deleted)).warning).toBe('Deleted since it was listed.');
       expect((await open(deleted)).text).toContain('color: old');
+
+      const typesOf = async (subject: HistorySubject) => {
+        const params = { subject, limit: 20, confirmed: false };
+        return (await client.request('etcdList/history', params)).changes.map(({ type }) => type);
+      };
+      expect(await typesOf({ resource: '', key: changed ?? '' })).toEqual(['changed', 'created']);
+      expect(await typesOf({ resource: 'pods' })).toEqual(['deleted']);
+      expect(await typesOf({ resource: 'pods', namespace: 'b' })).toEqual([]);
 
       await writer.compact(latest);
       expect(await open(changed)).toMatchObject({

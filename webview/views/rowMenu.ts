@@ -36,6 +36,7 @@ export function rowMenuEntries(
       text: 'Open as YAML',
       act: () => controller.open(row),
     },
+    { text: 'Show history', act: () => controller.showHistory(row) },
     null,
     ...copies,
     ...commandsFor(row, controller),

@@ -135,12 +135,15 @@ async function list(
   const unreadable: UnreadableEntry[] = [];
   const columns = sendColumns(params, prepared.target, events);
   const trackDetails = needsColumns ? trackRequestDetails() : undefined;
+  const withStorage = needsColumns && connection.source.cannot.keys === undefined;
   const reportRows = rowReporter(progress, deps.clock);
   const handlers: ListHandlers = {
     notice,
     rows: (items) => {
       const readCells = columns && createCellReader(columns, clock.now());
-      return clock.pauseDuring(() => events.rows(items.map((item) => toRow(item, readCells))));
+      return clock.pauseDuring(() =>
+        events.rows(items.map((item) => toRow(item, readCells, withStorage))),
+      );
     },
     request: (record, state) => {
       events.request(requestToJson(record, Number), state, trackDetails?.(record));

@@ -1,6 +1,6 @@
-/** Opens a stored object as a document, with one read of its key. */
+/** Opens a stored object as a document, and says if it has changed since it was listed. */
 import { rootBytes } from '../../kube/resources/resources';
-import { utf8Strict, startsWithBytes } from '../../common/bytes';
+import { toHex, utf8Strict, startsWithBytes } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { thousands } from '../../common/text/numbers';
 import { detectEncoding } from '../../kube/decode/encoding';
@@ -35,28 +35,48 @@ const MASKED = '(masked)\n';
 
 type ReadObject = Omit<OpenedObject, 'connectionNumber'>;
 
-export function registerOpenObject(
-  router: Router,
-  holder: Pick<ConnectionHolder, 'required' | 'connectionNumber'>,
-): void {
+type Holder = Pick<ConnectionHolder, 'required' | 'connectionNumber'>;
+
+/** The open connection. Throws if another one listed the object. */
+export function listingConnection(
+  holder: Holder,
+  listedBy = holder.connectionNumber,
+): OpenConnection {
+  const connection = holder.required();
+  if (listedBy !== holder.connectionNumber) throw badRequest(CONNECTION_CHANGED);
+  return connection;
+}
+
+export function registerOpenObject(router: Router, holder: Holder): void {
   router.handle('etcdList/openObject', async (params, { signal }) => {
-    const connection = holder.required();
+    const connection = listingConnection(holder, params.connectionNumber);
     const { connectionNumber } = holder;
-    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber)
-      throw badRequest(CONNECTION_CHANGED);
     const key = parseKey(params.key);
     const revision = parseRevision(params.revision);
-    const { stored, compacted } = await onConnection(connection, signal, (combinedSignal) =>
-      connection.source.readObject({ resource: params.resource, key, revision }, combinedSignal),
-    );
+    const readAt = (at: bigint): ReturnType<Source['readObject']> =>
+      onConnection(connection, signal, (combinedSignal) =>
+        connection.source.readObject(
+          { resource: params.resource, key, revision: at },
+          combinedSignal,
+        ),
+      );
+    const { stored, compacted } = await readAt(revision);
     if (compacted && params.needsRevision === true) {
       throw badRequest(
         `Revision ${String(revision)} of ${keyText(key)} is compacted, so etcd no longer has it: refresh the page to get newer revisions.`,
       );
     }
     if (stored === undefined) throw badRequest(notFoundMessage(key, revision, compacted));
-    const object = { ...renderObject(stored, params, connection), connectionNumber };
-    return compacted ? { ...object, warning: latestWarning(revision, object.warning) } : object;
+    const object = {
+      ...renderObject(stored, params, connection),
+      ...historyKey(key, connection),
+      connectionNumber,
+    };
+    if (revision === 0n || params.needsRevision === true) return object;
+    const note = compacted
+      ? `Revision ${String(revision)} is compacted: this is the latest state.`
+      : changedSince(stored, (await readAt(0n)).stored);
+    return { ...object, warning: [note, object.warning].filter(Boolean).join('\n') };
   });
   router.handle('etcdList/openNamedObject', ({ cluster, resource, namespace, name }, call) =>
     onConnection(holder.required(), call.signal, async (signal, connection) => {
@@ -75,7 +95,8 @@ export function registerOpenObject(
       const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
       if (stored === undefined)
         throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
-      return { ...renderObject(stored, { resource, reveal: false }, connection), connectionNumber };
+      const object = renderObject(stored, { resource, reveal: false }, connection);
+      return { ...object, ...historyKey(key, connection), connectionNumber };
     }),
   );
 }
@@ -88,12 +109,17 @@ function notFoundMessage(key: Uint8Array, revision: bigint, compacted: boolean):
   return `There is no object ${keyText(key)} ${when}: it was deleted or never existed; list again.`;
 }
 
-function latestWarning(revision: bigint, warning: string): string {
-  const latest = `Revision ${String(revision)} is compacted: this is the latest state.`;
-  return warning === '' ? latest : `${latest}\n${warning}`;
+function changedSince(listed: StoredEntry, latest: StoredEntry | undefined): string {
+  if (latest === undefined) return 'Deleted since it was listed.';
+  if (latest.modRevision === listed.modRevision) return '';
+  return `Changed since it was listed: its latest revision is ${String(latest.modRevision)}.`;
 }
 
-function parseKey(hex: string): Uint8Array {
+function historyKey(key: Uint8Array, { source }: OpenConnection): Pick<OpenedObject, 'historyKey'> {
+  return source.cannot.history === undefined ? { historyKey: toHex(key) } : {};
+}
+
+export function parseKey(hex: string): Uint8Array {
   if (hex === '' || hex.length % 2 !== 0 || !/^[0-9a-f]*$/i.test(hex)) {
     throw new InvalidParamsError('"key" of the parameters must be an etcd key in hex.');
   }

@@ -8,6 +8,7 @@ import { mayBeSecret } from '../../kube/print/secrets';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import type { ListRow, KindNames } from '../../protocol/model';
 import type { ListItem } from '../../store/interfaces';
+import { storageCells } from '../../lists/targets/storedForm';
 import type { StoredValue, ListTarget } from '../../lists/targets/target';
 import { pluralKind } from '../../kube/resources/pluralKind';
 import { findResource } from '../../kube/resources/resources';
@@ -28,10 +29,18 @@ export function createCellReader({ cells }: TableColumns, now: number): CellRead
 export function toRow(
   { key, modRevision, size, object: stored }: ListItem<StoredValue>,
   cells?: CellReader,
+  withStorage = false,
 ): ListRow {
   const { object } = stored;
   const cellsField = cells && { cells: object ? shownCells(object, key, cells) : [] };
-  const shared = { key: toHex(key), version: modRevision.toString(), size, ...cellsField };
+  const storage = withStorage && { storage: storageCells(stored) };
+  const shared = {
+    key: toHex(key),
+    version: modRevision.toString(),
+    size,
+    ...cellsField,
+    ...storage,
+  };
   if (object === undefined) {
     const value = shownValue(key, stored.value);
     return { ...shared, namespace: '', name: keyText(key), labels: [], created: '', value };

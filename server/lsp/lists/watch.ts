@@ -78,8 +78,9 @@ async function follow(
   const options = { signal, notice: () => undefined, needsColumns: true };
   const list = await connection.source.prepare(toListRequest(query, true), options);
   const { columns } = list.target;
+  const withStorage = connection.source.cannot.keys === undefined;
   const makeRow = (item: ListItem<StoredValue>): ListRow =>
-    toRow(item, columns && createCellReader(columns, clock.now()));
+    toRow(item, columns && createCellReader(columns, clock.now()), withStorage);
   const handlers: FollowHandlers = {
     change: ({ type, item }) => pending.add({ kind: type, row: makeRow(item) }),
     rows: async (items) => {

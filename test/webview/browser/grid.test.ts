@@ -192,6 +192,7 @@ describe.skipIf(noBrowser)('the grid', () => {
     const items = menu().getByRole('menuitem');
     expect(await items.allInnerTexts()).toEqual([
       'Open as YAML',
+      'Show history',
       'Copy name',
       'Copy row with headers',
       'Copy as kubectl',

@@ -53,6 +53,12 @@ describe('the columns of a list', () => {
     expect(tracks).toBe('minmax(100px, 1fr) 100px');
   });
 
+  it('offers the storage columns except on a context, and hides them at first', () => {
+    expect(pods.map(({ id }) => id)).toContain('encryption');
+    expect(wantedColumns(pods, [], false)).not.toContain('encryption');
+    expect(allColumns(null, true).map(({ id }) => id)).not.toContain('encryption');
+  });
+
   it('gives two headers with the same name different IDs', () => {
     const ids = allColumns({ resource: 'x', headers: ['NAME', 'NAME'] }).map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);

@@ -65,6 +65,7 @@ export class ScriptedHost {
       openPage: nothing,
       pastedRequest: () => Promise.resolve({ problem: 'It has no list request.' }),
       commands: () => Promise.resolve(data.commands),
+      showHistory: nothing,
       openObject: nothing,
       compare: nothing,
       decodeToken: ({ text }) => Promise.resolve(data.tokenFacts(text)),

@@ -1,0 +1,136 @@
+/** The view below the editors that lists an object's revisions, or a resource's deleted objects. */
+import { CancellationTokenSource, commands as vscodeCommands, EventEmitter } from 'vscode';
+import { ThemeIcon, window, type TreeDataProvider, type TreeItem, type TreeView } from 'vscode';
+import { cellText, plainText } from '../../server/common/text/escape';
+import { asSentence } from '../../server/common/text/sentences';
+import {
+  DEFAULT_CHANGES,
+  fieldsText,
+  historyNotes,
+  replayQuestion,
+  unsearchedText,
+} from '../../server/protocol/history';
+import type { Change, History } from '../../server/protocol/history';
+import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
+import type { HistoryParams, HistorySubject } from '../../server/protocol/historyParams';
+import { commands, views } from '../../server/protocol/names';
+import { hasHistoryContext } from '../commands/contextKeys';
+import { confirmed } from '../common/notices';
+import { refused } from '../lsp/failure';
+import type { LspCaller } from '../lsp/lspClient';
+import type { StatusStore } from '../status/statusStore';
+import type { ObjectDocuments } from './objectDocuments';
+
+interface HistoryRow extends TreeItem {
+  readonly open?: () => Promise<void>;
+}
+
+const ICONS = { created: 'diff-added', changed: 'diff-modified', deleted: 'diff-removed' };
+
+export class HistoryView implements TreeDataProvider<HistoryRow> {
+  private readonly changed = new EventEmitter<void>();
+  readonly onDidChangeTreeData = this.changed.event;
+  private view: TreeView<HistoryRow> | undefined;
+  private rows: HistoryRow[] = [];
+  private reading: CancellationTokenSource | undefined;
+
+  constructor(
+    private readonly lsp: LspCaller,
+    private readonly store: Pick<StatusStore, 'status'>,
+    private readonly objects: Pick<ObjectDocuments, 'showChange'>,
+  ) {}
+
+  getChildren(): HistoryRow[] {
+    return this.rows;
+  }
+
+  getTreeItem(row: HistoryRow): TreeItem {
+    return { ...row, command: { command: commands.openChange, title: 'Open', arguments: [row] } };
+  }
+
+  async open(row: unknown): Promise<void> {
+    await this.rows.find((each) => each === row)?.open?.();
+  }
+
+  async show(asked: HistorySubject): Promise<void> {
+    const { status } = this.store;
+    if (status.state !== 'connected') throw refused('Connect to an etcd or a snapshot first.');
+    const subject = { connectionNumber: status.connectionNumber, ...asked };
+    await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status.name);
+  }
+
+  dispose(): void {
+    this.view?.dispose();
+    this.changed.dispose();
+  }
+
+  private async read(params: HistoryParams, cluster: string): Promise<void> {
+    this.reading?.cancel();
+    this.reading = new CancellationTokenSource();
+    const { token } = this.reading;
+    const history = await this.lsp.request('etcdList/history', params, token);
+    if (token.isCancellationRequested) return;
+    const { subject } = params;
+    this.rows = history.changes.map((change) => ({
+      ...changeItem(change, subject),
+      open: () => this.objects.showChange(change, subject),
+    }));
+    this.rows.push(lastRow(history, params, (next) => this.read(next, cluster)));
+    this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
+    const notes = [
+      `${heading(history, subject)} on ${plainText(cluster)}`,
+      ...historyNotes(history),
+    ];
+    if (history.unsearched) notes.push(unsearchedText(history.unsearched));
+    this.view.message = notes.map(asSentence).join(' ');
+    this.changed.fire();
+    await vscodeCommands.executeCommand('setContext', hasHistoryContext, true);
+    await vscodeCommands.executeCommand(`${views.history}.focus`);
+  }
+}
+
+function heading({ changes }: History, { key, resource, namespace }: HistorySubject): string {
+  if (key !== undefined)
+    return changes[0] ? `Revisions of ${changes[0].key}` : 'Found no revisions of this object';
+  const objects = plainText(namespace ? `${resource} in ${namespace}` : resource);
+  return `${changes.length > 0 ? 'Deleted' : 'Found no deleted'} ${objects}`;
+}
+
+function changeItem(change: Change, { key }: HistorySubject): TreeItem {
+  const { revision, type, namespace, name, writer, time } = change;
+  const object = cellText([namespace, name].filter(Boolean).join('/')) || change.key;
+  const label = `${revision} ${type} ${key === undefined ? object : fieldsText(change)}`.trim();
+  const description = cellText([writer, time].filter(Boolean).join(' · '));
+  return {
+    label,
+    description,
+    tooltip: `${label} ${description}`,
+    iconPath: new ThemeIcon(ICONS[type]),
+  };
+}
+
+/** Offers what the read has left out, or else to read again. */
+function lastRow(
+  { hasMore, unsearched }: History,
+  params: HistoryParams,
+  read: (params: HistoryParams) => Promise<void>,
+): HistoryRow {
+  const iconPath = new ThemeIcon('ellipsis');
+  if (hasMore && params.limit === MAX_SHOWN_CHANGES)
+    return { label: 'For older changes, run etcd-list history in a terminal', iconPath };
+  if (hasMore)
+    return {
+      label: 'Show more',
+      iconPath,
+      open: () => read({ ...params, limit: MAX_SHOWN_CHANGES }),
+    };
+  if (unsearched?.reason === 'notConfirmed') {
+    const open = async (): Promise<void> => {
+      if (await confirmed(replayQuestion(unsearched.revisions), 'Search'))
+        await read({ ...params, confirmed: true });
+    };
+    return { label: 'Search older revisions…', iconPath, open };
+  }
+  const open = (): Promise<void> => read({ ...params, confirmed: false });
+  return { label: 'Refresh', iconPath: new ThemeIcon('refresh'), open };
+}

@@ -1,0 +1,125 @@
+/** An object's past, on a real etcd. The screenshot "history" is the one in docs/images. */
+import { afterAll, describe, expect, it } from 'vitest';
+import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
+import { describeVSCode, newestVSCode } from './support/describeVSCode';
+import { expand, pictures, rowMenu, treeRow } from './support/explorer';
+import { ListPanel } from './support/panel';
+import { editorShows } from './support/parts';
+
+function deployment(
+  name: string,
+  replicas: number,
+  tag: string,
+  manager: string,
+  minute: number,
+): [string, string] {
+  const time = `2026-03-02T09:${minute}:00Z`;
+  const managedFields = [{ manager, operation: 'Update', time, fieldsV1: { 'f:spec': {} } }];
+  const metadata = { name, namespace: 'shop', managedFields };
+  const containers = [{ name: 'app', image: `shop/${name}:${tag}` }];
+  const spec = { replicas, template: { spec: { containers } } };
+  const object = { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec };
+  return [`/registry/deployments/shop/${name}`, JSON.stringify(object)];
+}
+
+function secret(password: string): [string, string] {
+  const metadata = { name: 'login', namespace: 'shop' };
+  const data = { user: btoa('shop'), password: btoa(password) };
+  return [
+    '/registry/secrets/shop/login',
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, data }),
+  ];
+}
+
+describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
+  let etcd: RunningEtcd;
+  const prepare = async () => {
+    etcd = await startEtcd('3.7');
+    await etcd.writer.put(...deployment('checkout', 2, '1.4.2', 'helm', 10));
+    await etcd.writer.put(...deployment('checkout', 5, '1.4.2', 'autoscaler', 12));
+    await etcd.writer.put(...deployment('checkout', 5, 'latest', 'kubectl-edit', 13));
+    await etcd.writer.put(...deployment('cart', 1, '2.0.1', 'helm', 13));
+    await etcd.writer.delete('/registry/deployments/shop/cart');
+    return {
+      settings: { 'etcdList.connections': [{ name: 'staging', endpoints: [etcd.endpoint] }] },
+    };
+  };
+  afterAll(() => etcd.stop());
+
+  describeVSCode([newestVSCode], { name: 'history', prepare }, (workbench) => {
+    it('steps through the revisions of a row with the keyboard', async () => {
+      const code = workbench();
+      const { keyboard } = code.page;
+      const panel = await ListPanel.open(code);
+      await panel.connect('staging');
+      await panel.run({ resource: 'deployments' });
+      await panel.button('Columns').click();
+      for (const name of ['STORED AS', 'ENCRYPTION'])
+        await panel.frame.getByRole('menuitemcheckbox', { name }).click();
+      await keyboard.press('Escape');
+      await panel
+        .row('checkout')
+        .filter({ hasText: /apps\/v1\s*none/ })
+        .waitFor();
+      await code.screenshot('storage columns');
+      await panel.row('checkout').getByRole('gridcell').nth(1).press('Shift+F10');
+      await panel.frame.getByRole('menuitem', { name: 'Show history' }).press('Enter');
+      await treeRow(code, /^4 changed .*image.* kubectl-edit/).waitFor();
+      await code.page.locator('.part.panel [role=tree]:focus').waitFor();
+      await keyboard.press('Home');
+      await keyboard.press('Enter');
+      await code.page.getByRole('tab', { name: /shop\/checkout \(revision 3 ↔ 4\)/ }).waitFor();
+      await code.page.locator('.monaco-diff-editor .char-insert').first().waitFor();
+      await code.screenshot('history');
+      await keyboard.press('ArrowDown');
+      await keyboard.press('Enter');
+      await code.page.getByRole('tab', { name: /revision 2 ↔ 3/ }).waitFor();
+      await pictures(code, 'history');
+    });
+
+    it('opens the last state of a deleted object, even after a compaction', async () => {
+      const code = workbench();
+      await code.page
+        .getByRole('tab', { name: /LIST Explorer/ })
+        .first()
+        .click();
+      await expand(code, /^staging/);
+      const deleted = treeRow(code, /^6 deleted shop\/cart/);
+      await rowMenu(code, /^deployments/, 'Show deleted objects', deleted);
+      await etcd.writer.compact(await etcd.writer.put(...secret('first')));
+      await deleted.click();
+      expect(await editorShows(code, 'shop/cart:2.0.1')).toContain('its deletion at revision 6');
+      await code.screenshot('deleted');
+    });
+
+    it('says that a listed Secret has changed, and masks its diff until asked', async () => {
+      const code = workbench();
+      await code.palette('View: Close All Editors');
+      const panel = await ListPanel.open(code);
+      await panel.run({ resource: 'secrets' });
+      await etcd.writer.put(...secret('second'));
+      await panel.row('login').getByRole('gridcell').nth(1).click();
+      await editorShows(code, '# Changed since it was listed');
+      await code.page.getByRole('button', { name: 'Show history' }).click();
+      await treeRow(code, /^8 changed data.password/).click({ position: { x: 80, y: 10 } });
+      const diff = code.page.locator('.monaco-diff-editor');
+      await diff.getByText('changed)').first().waitFor();
+      expect(await diff.innerText()).not.toContain(btoa('second'));
+      await code.screenshot('secret');
+      const offer = await code.notification(/Values of shop\/login are masked/);
+      await offer.getByRole('button', { name: 'Reveal values' }).click();
+      await diff.getByText(btoa('second')).first().waitFor();
+    });
+
+    it('shows more than the last 20 changes on request', async () => {
+      const code = workbench();
+      for (let each = 0; each < 20; each++) await etcd.writer.put(...secret(String(each)));
+      await treeRow(code, /^Refresh/).click({ position: { x: 80, y: 10 } });
+      await treeRow(code, /^28 changed/).waitFor();
+      await code.page.keyboard.press('End');
+      await treeRow(code, /^Show more/).waitFor();
+      await code.page.keyboard.press('Enter');
+      await treeRow(code, /^8 changed/).waitFor();
+    });
+  });
+});
