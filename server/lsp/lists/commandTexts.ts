@@ -130,10 +130,10 @@ function chunkSizeFlag({ limit: text }: ListQuery, follow: boolean): string[] {
 
 function namespaceFlag(
   { namespace }: ListQuery,
-  { namespaced }: ListTarget,
+  { namespaced, kind }: ListTarget,
   word: Quote,
 ): string[] {
-  if (!namespaced) return [];
+  if (!namespaced && (kind === 'objects' || namespace === '')) return [];
   return [namespace === '' ? '-A' : `-n ${word(namespace)}`];
 }
 
