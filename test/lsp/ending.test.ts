@@ -393,6 +393,7 @@ describe('an untrusted workspace', () => {
       textDocument: { uri: 'file:///a' },
       position: { line: 0, character: 0 },
     },
+    'etcdList/history': { subject: { resource: 'pods' }, limit: 20, confirmed: false },
     'etcdList/openObject': { key: '2f', revision: '', resource: '', reveal: true },
     'etcdList/decodeToken': {
       text: 'eyJ2IjoibWV0YSJ9',
@@ -434,6 +435,7 @@ describe('an untrusted workspace', () => {
     'etcdList/forecastWays',
     'etcdList/compareWays',
     'etcdList/openObject',
+    'etcdList/history',
   ];
 
   it('opens no socket for any request, and connects without a restart once trusted', async () => {
