@@ -87,6 +87,12 @@ export const GET_FLAGS = [
   },
   { name: 'no-headers', short: '', value: 'switch', about: 'Print the table without its header' },
   { name: 'show-labels', short: '', value: 'switch', about: 'Add a column with all labels' },
+  {
+    name: 'show-storage',
+    short: '',
+    value: 'switch',
+    about: 'Add columns with the stored version and encryption key',
+  },
   { name: 'show-secrets', short: '', value: 'switch', about: 'Show the values of Secrets' },
   {
     name: 'receipt',
