@@ -19,6 +19,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['an API server has no history', / If it was deleted, .*/],
   ['only a snapshot names its revisions', /(?<=is compacted \(410 Gone\)).*/],
   ['an API server hides the stored version', /^.* stored as .*/],
+  ['only etcd is named as etcd', /(?:etcd|the cluster)(?= compacted its)/],
   ['the cluster keeps writing', /(?<=current: )\d+/],
 ];
 
