@@ -67,8 +67,8 @@ export class KineReads {
   }
 
   /** kine streams nothing, and reports no error, from a key to the open end. */
-  async canStream({ key, rangeEnd }: RangeRequest, options?: CallOptions): Promise<boolean> {
-    if (rangeEnd === undefined || !isNul(rangeEnd) || isNul(key)) return true;
+  async canStream({ rangeEnd }: RangeRequest, options?: CallOptions): Promise<boolean> {
+    if (rangeEnd === undefined || !isNul(rangeEnd)) return true;
     if (!this.isKine && !this.#isOther) await this.identify(options);
     return !this.isKine;
   }

@@ -1,5 +1,5 @@
 /** Emulates range reads that kine lacks. Upstream: `pkg/server/list.go` of kine. */
-import { compareBytes, equalBytes, prefixEnd, prefixStart } from '../common/bytes';
+import { compareBytes, equalBytes, prefixEnd, utf8 } from '../common/bytes';
 import type { KeyValue, RangeReply, RangeRequest } from './interfaces';
 
 /** What a release of kine can do. None has serializable reads. */
@@ -28,16 +28,16 @@ export async function kineRange(
   if (directory === undefined || canRead(directory, request, sorted)) {
     reply = await read({ ...request, keysOnly });
   } else {
-    const whole = {
-      key: prefixStart(directory),
-      rangeEnd: prefixEnd(directory),
-      revision,
-      keysOnly,
-    };
+    const bounds =
+      directory.length === 0 ? ALL_KEYS : { key: directory, rangeEnd: prefixEnd(directory) };
+    const whole = { ...bounds, revision, keysOnly };
     reply = within(await read(whole), request, countOnly);
   }
   return needsValues ? { ...reply, kvs: reply.kvs.map(withoutValue) } : reply;
 }
+
+/** kine misreads etcd's open end, a NUL. Its keys are text, so these bounds hold them all. */
+const ALL_KEYS = { key: utf8('\x01'), rangeEnd: utf8('\u{10ffff}') };
 
 const slash = 0x2f;
 export const isNul = (key: Uint8Array): boolean => key.length === 1 && key[0] === 0;
@@ -63,8 +63,7 @@ function canRead(
   { key, rangeEnd = key, countOnly = false }: RangeRequest,
   sorted: boolean,
 ): boolean {
-  // kine understands the open end only in a read of all keys.
-  if (isNul(rangeEnd)) return sorted && isNul(key);
+  if (isNul(rangeEnd)) return false;
   const endsWithDirectory = equalBytes(prefixEnd(directory), rangeEnd);
   return endsWithDirectory && (sorted || (countOnly && equalBytes(key, directory)));
 }

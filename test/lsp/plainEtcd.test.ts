@@ -194,13 +194,14 @@ describe.skipIf(kineMissing())('kine', () => {
     for (const key of keys) await kine.writer.put(key, 'v');
     const client = await server.start();
     await connectTo(client, kine.url);
-    for (const prefix of ['/ap', '/', 'config/', 'fo', '']) {
-      const listed = await listedKeys(client, { resource: `"${prefix}"`, limit: '1' });
-      // kine stores a few keys of its own.
-      expect(
-        listed.filter((key) => hexOf(...keys).includes(key)),
-        prefix,
-      ).toEqual(hexOf(...keys.filter((key) => key.startsWith(prefix))));
-    }
+    for (const prefix of ['/ap', '/', 'config/', 'fo', ''])
+      for (const readMode of ['pages', 'stream'] as const) {
+        const listed = await listedKeys(client, { resource: `"${prefix}"`, limit: '1', readMode });
+        // kine stores a few keys of its own.
+        expect(
+          listed.filter((key) => hexOf(...keys).includes(key)),
+          prefix,
+        ).toEqual(hexOf(...keys.filter((key) => key.startsWith(prefix))));
+      }
   });
 });
