@@ -49,7 +49,7 @@ const after: readonly GridColumn[] = [
   { id: 'version', title: 'REVISION', copy: ({ version }) => version },
 ];
 
-/** Shown only if the user chooses them. */
+/** Shown only if the user chooses them, and then beside the name, where they need no scrolling. */
 const storageColumns: readonly GridColumn[] = [
   { id: 'stored-as', title: 'STORED AS', copy: ({ storage }) => storage?.[0] ?? '' },
   { id: 'encryption', title: 'ENCRYPTION', copy: ({ storage }) => storage?.[1] ?? '' },
@@ -70,7 +70,7 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   const rest = after.map((column) =>
     isJson && column.id === 'size' ? { ...column, title: 'JSON SIZE' } : column,
   );
-  return [...before, ...own, ...rest, ...(isJson ? [] : storageColumns)];
+  return [...before, ...(isJson ? [] : storageColumns), ...own, ...rest];
 }
 
 const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = '' }) => value };

@@ -90,7 +90,8 @@ export class Explorer {
         await copyToClipboard(text, 'kubectl');
       },
       [commands.showDeleted]: (node: unknown) => {
-        const { resource, namespace } = storedNode(node);
+        // A resource leaves the tree with its last object, so a connection's row searches all.
+        const { resource = '', namespace = '' } = (node ?? {}) as Partial<StoredNode>;
         return this.setup.historyView.show({ resource, namespace });
       },
       [commands.copyKeyPrefix]: (node: unknown) =>

@@ -1,6 +1,6 @@
 /** The view below the editors that lists an object's revisions, or a resource's deleted objects. */
 import { CancellationTokenSource, commands as vscodeCommands, EventEmitter } from 'vscode';
-import { ThemeIcon, window, type TreeDataProvider, type TreeItem, type TreeView } from 'vscode';
+import { ThemeIcon, TreeItem, window, type TreeDataProvider, type TreeView } from 'vscode';
 import { cellText, plainText } from '../../server/common/text/escape';
 import { asSentence } from '../../server/common/text/sentences';
 import {
@@ -21,7 +21,7 @@ import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 import type { ObjectDocuments } from './objectDocuments';
 
-interface HistoryRow extends TreeItem {
+interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' | 'iconPath'> {
   readonly open?: () => Promise<void>;
 }
 
@@ -45,7 +45,8 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
   }
 
   getTreeItem(row: HistoryRow): TreeItem {
-    return { ...row, command: { command: commands.openChange, title: 'Open', arguments: [row] } };
+    const command = { command: commands.openChange, title: 'Open', arguments: [row] };
+    return Object.assign(new TreeItem(''), row, { command });
   }
 
   async open(row: unknown): Promise<void> {
@@ -92,14 +93,14 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
 function heading({ changes }: History, { key, resource, namespace }: HistorySubject): string {
   if (key !== undefined)
     return changes[0] ? `Revisions of ${changes[0].key}` : 'Found no revisions of this object';
-  const objects = plainText(namespace ? `${resource} in ${namespace}` : resource);
+  const objects = plainText(namespace ? `${resource} in ${namespace}` : resource || 'keys');
   return `${changes.length > 0 ? 'Deleted' : 'Found no deleted'} ${objects}`;
 }
 
-function changeItem(change: Change, { key }: HistorySubject): TreeItem {
-  const { revision, type, namespace, name, writer, time } = change;
-  const object = cellText([namespace, name].filter(Boolean).join('/')) || change.key;
-  const label = `${revision} ${type} ${key === undefined ? object : fieldsText(change)}`.trim();
+function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
+  const { revision, type, writer, time } = change;
+  const label =
+    `Revision ${revision} ${type} ${key === undefined ? change.key : fieldsText(change)}`.trim();
   const description = cellText([writer, time].filter(Boolean).join(' · '));
   return {
     label,

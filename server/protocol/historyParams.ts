@@ -6,6 +6,7 @@ import { flag, MAX_NAME_LENGTH, record, text, whole, type TypeOf } from './schem
 export const MAX_SHOWN_CHANGES = 100;
 
 export const HistorySubject = record({
+  /** Empty for all. */
   resource: text(MAX_NAME_LENGTH),
   namespace: v.exactOptional(text(MAX_NAME_LENGTH)),
   /** One object's key in hex. Without it, the subject is the resource's deleted objects. */

@@ -62,15 +62,16 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         .filter({ hasText: /apps\/v1\s*none/ })
         .waitFor();
       await code.screenshot('storage columns');
-      await panel.row('checkout').getByRole('gridcell').nth(1).press('Shift+F10');
+      await panel.menu(/^Columns/, 'Reset columns');
+      await panel.grid.press('Shift+F10');
       await panel.frame.getByRole('menuitem', { name: 'Show history' }).press('Enter');
-      await treeRow(code, /^4 changed .*image.* kubectl-edit/).waitFor();
+      await treeRow(code, /^Revision 4 changed .*image.* kubectl-edit/).waitFor();
       await code.page.locator('.part.panel [role=tree]:focus').waitFor();
       await keyboard.press('Home');
       await keyboard.press('Enter');
       await code.page.getByRole('tab', { name: /shop\/checkout \(revision 3 ↔ 4\)/ }).waitFor();
       await code.page.locator('.monaco-diff-editor .char-insert').first().waitFor();
-      await code.screenshot('history');
+      await code.screenshot('history', { x: 352, y: 30, width: 924, height: 660 });
       await keyboard.press('ArrowDown');
       await keyboard.press('Enter');
       await code.page.getByRole('tab', { name: /revision 2 ↔ 3/ }).waitFor();
@@ -84,8 +85,10 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         .first()
         .click();
       await expand(code, /^staging/);
-      const deleted = treeRow(code, /^6 deleted shop\/cart/);
+      const deleted = treeRow(code, /^Revision 6 deleted .*shop\/cart/);
       await rowMenu(code, /^deployments/, 'Show deleted objects', deleted);
+      const all = code.page.getByText('Deleted keys on staging.');
+      await rowMenu(code, /^staging/, 'Show deleted objects', all);
       await etcd.writer.compact(await etcd.writer.put(...secret('first')));
       await deleted.click();
       expect(await editorShows(code, 'shop/cart:2.0.1')).toContain('its deletion at revision 6');
@@ -101,7 +104,9 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.row('login').getByRole('gridcell').nth(1).click();
       await editorShows(code, '# Changed since it was listed');
       await code.page.getByRole('button', { name: 'Show history' }).click();
-      await treeRow(code, /^8 changed data.password/).click({ position: { x: 80, y: 10 } });
+      await treeRow(code, /^Revision 8 changed data.password/).click({
+        position: { x: 80, y: 10 },
+      });
       const diff = code.page.locator('.monaco-diff-editor');
       await diff.getByText('changed)').first().waitFor();
       expect(await diff.innerText()).not.toContain(btoa('second'));
@@ -115,11 +120,11 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       const code = workbench();
       for (let each = 0; each < 20; each++) await etcd.writer.put(...secret(String(each)));
       await treeRow(code, /^Refresh/).click({ position: { x: 80, y: 10 } });
-      await treeRow(code, /^28 changed/).waitFor();
+      await treeRow(code, /^Revision 28 changed/).waitFor();
       await code.page.keyboard.press('End');
       await treeRow(code, /^Show more/).waitFor();
       await code.page.keyboard.press('Enter');
-      await treeRow(code, /^8 changed/).waitFor();
+      await treeRow(code, /^Revision 8 changed/).waitFor();
     });
   });
 });

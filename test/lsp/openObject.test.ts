@@ -121,6 +121,7 @@ describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ 
         return (await client.request('etcdList/history', params)).changes.map(({ type }) => type);
       };
       expect(await typesOf({ resource: '', key: changed ?? '' })).toEqual(['changed', 'created']);
+      expect(await typesOf({ resource: '' })).toEqual(['deleted']);
       expect(await typesOf({ resource: 'pods' })).toEqual(['deleted']);
       expect(await typesOf({ resource: 'pods', namespace: 'b' })).toEqual([]);
 

@@ -80,6 +80,7 @@ describe('package.json', () => {
       commands.listSelected,
       commands.openStoredObject,
       commands.openRun,
+      commands.openChange,
     ]);
     const hidden = commandPalette.filter(({ when }) => when === 'false');
     expect(hidden.filter(({ command }) => !reachable.has(command))).toEqual([]);

@@ -18,7 +18,6 @@ export function registerHistory(
   router.handle('etcdList/history', ({ subject, limit, confirmed }, call) => {
     const connection = listingConnection(holder, subject.connectionNumber);
     const key = subject.key === undefined ? undefined : parseKey(subject.key);
-    // The usage page opens an object by its key alone.
     const resource = subject.resource || '/';
     const query = { ...defaultQuery, resource, namespace: subject.namespace ?? '' };
     const progress = startProgress('Reading the history', true, PROGRESS_DELAY_MS);

@@ -67,7 +67,7 @@ describe('the columns of a list', () => {
 
 it('copies a table so that a spreadsheet neither runs nor converts its cells', () => {
   const row = data.row(1, { name: '@x', cells: ['1/2', '<b>'] });
-  const columns = allColumns({ resource: 'x', headers: ['READY', 'STATUS'] }).slice(1, 4);
+  const columns = allColumns({ resource: 'x', headers: ['READY', 'STATUS'] }, true).slice(1, 4);
   const { text, html } = copiedTable(columns, [row], true);
   expect(text).toBe("NAME\tREADY\tSTATUS\n'@x\t1/2\t<b>");
   expect(html).toContain(`<td style="mso-number-format:'\\@'" sdnum="1033;0;@">1/2</td>`);
