@@ -30,6 +30,7 @@ export const noWatch: WatchState = {
   incoming: [],
   cost: { read: 0, matched: 0, bytes: 0 },
   skipped: 0,
+  isBehind: false,
 };
 
 export const isOn = ({ status }: WatchState): boolean =>
@@ -53,7 +54,11 @@ export function afterUpdate(
       // More changes of the same transaction may follow, so its revision must be read again.
       watch.resumeAfter = String(BigInt(step.row.version) - 1n);
     } else {
-      if (step.kind === 'expired') watch.expiredAt = at;
+      if (step.kind === 'expired') {
+        watch.expiredAt = at;
+        // A restored etcd may reach the old revision again, with other changes.
+        watch.resumeAfter = '0';
+      }
       if (step.kind === 'listed') {
         changes.clear();
         watch.rows = watch.incoming;
@@ -65,7 +70,7 @@ export function afterUpdate(
     }
   }
   if (changes.size > 0) watch.rows = applyChanges(watch.rows ?? [], changes);
-  if (watch.status.kind === 'watching') watch.currentAt = at;
+  if (watch.status.kind === 'watching' && !watch.isBehind) watch.currentAt = at;
   return watch;
 }
 

@@ -1,6 +1,5 @@
 /** `get --watch`: prints a list, and then its changes. */
 import { latin1 } from '../common/bytes';
-import { bytesText, counted, thousands } from '../common/text/numbers';
 import { duration } from '../common/text/time';
 import {
   followList,
@@ -9,6 +8,7 @@ import {
   type WatchCost,
 } from '../lists/followList';
 import type { ListEngine, PreparedList } from '../lists/prepare';
+import { watchCostText } from '../protocol/costText';
 import type { Source } from '../sources/source';
 import type { GetPlan } from './args/plan';
 import { closedByReader, note, warn, type Context } from './context';
@@ -49,6 +49,7 @@ export class WatchPrinter {
     const { context } = this;
     const { notes, signal } = context;
     let cost: WatchCost = { read: 0, matched: 0, bytes: 0 };
+    const costText = (): string => watchCostText(cost, source.cannot.receipt !== undefined);
     let state: FollowState | undefined;
     let listed: RowsByKey = new Map();
     const skipped = new SkippedObjects((text) => warn(context, text));
@@ -75,9 +76,7 @@ export class WatchPrinter {
     const timer = setInterval(() => {
       // A program behind a pipe may write to the same terminal.
       if (!context.rows.isTTY) return;
-      notes.status(
-        `${state?.kind === 'watching' ? 'watching' : 'not current'}: ${watchCostText(cost)}`,
-      );
+      notes.status(`${state?.kind === 'watching' ? 'watching' : 'not current'}: ${costText()}`);
     }, STATUS_INTERVAL_MS);
     try {
       await followList(source, list, handlers, { revision, signal, engine });
@@ -88,7 +87,7 @@ export class WatchPrinter {
       const total =
         this.plan.receipt === 'json'
           ? JSON.stringify({ type: 'watch', ...cost })
-          : `watch: ${watchCostText(cost)}`;
+          : `watch: ${costText()}`;
       if (!closedByReader(signal)) notes.line(total);
     }
   }
@@ -98,9 +97,6 @@ export class WatchPrinter {
     await this.writer.pageEnd();
   }
 }
-
-const watchCostText = ({ read, matched, bytes }: WatchCost): string =>
-  `${counted(read, 'change')} read · ${thousands(matched)} matched · ${bytesText(bytes)}`;
 
 function addRows(rows: RowsByKey, items: readonly PrintedItem[]): void {
   for (const item of items) rows.set(latin1(item.key), item);

@@ -7,6 +7,7 @@ import { createCacheMetrics } from '../metrics/cacheMetrics';
 import type { OpenList, Source } from '../sources/source';
 import type { GetPlan } from './args/plan';
 import { note, throttledStatus, type Context } from './context';
+import { usageError } from './exit';
 
 export interface ServeRequest {
   readonly plan: Pick<GetPlan, 'serveFrom' | 'request'>;
@@ -25,6 +26,9 @@ export async function withStore<R>(
   const { serveFrom } = request.plan;
   const [{ config }, features] = [opened, request.source.etcd?.features];
   if (serveFrom.kind === 'etcd' || !config || !features) return work(opened);
+  if (config.rawPrefix !== undefined) {
+    throw usageError('a watch cache cannot hold the keys of --prefix: leave out --serve-from');
+  }
   const { stream } = request.plan.request;
   const streams = stream === 'auto' ? config.gates.etcdRangeStream : stream !== 'off';
   const gates = { ...config.gates, etcdRangeStream: streams };

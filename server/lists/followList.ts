@@ -65,7 +65,6 @@ const NEEDS_NEW_LIST: readonly StoreErrorCode[] = [
   'otherHistory',
   'tooLargeResourceVersion',
 ];
-const PAGE_SIZE = 500n;
 const FIRST_LIST_PAUSE_MS = 1_000;
 const MAX_LIST_PAUSE_MS = 30_000;
 /** After this long without a failure, the pauses start over, as in client-go. */
@@ -190,12 +189,10 @@ export function wholeList(list: PreparedList): PreparedList {
   const { name } = request;
   const fieldSelector =
     name === undefined ? request.fieldSelector : `metadata.name=${escapeFieldValue(name)}`;
-  const options = nextOptions(list.options, '');
-  const limit = options.predicate.limit > 0n ? PAGE_SIZE : 0n;
   const latest = { resourceVersion: '', resourceVersionMatch: '', continueToken: '' };
   return {
     ...list,
-    request: { ...request, ...latest, name: undefined, fieldSelector, limit, toEnd: true },
-    options: { ...options, predicate: { ...options.predicate, limit } },
+    request: { ...request, ...latest, name: undefined, fieldSelector, toEnd: true },
+    options: nextOptions(list.options, ''),
   };
 }

@@ -8,6 +8,7 @@ import { listCost } from './listCost';
 import type { ListTotal, RequestEntry, TotalEntry } from './model';
 import { isServed, type ServedTotal } from './served';
 import { measuredText } from './servedText';
+import type { WatchUpdate } from './watch';
 
 /** What the totals of a receipt do not say. */
 export interface ListFacts {
@@ -124,4 +125,10 @@ export function retryText({ refused, error, limit, chunks }: RetriedRequest): st
   const tooLarge = /larger than max \((\d+) /.exec(error?.message ?? '')?.[1];
   if (tooLarge === undefined || limit <= 1 || chunks !== undefined) return undefined;
   return `an API server would read ${bytesText(Number(tooLarge))} at once; smaller pages follow`;
+}
+
+/** An API server sends only the changes that match, so we do not know how many it read. */
+export function watchCostText(cost: WatchUpdate['cost'], isApiServer: boolean): string {
+  const how = isApiServer ? 'received' : `read · ${thousands(cost.matched)} matched`;
+  return `${counted(cost.read, 'change')} ${how} · ${bytesText(cost.bytes)}`;
 }

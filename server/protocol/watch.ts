@@ -32,4 +32,6 @@ export interface WatchUpdate {
   readonly cost: { readonly read: number; readonly matched: number; readonly bytes: number };
   /** How often it skipped an unreadable object. */
   readonly skipped: number;
+  /** The update was full, so more changes may be waiting. */
+  readonly isBehind: boolean;
 }

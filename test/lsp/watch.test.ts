@@ -49,6 +49,7 @@ it('sends all changes in bounded updates, and ends with the connection', async (
   const updates = await readUntil('DELETED');
   expect(updates.flatMap(({ steps }) => steps)).toHaveLength(601);
   for (const { steps } of updates) expect(steps.length).toBeLessThanOrEqual(MAX_BATCH_ROWS);
+  for (const { steps, isBehind } of updates) expect(isBehind).toBe(steps.length === MAX_BATCH_ROWS);
   expect(updates.at(-1)?.cost).toMatchObject({ read: 602, matched: 601 });
   await client.request('etcdList/disconnect', null);
   expect((await ended).failure).toMatchObject({ sentence: 'The connection was closed.' });

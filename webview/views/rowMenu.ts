@@ -1,7 +1,9 @@
 /** The context menu of the selected rows. */
 import { cellText } from '../../server/common/text/escape';
+import { isKeyPrefix } from '../../server/common/text/keyPrefix';
 import { counted } from '../../server/common/text/numbers';
 import type { ListQuery, ListRow } from '../../server/protocol/model';
+import { isPlainValue } from '../columns';
 import type { Controller } from '../controller';
 import { emptyQuery } from '../query';
 import { isRunning } from '../run';
@@ -33,7 +35,7 @@ export function rowMenuEntries(
   if (!row || rows.length > 1) return copies;
   return [
     {
-      text: 'Open as YAML',
+      text: isPlainValue(row) ? 'Open value' : 'Open as YAML',
       act: () => controller.open(row),
     },
     { text: 'Show history', act: () => controller.showHistory(row) },
@@ -47,7 +49,7 @@ export function rowMenuEntries(
 /** Rows of a raw prefix, and undecoded rows, have no kubectl command. */
 function commandsFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   const { run } = controller.store.state;
-  if (!run || run.query.resource.includes('/') || row.created === '') return [];
+  if (!run || isKeyPrefix(run.query.resource) || row.created === '') return [];
   const query: ListQuery = {
     ...emptyQuery,
     resource: run.query.resource,

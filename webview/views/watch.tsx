@@ -1,7 +1,8 @@
 /** The Watch switch, the line with its cost, and how current the rows are. */
 import type { VNode } from 'preact';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { thousands } from '../../server/common/text/numbers';
 import { timeOfDay } from '../../server/common/text/time';
+import { watchCostText } from '../../server/protocol/costText';
 import type { PanelState } from '../panelState';
 import { isElsewhere } from '../run';
 import { isOn } from '../watchState';
@@ -66,11 +67,7 @@ export function WatchLine({ state }: Pick<ViewProps, 'state'>): VNode | null {
         {problem}
       </p>
     );
-  const changes = counted(cost.read, 'change');
-  const parts = state.run?.served
-    ? [`${changes} received`]
-    : [`${changes} read`, `${thousands(cost.matched)} matched`];
-  parts.push(bytesText(cost.bytes));
+  const parts = [watchCostText(cost, state.run?.served === true)];
   if (skipped > 0) parts.push(`${thousands(skipped)} skipped as unreadable`);
   if (expiredAt) parts.push(`listed again after 410 Gone at ${timeOfDay(expiredAt)}`);
   const title = state.run?.served
@@ -89,5 +86,6 @@ export function freshnessText(state: PanelState): string {
   if (!run || run.past || (run.phase !== 'done' && run.rowCount === 0)) return '';
   const read = ` · read at ${whenOf(watch.currentAt ?? run.at, Date.now())}`;
   if (watchProblem(state)) return ` · not current${read}`;
-  return watch.status.kind === 'watching' ? ' · watching' : read;
+  if (watch.status.kind !== 'watching') return read;
+  return watch.isBehind ? ` · catching up${read}` : ' · watching';
 }

@@ -122,6 +122,7 @@ function resourceProblem(text: string): string | undefined {
     return `"${cellText(text)}" names several resources: each list reads one, so write a block for each.`;
   }
   if (!text.includes('/')) return undefined;
+  if (text.endsWith('/')) return 'To list etcd keys, use --prefix. A resource has no slash.';
   const [, name = ''] = text.split('/');
   return `list cannot get an object by name: use --field-selector metadata.name=${cellText(name)}, or kubectl get.`;
 }

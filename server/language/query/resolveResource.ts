@@ -1,6 +1,6 @@
 /** Finds the resource that a request lists. Reads nothing from etcd. */
 import { utf8 } from '../../common/bytes';
-import { parseRawPrefix, rawPrefixWord } from '../../common/rawPrefix';
+import { rawPrefixWord } from '../../common/rawPrefix';
 import { goQuote } from '../../common/goText';
 import { qualifiedName } from '../../common/groupResource';
 import { nearest } from '../../common/nearest';
@@ -287,8 +287,7 @@ function resolvePrefix(
   diagnostics: Diagnostic[],
 ): ResolvedResource | undefined {
   const prefix = isRaw ? rawPrefixWord(utf8(text.text)) : text.text;
-  const isQuoted = prefix.startsWith('"') && parseRawPrefix(prefix) !== undefined;
-  const wrong = isRaw || isQuoted ? undefined : prefixProblem(prefix);
+  const wrong = prefix.startsWith('"') ? undefined : prefixProblem(prefix);
   if (wrong !== undefined) {
     diagnostics.push(diagnostic('query', wrong, documentSpan(text)));
     return undefined;

@@ -43,7 +43,8 @@ class PendingUpdate {
       if (this.steps.length > 0) break;
     }
     this.events.emit('taken');
-    return { steps: this.steps.splice(0), cost: this.cost, skipped: this.skipped };
+    const isBehind = this.steps.length >= MAX_BATCH_ROWS;
+    return { steps: this.steps.splice(0), cost: this.cost, skipped: this.skipped, isBehind };
   }
 }
 

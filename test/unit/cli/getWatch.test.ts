@@ -73,6 +73,20 @@ describe('get --watch', () => {
       .toEqual(['EVENT NAME', 'DELETED b', 'MODIFIED a', 'ADDED d', 'ADDED e']);
   });
 
+  it('lists again in pages of the chosen size, which fit the byte budget', async () => {
+    let release = (): void => undefined;
+    const held = new Promise<void>((resolve) => (release = resolve));
+    const { store, watch } = await cluster({
+      onCall: (method) => (method.includes('Watch') ? held : undefined),
+    });
+    const { stdout, stderr } = await watch('/big/ -w -oname --chunk-size=1 --byte-budget=2097152');
+    for (const name of 'abcd') store.put(utf8(`/big/${name}`), new Uint8Array(900_000));
+    store.compact(store.revision);
+    release();
+    await expect.poll(stderr, PATIENT).toMatch(/watching again|error/);
+    expect(stdout(), stderr()).toBe('/big/a\n/big/b\n/big/c\n/big/d\n');
+  });
+
   it('warns when etcd goes away', async () => {
     const etcd = await cluster();
     const { stderr } = await etcd.watch('secrets -w');
@@ -84,6 +98,7 @@ describe('get --watch', () => {
     ['pods --output-watch-events', 'needs --watch or --watch-only'],
     ['pods -w --limit=5', 'use --chunk-size instead of --limit'],
     ['pods -w --continue=abc', 'leave out --continue'],
+    ['--prefix a --serve-from=watch-cache', 'leave out --serve-from'],
     ['pods --prefix a', 'leave out "pods"'],
   ])('refuses %s', async (words, text) => {
     const { code, stderr } = await runCommand(['get', ...words.split(' ')], await cluster());

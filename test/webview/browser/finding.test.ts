@@ -101,6 +101,17 @@ describe.skipIf(noBrowser)('finding a row', () => {
     const saved = await panel.page.evaluate(() => window.savedState);
     expect(JSON.stringify([saved, panel.host.calls])).not.toContain('hunter2');
     await list('/other/');
+    await panel.page.getByText('/config/key-0').click({ button: 'right' });
+    await panel.page.getByRole('menuitem', { name: 'Open value' }).waitFor();
+  });
+
+  it('offers no kubectl command for an object in the list of all keys', async () => {
+    panel = await openPanel(browser);
+    await panel.textbox('resource').fill('""');
+    await panel.page.keyboard.press('Enter');
+    await panel.page.getByRole('gridcell').first().click({ button: 'right' });
+    await panel.page.getByRole('menuitem', { name: 'Open as YAML' }).waitFor();
+    expect(await panel.page.getByRole('menuitem', { name: 'as kubectl' }).count()).toBe(0);
   });
 
   it('connects again to ask for a user, when a list finds that etcd requires one', async () => {

@@ -22,7 +22,8 @@ describe.skipIf(noBrowser)('Watch', () => {
 
   async function send(...steps: WatchStep[]): Promise<void> {
     await waitFor(() => answer !== undefined);
-    answer?.({ steps, cost: { read: 1240, matched: 12, bytes: 3_100_000 }, skipped: 0 });
+    const cost = { read: 1240, matched: 12, bytes: 3_100_000 };
+    answer?.({ steps, cost, skipped: 0, isBehind: steps.length >= 500 });
     answer = undefined;
     await waitFor(() => answer !== undefined);
     await panel.settled();
@@ -146,8 +147,10 @@ describe.skipIf(noBrowser)('Watch', () => {
     await active.getByText('nginx-000339').waitFor();
   });
 
-  it('says that the rows are not current after a break or an end', async () => {
+  it('says that the rows are not current during a backlog, or after a break or an end', async () => {
     await watch();
+    await send(...Array.from({ length: 500 }, () => change('MODIFIED', 12)));
+    expect(await footer()).toContain('catching up · read at');
     await send({ kind: 'broken', reason: 'etcd does not answer.' });
     await panel.says('The watch is broken, and keeps trying. etcd does not answer.');
     expect(await footer()).toContain('not current · read at');

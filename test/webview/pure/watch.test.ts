@@ -6,8 +6,8 @@ import { afterUpdate, noWatch, type WatchState } from '../../../webview/watchSta
 import { seeded } from '../../support/seeded';
 import { row, rows } from '../support/data';
 
-const after = (watch: WatchState, steps: WatchStep[], at = 1): WatchState =>
-  afterUpdate(watch, { steps, cost: noWatch.cost, skipped: 0 }, at);
+const after = (watch: WatchState, steps: WatchStep[], at = 1, isBehind = false): WatchState =>
+  afterUpdate(watch, { steps, cost: noWatch.cost, skipped: 0, isBehind }, at);
 
 it.each<[string, GridSort | null]>([
   ['', null],
@@ -49,4 +49,16 @@ it('keeps the old rows and their time until a new list is complete', () => {
     currentAt: 4,
     resumeAfter: '9',
   });
+});
+
+it('does not count the rows as current while changes are waiting', () => {
+  const current = after(noWatch, [{ kind: 'watching' }], 1);
+  const behind = after(current, [{ kind: 'ADDED', row: row(1) }], 2, true);
+  expect(behind.currentAt).toBe(1);
+  expect(after(behind, [], 3).currentAt).toBe(3);
+});
+
+it('begins the next watch with a list if this one ends between a 410 and its new list', () => {
+  const changed = after(noWatch, [{ kind: 'ADDED', row: row(1) }]);
+  expect(after(changed, [{ kind: 'expired', retryInMs: 0 }]).resumeAfter).toBe('0');
 });
