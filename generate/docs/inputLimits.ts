@@ -22,6 +22,9 @@ import { MAX_ROW_NAMESPACES } from '../../server/reports/audit/count/row';
 import { MAX_GROUPS } from '../../server/reports/audit/count/rowTable';
 import * as log from '../../server/reports/audit/log/limits';
 import { MAX_TRIES, SEARCH } from '../../server/sources/apiServer/scrapeServers';
+import { MAX_DIFF_LINES } from '../../server/cli/commands/history';
+import { MAX_REPLAYED } from '../../server/protocol/history';
+import { UNASKED } from '../../server/sources/history/searchLive';
 import { MAX_UNPACKED_BYTES } from '../../server/sources/snapshot/temporaryFile';
 import { MAX_DELETED_READ_BYTES as MAX_DELETED_BYTES } from '../../server/sources/usage/cause/deletedObjects';
 import { MAX_INSPECTED_BYTES } from '../../server/sources/usage/cause/explainUsage';
@@ -73,6 +76,11 @@ const OF_COMMANDS: readonly Row[] = [
     'silence of an etcd member',
     `${seconds(defaultKeepalive.intervalMs + defaultKeepalive.timeoutMs)}, then the next endpoint`,
   ],
+  [
+    '`history`: revisions that a live etcd replays',
+    `${count(MAX_REPLAYED)}; asks above ${count(UNASKED.ifSmall)}, or above ${UNASKED.always} with over ${megabytes(UNASKED.smallBytes)} in use`,
+  ],
+  ['`history --diff`', `${count(MAX_DIFF_LINES)} changed lines in one revision`],
   ['hang of a watched etcd', `reported after ${seconds(2 * ETCD_PING_MS)}`],
   [
     'hang of a watched API server',

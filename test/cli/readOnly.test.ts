@@ -28,6 +28,7 @@ const commands: readonly (readonly [readonly string[], number])[] = [
   [['get', 'gadgets.example.com'], 2],
   [['get', '/registry/services/', '-o', 'ndjson'], 0],
   [['resources'], 0],
+  [['history', 'pods', '--limit=1', '--yes'], 0],
   [['usage'], 0],
   [['overview'], 0],
   [['usage', '--exact', '--yes', '-o', 'json'], 0],

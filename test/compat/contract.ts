@@ -63,6 +63,7 @@ export const flags = {
     --metrics=scrape.txt --keys=pods=2000 --anonymize --top=20 -o json --output=json
     --since=2026-05-04T09:00 --until=0s --caller=reporter --verbose
     --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
+  history: words('--namespace=web --selector=app --deleted --diff --limit=5 --output=json --yes'),
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],

@@ -127,8 +127,6 @@ describe('a snapshot with history', () => {
       revision: text,
       type: 'changed',
       fields: ['data.shelf'],
-      writer: 'counter',
-      time: text,
     };
     expect(found).toMatchObject({
       changes: [{ ...place, ...states, ...change, texts: states }],
@@ -139,6 +137,8 @@ describe('a snapshot with history', () => {
       unreadable: 0,
       cost: { requests: 0, bytes: 0, replayedRevisions: 0 },
     });
+    const all = jsonOf(await run('history', ...stock)) as { changes: object[] };
+    expect(all.changes.at(-1)).toMatchObject({ type: 'created', writer: 'counter' });
     const { before } = (found as { changes: [{ before: string }] }).changes[0];
     const old = jsonOf(await run('get', ...stock, `--revision=${before}`));
     expect(old).toMatchObject({ metadata: { resourceVersion: before } });

@@ -116,8 +116,8 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
   if (unsearched === undefined) return;
   const text = unsearchedText(unsearched);
   const isFull = changes.length === (plan.limit ?? DEFAULT_CHANGES);
-  if (isFull || unsearched.reason === 'earlierObjects') return note(context, text);
-  throw failure(unsearched.reason === 'tooMany' ? text : `${text}. Use --snapshot, or --yes`);
+  if (isFull || unsearched.reason === 'earlierObjects') note(context, text);
+  else throw failure(unsearched.reason === 'tooMany' ? text : `${text}. Use --snapshot, or --yes`);
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Context): string {

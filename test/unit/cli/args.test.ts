@@ -128,7 +128,7 @@ describe('get', () => {
     ['get pods -v6', 'leave it out'],
     ['get pods -o jsonpath={.items}', '-o jsonpath is not supported: use -o json and jq'],
     ['get pods --match-rate=5%', 'unknown flag --match-rate: it belongs to explain; see'],
-    ['run x --limit=5', 'unknown flag --limit: it belongs to get and compare'],
+    ['run x --limit=5', 'unknown flag --limit: it belongs to get, history and compare'],
     ['run x --top=5', 'unknown flag --top: it belongs to usage, audit and metrics; see'],
     [
       'demo --kubeconfig x',
