@@ -7,7 +7,7 @@ import { evictionColumns } from './evictionColumns';
 import { machineryColumns } from './machineryColumns';
 import { networkColumns } from './networkColumns';
 import { policyColumns } from './policyColumns';
-import type { ResourceColumns } from './resourceColumns';
+import { parseLayout, type ResourceColumns } from './resourceColumns';
 import { storageColumns } from './storageColumns';
 import type { TableColumns } from './tableColumns';
 import { workloadColumns } from './workloadColumns';
@@ -26,26 +26,44 @@ const ALL: ReadonlyMap<string, ResourceColumns> = new Map(
   ].flatMap((table) => Object.entries(table)),
 );
 
+const METADATA_COLUMNS = ['Name', 'Age', 'Created At'];
+
+export const findColumns = (resource: GroupResource): ResourceColumns | undefined =>
+  ALL.get(qualifiedName(resource));
+
+/** The names of the columns that `cells` fills. */
+export const cellNames = ({ layout }: ResourceColumns): string[] =>
+  parseLayout(layout)
+    .map(({ name }) => name)
+    .filter((name) => !METADATA_COLUMNS.includes(name));
+
 /** Undefined for resources with a name and an age alone. */
 export function builtInColumns(resource: GroupResource): TableColumns | undefined {
-  const found = ALL.get(qualifiedName(resource));
+  const found = findColumns(resource);
   if (found === undefined) return undefined;
-  const { headers, cells } = found;
   return {
-    headers: headers.map((header) => header.toUpperCase()),
+    headers: cellNames(found).map((header) => header.toUpperCase()),
     cells: (object, now) => {
-      // An object of another kind stored among Secrets may still contain one.
-      if (resource.resource === 'secrets' && object.kind !== 'Secret') return [];
-      const read = readObject(object);
-      return read === undefined ? [] : cells(read, now).map(cellText);
+      const read = readForCells(object, resource);
+      return read === undefined ? [] : found.cells(read, now).map(cellText);
     },
   };
 }
 
 /** Undefined when the object cannot be read; its other columns show what is known. */
-function readObject(object: StoredObject): JsonObject | undefined {
+export function readForCells(
+  object: StoredObject,
+  { resource }: GroupResource,
+): JsonObject | undefined {
+  // An object of another kind stored among Secrets may still contain one.
+  if (resource === 'secrets' && object.kind !== 'Secret') return undefined;
   try {
-    const options = { key: new Uint8Array(), modRevision: 0n, reveal: true };
+    const options = {
+      key: new Uint8Array(),
+      modRevision: 0n,
+      reveal: true,
+      dropsManagedFields: true,
+    };
     return toPrintable(object, options).value;
   } catch (error) {
     if (error instanceof DecodeError) return undefined;

@@ -103,7 +103,7 @@ function eventObject(event: JsonObject): string {
 }
 
 const eventColumns = columns(
-  'Last Seen|Type|Reason|Object|Subobject|Source|Message|First Seen|Count',
+  'Last Seen|Type|Reason|Object|Subobject+|Source+|Message|First Seen+|Count+|Name+',
   (event, now) => {
     const [last, first] = eventTimes(event, now);
     return [
@@ -121,16 +121,18 @@ const eventColumns = columns(
 );
 
 export const clusterColumns: ColumnTable = {
-  namespaces: columns('Status', (object) => [printedTextAt(object, 'status.phase')]),
-  configmaps: columns('Data', (object) => [sizeAt(object, 'data') + sizeAt(object, 'binaryData')]),
-  secrets: columns('Type|Data', (object) => [
+  namespaces: columns('Status|Age', (object) => [printedTextAt(object, 'status.phase')]),
+  configmaps: columns('Data|Age', (object) => [
+    sizeAt(object, 'data') + sizeAt(object, 'binaryData'),
+  ]),
+  secrets: columns('Type|Data|Age', (object) => [
     printedTextAt(object, 'type'),
     sizeAt(object, 'data'),
   ]),
   events: eventColumns,
   'events.events.k8s.io': eventColumns,
   nodes: columns(
-    'Status|Roles|Version|Internal-IP|External-IP|OS-Image|Kernel-Version|Container-Runtime',
+    'Status|Roles|Age|Version|Internal-IP+|External-IP+|OS-Image+|Kernel-Version+|Container-Runtime+',
     (object) => [
       nodeStatus(object),
       nodeRoles(object),
@@ -142,7 +144,7 @@ export const clusterColumns: ColumnTable = {
       printedTextAt(object, 'status.nodeInfo.containerRuntimeVersion', UNKNOWN_VALUE),
     ],
   ),
-  resourcequotas: columns('Request|Limit', (object) => [
+  resourcequotas: columns('Request|Limit|Age', (object) => [
     quotaUse(object, false),
     quotaUse(object, true),
   ]),

@@ -9,7 +9,7 @@ import { DecodeError } from '../decode/errors';
 import { storedMembers } from '../decode/object';
 import { findValues, JsonPathError } from './jsonPath';
 import { parseJsonPath, type JsonPath } from './jsonPathParser';
-import type { TableColumns } from './tableColumns';
+import { NAME_COLUMN, type ServedTable, type TableColumns } from './tableColumns';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
 import type { StoredObject } from '../decode/storedObject';
 
@@ -18,6 +18,8 @@ export interface ColumnDefinition {
   readonly name: string;
   readonly type: string;
   readonly jsonPath: string;
+  readonly format?: string;
+  readonly priority?: number;
 }
 
 interface Column extends ColumnDefinition {
@@ -34,6 +36,28 @@ export function customColumns(definitions: readonly ColumnDefinition[]): TableCo
     cells: (stored, now) => {
       const object = readableMembers(stored);
       return object === undefined ? [] : columns.map((column) => cellOf(object, column, now));
+    },
+  };
+}
+
+const DEFAULT_COLUMNS = [{ name: 'Age', type: 'date', jsonPath: AGE_PATH }];
+
+export function customTable(definitions: readonly ColumnDefinition[]): ServedTable {
+  const columns = readableColumns(definitions.length === 0 ? DEFAULT_COLUMNS : definitions);
+  return {
+    columnDefinitions: [
+      NAME_COLUMN,
+      ...columns.map(({ name, type, format = '', priority = 0 }) => ({
+        name,
+        type,
+        format,
+        priority,
+      })),
+    ],
+    row: (stored, now) => {
+      const object = readableMembers(stored) ?? {};
+      const cells = columns.map((column) => typedCell(object, column, now));
+      return { cells: [stored.metadata.name, ...cells] };
     },
   };
 }
@@ -59,10 +83,8 @@ function readableColumns(definitions: readonly ColumnDefinition[]): Column[] {
   return columns;
 }
 
-function cellOf(object: JsonValue, { type, path }: Column, now: number): string {
-  const value = firstValue(object, path);
-  if (value === undefined) return '';
-  const text = type === 'string' ? textOf(value) : typedText(value, type, now);
+function cellOf(object: JsonValue, column: Column, now: number): string {
+  const text = textOf(typedCell(object, column, now) ?? '');
   const lineEnd = text.search(/[\n\r\f]/);
   return lineEnd < 0 ? text : `${text.slice(0, lineEnd)}...`;
 }
@@ -83,13 +105,16 @@ function textOf(value: JsonValue): string {
   return typeof value === 'object' ? goJson(value) : String(value);
 }
 
-/** Empty if the value's type differs from the column's. */
-function typedText(value: JsonValue, type: string, now: number): string {
+/** Null if the value is missing, or its type differs from the column's. */
+function typedCell(object: JsonValue, { type, path }: Column, now: number): JsonValue {
+  const value = firstValue(object, path);
+  if (value === undefined) return null;
+  if (type === 'string') return textOf(value);
   const isNumber = typeof value === 'number' || typeof value === 'bigint';
-  if (type === 'integer' && isNumber) return String(int64(value));
-  if (type === 'number' && isNumber) return goNumber(Number(value));
-  if (type === 'boolean' && typeof value === 'boolean') return String(value);
-  return type === 'date' && typeof value === 'string' ? ageOf(value, now) : '';
+  if (type === 'integer' && isNumber) return int64(value);
+  if (type === 'number' && isNumber) return Number(value);
+  if (type === 'boolean' && typeof value === 'boolean') return value;
+  return type === 'date' && typeof value === 'string' ? ageOf(value, now) : null;
 }
 
 /** Go turns what is beyond its range into the smallest number. */

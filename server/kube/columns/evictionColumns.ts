@@ -80,7 +80,7 @@ function evictionCells(eviction: JsonObject, now: number): string[] {
 
 export const evictionColumns: ColumnTable = {
   'evictionrequests.lifecycle.k8s.io': columns(
-    'Target|Target Type|Status|Requester|Intent',
+    'Target|Target Type|Status|Requester|Intent|Age',
     (object) => [
       ...targetCells(object),
       printedTextAt(object, 'spec.requester'),
@@ -88,7 +88,7 @@ export const evictionColumns: ColumnTable = {
     ],
   ),
   'evictions.lifecycle.k8s.io': columns(
-    'Target|Target Type|Status|Active Responder|Responder Status|Responder Expected Finish|Requesters|Responder Heartbeat|Responder Status Message',
+    'Target|Target Type|Status|Active Responder|Responder Status|Responder Expected Finish|Requesters|Age|Responder Heartbeat+|Responder Status Message+',
     evictionCells,
   ),
 };

@@ -116,14 +116,14 @@ function definitionCells(definition: JsonObject): (string | boolean)[] {
 
 export const machineryColumns: ColumnTable = {
   'customresourcedefinitions.apiextensions.k8s.io': columns(
-    'Scope|Versions|Group|Kind|ShortNames|Established',
+    'Scope|Versions|Created At:date|Group+|Kind+|ShortNames+|Established:boolean+',
     definitionCells,
   ),
-  'leases.coordination.k8s.io': columns('Holder', (object) => [
+  'leases.coordination.k8s.io': columns('Holder|Age', (object) => [
     printedTextAt(object, 'spec.holderIdentity'),
   ]),
   'leasecandidates.coordination.k8s.io': columns(
-    'LeaseName|BinaryVersion|EmulationVersion',
+    'LeaseName|BinaryVersion|EmulationVersion|Age',
     (object) => [
       printedTextAt(object, 'spec.leaseName'),
       printedTextAt(object, 'spec.binaryVersion'),
@@ -131,34 +131,36 @@ export const machineryColumns: ColumnTable = {
     ],
   ),
   'priorityclasses.scheduling.k8s.io': columns(
-    'Value|Global-Default|PreemptionPolicy',
+    'Value:integer|Global-Default:boolean|Age|PreemptionPolicy',
     (object) => [
       numberAt(object, 'value'),
       isTrueAt(object, 'globalDefault'),
       printedTextAt(object, 'preemptionPolicy'),
     ],
   ),
-  'podgroups.scheduling.k8s.io': columns('Policy|Workload|Status', (object) => [
+  'podgroups.scheduling.k8s.io': columns('Policy|Workload|Status|Age', (object) => [
     schedulingPolicy(object),
     workloadOf(object),
     podGroupStatus(object),
   ]),
-  'compositepodgroups.scheduling.k8s.io': columns('Policy|Workload', (object) => [
+  'compositepodgroups.scheduling.k8s.io': columns('Policy|Workload|Age', (object) => [
     schedulingPolicy(object),
     workloadOf(object),
   ]),
-  'runtimeclasses.node.k8s.io': columns('Handler', (object) => [printedTextAt(object, 'handler')]),
-  'resourceclaims.resource.k8s.io': columns('State', (object) => [claimState(object)]),
-  'resourceslices.resource.k8s.io': columns('Node|Driver|Pool', (object) => [
+  'runtimeclasses.node.k8s.io': columns('Handler|Age', (object) => [
+    printedTextAt(object, 'handler'),
+  ]),
+  'resourceclaims.resource.k8s.io': columns('State|Age', (object) => [claimState(object)]),
+  'resourceslices.resource.k8s.io': columns('Node|Driver|Pool|Age', (object) => [
     printedTextAt(object, 'spec.nodeName'),
     printedTextAt(object, 'spec.driver'),
     printedTextAt(object, 'spec.pool.name'),
   ]),
   'resourcepoolstatusrequests.resource.k8s.io': columns(
-    'Driver|Total|Available|Allocated|Unavailable|Errors|Pools|Status|Completed',
+    'Driver|Total|Available|Allocated|Unavailable|Errors|Pools:integer|Status|Completed',
     (object, now) => [printedTextAt(object, 'spec.driver'), ...poolStatusCells(object, now)],
   ),
-  'devicetaintrules.resource.k8s.io': columns('Key|Value|Effect|TimeAdded', (object, now) => [
+  'devicetaintrules.resource.k8s.io': columns('Key|Value|Effect|TimeAdded|Age', (object, now) => [
     printedTextAt(object, 'spec.taint.key'),
     printedTextAt(object, 'spec.taint.value'),
     printedTextAt(object, 'spec.taint.effect'),
@@ -167,7 +169,7 @@ export const machineryColumns: ColumnTable = {
       : sinceAt(object, 'spec.taint.timeAdded', now),
   ]),
   'storageversions.internal.apiserver.k8s.io': columns(
-    'CommonEncodingVersion|StorageVersions',
+    'CommonEncodingVersion|StorageVersions|Age',
     (object) => [
       printedTextAt(object, 'status.commonEncodingVersion', UNSET),
       shortList(
@@ -182,5 +184,5 @@ export const machineryColumns: ColumnTable = {
     migratedResource(object),
     migrationStatus(object),
   ]),
-  'apiservices.apiregistration.k8s.io': columns('Service|Available', apiServiceCells),
+  'apiservices.apiregistration.k8s.io': columns('Service|Available|Age', apiServiceCells),
 };

@@ -93,15 +93,15 @@ function addressParent(address: JsonObject): string {
 }
 
 export const networkColumns: ColumnTable = {
-  services: columns('Type|Cluster-IP|External-IP|Port(s)|Selector', (object) => [
+  services: columns('Type|Cluster-IP|External-IP|Port(s)|Age|Selector+', (object) => [
     printedTextAt(object, 'spec.type'),
     textsAt(object, 'spec.clusterIPs')[0] ?? NONE,
     externalAddress(object),
     printedListAt(object, 'spec.ports').map(servicePort).join(',') || NONE,
     labelsAt(object, 'spec.selector'),
   ]),
-  endpoints: columns('Endpoints', (object) => [endpointAddresses(object)]),
-  'endpointslices.discovery.k8s.io': columns('AddressType|Ports|Endpoints', (object) => [
+  endpoints: columns('Endpoints|Age', (object) => [endpointAddresses(object)]),
+  'endpointslices.discovery.k8s.io': columns('AddressType|Ports|Endpoints|Age', (object) => [
     printedTextAt(object, 'addressType'),
     shortList(
       printedListAt(object, 'ports').map((port) =>
@@ -116,20 +116,20 @@ export const networkColumns: ColumnTable = {
       MAX_SHOWN,
     ),
   ]),
-  'ingresses.networking.k8s.io': columns('Class|Hosts|Address|Ports', (object) => [
+  'ingresses.networking.k8s.io': columns('Class|Hosts|Address|Ports|Age', (object) => [
     textOr(object, 'spec.ingressClassName', NONE),
     ingressHosts(object),
     balancerAddresses(object).join(','),
     printedListAt(object, 'spec.tls').length > 0 ? '80, 443' : '80',
   ]),
-  'ingressclasses.networking.k8s.io': columns('Controller|Parameters', (object) => [
+  'ingressclasses.networking.k8s.io': columns('Controller|Parameters|Age', (object) => [
     printedTextAt(object, 'spec.controller'),
     classParameters(object),
   ]),
-  'networkpolicies.networking.k8s.io': columns('Pod-Selector', (object) => [
+  'networkpolicies.networking.k8s.io': columns('Pod-Selector|Age', (object) => [
     selectorAt(object, 'spec.podSelector'),
   ]),
-  'servicecidrs.networking.k8s.io': columns('CIDRs', (object) => [
+  'servicecidrs.networking.k8s.io': columns('CIDRs|Age', (object) => [
     textsAt(object, 'spec.cidrs').join(','),
   ]),
   'ipaddresses.networking.k8s.io': columns('ParentRef', (object) => [addressParent(object)]),

@@ -14,7 +14,7 @@ import {
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
 
 export const podColumns = columns(
-  'Ready|Status|Restarts|IP|Node|Nominated Node|Readiness Gates',
+  'Ready|Status|Restarts|Age|IP+|Node+|Nominated Node+|Readiness Gates+',
   (pod, now) => {
     const { ready, total, reason, restarts, restartedAt } = podState(pod);
     const ago = restarts > 0 && restartedAt > 0 ? ` (${printAge(now - restartedAt)} ago)` : '';

@@ -15,7 +15,7 @@ import {
 } from './values';
 import type { JsonObject } from '../decode/jsonValue';
 
-const bindingColumns = columns('Role|Users|Groups|ServiceAccounts', (binding) => {
+const bindingColumns = columns('Role|Age|Users+|Groups+|ServiceAccounts+', (binding) => {
   const subjects = (kind: string, name: (subject: (typeof all)[number]) => string): string =>
     all
       .filter((subject) => printedTextAt(subject, 'kind') === kind)
@@ -47,7 +47,7 @@ function parameterKind(policy: JsonObject): string {
   return `${printedTextAt(policy, `${PARAMETER_KIND}.apiVersion`)}/${printedTextAt(policy, `${PARAMETER_KIND}.kind`)}`;
 }
 
-const policyBindingColumns = columns('PolicyName|ParamRef', (binding) => {
+const policyBindingColumns = columns('PolicyName|ParamRef|Age', (binding) => {
   const parameter = 'spec.paramRef';
   const name = printedTextAt(binding, `${parameter}.name`);
   const named = `${printedTextAt(binding, `${parameter}.namespace`, '*')}/${name}`;
@@ -71,7 +71,9 @@ function goSelector(binding: JsonObject, path: string): string {
     .join('')}},MatchExpressions:[]LabelSelectorRequirement{${requirements.join('')}},}`;
 }
 
-const webhookColumns = columns('Webhooks', (object) => [printedListAt(object, 'webhooks').length]);
+const webhookColumns = columns('Webhooks:integer|Age', (object) => [
+  printedListAt(object, 'webhooks').length,
+]);
 
 const LIMITED = 'spec.limited';
 const QUEUING = `${LIMITED}.limitResponse.queuing`;
@@ -84,7 +86,7 @@ export const policyColumns: ColumnTable = {
   'rolebindings.rbac.authorization.k8s.io': bindingColumns,
   'clusterrolebindings.rbac.authorization.k8s.io': bindingColumns,
   'certificatesigningrequests.certificates.k8s.io': columns(
-    'SignerName|Requestor|RequestedDuration|Condition',
+    'Age|SignerName|Requestor|RequestedDuration|Condition',
     (object) => [
       printedTextAt(object, 'spec.signerName', NONE),
       printedTextAt(object, 'spec.username'),
@@ -110,11 +112,11 @@ export const policyColumns: ColumnTable = {
     ],
   ),
   'validatingadmissionpolicies.admissionregistration.k8s.io': columns(
-    'Validations|ParamKind',
+    'Validations:integer|ParamKind|Age',
     (object) => [printedListAt(object, 'spec.validations').length, parameterKind(object)],
   ),
   'mutatingadmissionpolicies.admissionregistration.k8s.io': columns(
-    'Mutations|ParamKind',
+    'Mutations:integer|ParamKind|Age',
     (object) => [printedListAt(object, 'spec.mutations').length, parameterKind(object)],
   ),
   'validatingadmissionpolicybindings.admissionregistration.k8s.io': policyBindingColumns,
@@ -122,7 +124,7 @@ export const policyColumns: ColumnTable = {
   'validatingwebhookconfigurations.admissionregistration.k8s.io': webhookColumns,
   'mutatingwebhookconfigurations.admissionregistration.k8s.io': webhookColumns,
   'flowschemas.flowcontrol.apiserver.k8s.io': columns(
-    'PriorityLevel|MatchingPrecedence|DistinguisherMethod|MissingPL',
+    'PriorityLevel|MatchingPrecedence|DistinguisherMethod|Age|MissingPL',
     (object) => [
       printedTextAt(object, 'spec.priorityLevelConfiguration.name'),
       numberAt(object, 'spec.matchingPrecedence'),
@@ -131,7 +133,7 @@ export const policyColumns: ColumnTable = {
     ],
   ),
   'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': columns(
-    'Type|NominalConcurrencyShares|Queues|HandSize|QueueLengthLimit',
+    'Type|NominalConcurrencyShares|Queues|HandSize|QueueLengthLimit|Age',
     (object) => [
       printedTextAt(object, 'spec.type'),
       countIn(object, LIMITED, 'nominalConcurrencyShares'),

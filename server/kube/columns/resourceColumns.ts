@@ -1,17 +1,30 @@
 import type { JsonObject } from '../decode/jsonValue';
+import { NAME_COLUMN, type ServedColumn } from './tableColumns';
 
 /** The cells of one object, read from its JSON form. */
 export type Cells = (object: JsonObject, now: number) => readonly (string | number | boolean)[];
 
 export interface ResourceColumns {
-  /** As the API server calls them, without name and age. */
-  readonly headers: readonly string[];
+  readonly layout: string;
+  /** Without the name, the age and the time of creation. */
   readonly cells: Cells;
 }
 
-/** `headers` are separated by a bar: `Ready|Node Selector`. */
-export function columns(headers: string, cells: Cells): ResourceColumns {
-  return { headers: headers.split('|'), cells };
+/**
+ * `layout` has the API server's columns, as in `Ready:integer|Age|Node Selector+`. The default type is
+ * `string`, and `+` marks a column of `-o wide`. `Name` comes first unless it is listed.
+ */
+export function columns(layout: string, cells: Cells): ResourceColumns {
+  return { layout, cells };
+}
+
+export function parseLayout(layout: string): ServedColumn[] {
+  const listed = layout.split('|').map((column) => {
+    const [name = '', type = 'string'] = column.split(/[:+]/).filter((part) => part !== '');
+    const format = name === NAME_COLUMN.name ? NAME_COLUMN.format : '';
+    return { name, type, format, priority: column.endsWith('+') ? 1 : 0 };
+  });
+  return listed.some(({ name }) => name === NAME_COLUMN.name) ? listed : [NAME_COLUMN, ...listed];
 }
 
 /** By qualified name, such as `deployments.apps`. */

@@ -13,7 +13,7 @@ import type { JsonObject, JsonValue } from '../decode/jsonValue';
 
 const MAX_SHOWN_METRICS = 2;
 
-export const scalerColumns = columns('Reference|Targets|MinPods|MaxPods|Replicas', (scaler) => [
+export const scalerColumns = columns('Reference|Targets|MinPods|MaxPods|Replicas|Age', (scaler) => [
   `${printedTextAt(scaler, 'spec.scaleTargetRef.kind')}/${printedTextAt(scaler, 'spec.scaleTargetRef.name')}`,
   targets(scaler),
   printedTextAt(scaler, 'spec.minReplicas', UNSET),

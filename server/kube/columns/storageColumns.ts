@@ -40,7 +40,7 @@ const isBound = (claim: JsonObject): boolean => printedTextAt(claim, 'spec.volum
 
 export const storageColumns: ColumnTable = {
   persistentvolumes: columns(
-    'Capacity|Access Modes|Reclaim Policy|Status|Claim|StorageClass|VolumeAttributesClass|Reason|VolumeMode',
+    'Capacity|Access Modes|Reclaim Policy|Status|Claim|StorageClass|VolumeAttributesClass|Reason|Age|VolumeMode+',
     (object) => [
       printedTextAt(object, 'spec.capacity.storage', '0'),
       accessModes(object, 'spec.accessModes'),
@@ -56,7 +56,7 @@ export const storageColumns: ColumnTable = {
     ],
   ),
   persistentvolumeclaims: columns(
-    'Status|Volume|Capacity|Access Modes|StorageClass|VolumeAttributesClass|VolumeMode',
+    'Status|Volume|Capacity|Access Modes|StorageClass|VolumeAttributesClass|Age|VolumeMode+',
     (object) => [
       phase(object),
       printedTextAt(object, 'spec.volumeName'),
@@ -68,7 +68,7 @@ export const storageColumns: ColumnTable = {
     ],
   ),
   'storageclasses.storage.k8s.io': columns(
-    'Provisioner|ReclaimPolicy|VolumeBindingMode|AllowVolumeExpansion',
+    'Provisioner|ReclaimPolicy|VolumeBindingMode|AllowVolumeExpansion|Age',
     (object) => [
       printedTextAt(object, 'provisioner'),
       printedTextAt(object, 'reclaimPolicy', 'Delete'),
@@ -76,20 +76,20 @@ export const storageColumns: ColumnTable = {
       isTrueAt(object, 'allowVolumeExpansion'),
     ],
   ),
-  'volumeattributesclasses.storage.k8s.io': columns('DriverName', (object) => [
+  'volumeattributesclasses.storage.k8s.io': columns('DriverName|Age', (object) => [
     printedTextAt(object, 'driverName'),
   ]),
-  'volumeattachments.storage.k8s.io': columns('Attacher|PV|Node|Attached', (object) => [
+  'volumeattachments.storage.k8s.io': columns('Attacher|PV|Node|Attached:boolean|Age', (object) => [
     printedTextAt(object, 'spec.attacher'),
     printedTextAt(object, 'spec.source.persistentVolumeName'),
     printedTextAt(object, 'spec.nodeName'),
     isTrueAt(object, 'status.attached'),
   ]),
-  'csinodes.storage.k8s.io': columns('Drivers', (object) => [
+  'csinodes.storage.k8s.io': columns('Drivers:integer|Age', (object) => [
     printedListAt(object, 'spec.drivers').length,
   ]),
   'csidrivers.storage.k8s.io': columns(
-    'AttachRequired|PodInfoOnMount|StorageCapacity|TokenRequests|RequiresRepublish|Modes',
+    'AttachRequired:boolean|PodInfoOnMount:boolean|StorageCapacity:boolean|TokenRequests|RequiresRepublish:boolean|Modes|Age',
     (object) => [
       printedValueAt(object, 'spec.attachRequired') !== false,
       isTrueAt(object, 'spec.podInfoOnMount'),

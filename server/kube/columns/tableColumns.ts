@@ -1,3 +1,4 @@
+import type { JsonObject } from '../decode/jsonValue';
 import type { StoredObject } from '../decode/storedObject';
 
 /** The columns that kubectl shows for a resource, besides name and age. */
@@ -6,4 +7,27 @@ export interface TableColumns {
   readonly headers: readonly string[];
   /** A text for each header, empty where the object has no such value. Untrusted. */
   readonly cells: (object: StoredObject, now: number) => readonly string[];
+}
+
+/** A column of the API's `Table`. kubectl shows a priority above 0 only with `-o wide`. */
+export type ServedColumn = Readonly<{
+  name: string;
+  type: string;
+  format: string;
+  priority: number;
+}>;
+
+export const NAME_COLUMN: ServedColumn = {
+  name: 'Name',
+  type: 'string',
+  format: 'name',
+  priority: 0,
+};
+
+export interface ServedTable {
+  readonly columnDefinitions: readonly ServedColumn[];
+  /** A row without its `object`. Nothing in it is masked. */
+  readonly row: (object: StoredObject, now: number) => JsonObject;
+  /** Set if the API server sorts the rows of each reply. */
+  readonly compareRows?: (a: JsonObject, b: JsonObject) => number;
 }

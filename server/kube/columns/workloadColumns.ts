@@ -83,29 +83,38 @@ export const workloadColumns: ColumnTable = {
     ...containerCells(printedValueAt(object, 'template.spec')),
     labelsAt(object, 'template.metadata.labels'),
   ]),
-  replicationcontrollers: columns('Desired|Current|Ready|Containers|Images|Selector', (object) => [
-    ...replicaSetCells(object),
-    ...podCells(object),
-    labelsAt(object, 'spec.selector'),
-  ]),
-  'replicasets.apps': columns('Desired|Current|Ready|Containers|Images|Selector', (object) => [
-    ...replicaSetCells(object),
-    ...podCells(object),
-    selectorAt(object, 'spec.selector'),
-  ]),
-  'deployments.apps': columns('Ready|Up-to-date|Available|Containers|Images|Selector', (object) => [
-    `${numberAt(object, 'status.readyReplicas')}/${numberAt(object, 'spec.replicas')}`,
-    numberAt(object, 'status.updatedReplicas'),
-    numberAt(object, 'status.availableReplicas'),
-    ...podCells(object),
-    deploymentSelector(object),
-  ]),
-  'statefulsets.apps': columns('Ready|Containers|Images', (object) => [
+  replicationcontrollers: columns(
+    'Desired:integer|Current:integer|Ready:integer|Age|Containers+|Images+|Selector+',
+    (object) => [
+      ...replicaSetCells(object),
+      ...podCells(object),
+      labelsAt(object, 'spec.selector'),
+    ],
+  ),
+  'replicasets.apps': columns(
+    'Desired:integer|Current:integer|Ready:integer|Age|Containers+|Images+|Selector+',
+    (object) => [
+      ...replicaSetCells(object),
+      ...podCells(object),
+      selectorAt(object, 'spec.selector'),
+    ],
+  ),
+  'deployments.apps': columns(
+    'Ready|Up-to-date|Available|Age|Containers+|Images+|Selector+',
+    (object) => [
+      `${numberAt(object, 'status.readyReplicas')}/${numberAt(object, 'spec.replicas')}`,
+      numberAt(object, 'status.updatedReplicas'),
+      numberAt(object, 'status.availableReplicas'),
+      ...podCells(object),
+      deploymentSelector(object),
+    ],
+  ),
+  'statefulsets.apps': columns('Ready|Age|Containers+|Images+', (object) => [
     `${numberAt(object, 'status.readyReplicas')}/${numberAt(object, 'spec.replicas')}`,
     ...podCells(object),
   ]),
   'daemonsets.apps': columns(
-    'Desired|Current|Ready|Up-to-date|Available|Node Selector|Containers|Images|Selector',
+    'Desired:integer|Current:integer|Ready:integer|Up-to-date:integer|Available:integer|Node Selector|Age|Containers+|Images+|Selector+',
     (object) => [
       numberAt(object, 'status.desiredNumberScheduled'),
       numberAt(object, 'status.currentNumberScheduled'),
@@ -117,19 +126,22 @@ export const workloadColumns: ColumnTable = {
       selectorAt(object, 'spec.selector'),
     ],
   ),
-  'controllerrevisions.apps': columns('Controller|Revision', (object) => [
+  'controllerrevisions.apps': columns('Controller|Revision|Age', (object) => [
     controllerOf(object),
     numberAt(object, 'revision'),
   ]),
-  'jobs.batch': columns('Status|Completions|Duration|Containers|Images|Selector', (object, now) => [
-    jobStatus(object),
-    completions(object),
-    jobDuration(object, now),
-    ...podCells(object),
-    selectorAt(object, 'spec.selector'),
-  ]),
+  'jobs.batch': columns(
+    'Status|Completions|Duration|Age|Containers+|Images+|Selector+',
+    (object, now) => [
+      jobStatus(object),
+      completions(object),
+      jobDuration(object, now),
+      ...podCells(object),
+      selectorAt(object, 'spec.selector'),
+    ],
+  ),
   'cronjobs.batch': columns(
-    'Schedule|Timezone|Suspend|Active|Last Schedule|Containers|Images|Selector',
+    'Schedule|Timezone|Suspend:boolean|Active:integer|Last Schedule|Age|Containers+|Images+|Selector+',
     (object, now) => [
       printedTextAt(object, 'spec.schedule'),
       printedTextAt(object, 'spec.timeZone', NONE),
@@ -148,7 +160,7 @@ export const workloadColumns: ColumnTable = {
   ),
   'horizontalpodautoscalers.autoscaling': scalerColumns,
   'poddisruptionbudgets.policy': columns(
-    'Min Available|Max Unavailable|Allowed Disruptions',
+    'Min Available|Max Unavailable|Allowed Disruptions:integer|Age',
     (object) => [
       printedTextAt(object, 'spec.minAvailable', 'N/A'),
       printedTextAt(object, 'spec.maxUnavailable', 'N/A'),

@@ -24,6 +24,8 @@ export interface Resource {
   /** Undefined for a custom resource: only its definition has the scope. */
   readonly namespaced: boolean | undefined;
   readonly shortNames: readonly string[];
+  /** Names such as `all`, which kubectl expands to several resources. */
+  readonly categories?: readonly string[];
   /** Below the root, without slashes at its ends, such as `services/specs`. */
   readonly prefix: string;
   readonly custom: boolean;
@@ -35,7 +37,8 @@ export interface Resource {
 export const BUILT_IN: readonly Resource[] = RESOURCE_LINES.map(parseLine);
 
 function parseLine(line: string): Resource {
-  const [group = '', resource = '', kind = '', versions = '', scope, short = ''] = line.split(' ');
+  const [group = '', resource = '', kind = '', versions = '', scope, short = '', ...categories] =
+    line.split(' ');
   return {
     group: group === 'core' ? '' : group,
     resource,
@@ -45,6 +48,7 @@ function parseLine(line: string): Resource {
     versions: versions.split(','),
     namespaced: scope === 'ns',
     shortNames: short === '-' ? [] : short.split(','),
+    categories,
     prefix: SPECIAL_PREFIXES.get(`${group}/${resource}`) ?? resource,
     custom: false,
   };

@@ -3,6 +3,7 @@ import { isObject, member, parseJsonObject } from '../../kube/decode/jsonText';
 import { DecodeError } from '../../kube/decode/errors';
 import { toServedVersion } from '../../kube/print/servedVersion';
 import type { ColumnDefinition } from '../../kube/columns/customColumns';
+import { numberAt } from '../../kube/columns/values';
 import { compareApiVersions } from '../../kube/resources/versionPriority';
 import { listAt, textAt, valueAt } from './jsonFields';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
@@ -13,6 +14,8 @@ export interface CustomDefinition {
   readonly singular: string;
   readonly kind: string;
   readonly shortNames: readonly string[];
+  readonly categories?: readonly string[];
+  readonly listKind?: string;
   readonly namespaced: boolean;
   /** In the definition's order. */
   readonly versions: readonly CustomVersion[];
@@ -53,6 +56,8 @@ export function toCustomDefinition(definition: JsonObject): CustomDefinition | u
     singular: textAt(names, 'singular') || kind.toLowerCase(),
     kind,
     shortNames: listAt(names, 'shortNames').filter((name) => typeof name === 'string'),
+    categories: listAt(names, 'categories').filter((name) => typeof name === 'string'),
+    listKind: textAt(names, 'listKind') || `${kind}List`,
     namespaced: textAt(spec, 'scope') !== 'Cluster',
     versions: objectsAt(spec, 'versions').map(parseVersion),
     hasWebhook: textAt(spec, 'conversion', 'strategy') === 'Webhook',
@@ -107,6 +112,8 @@ function parseVersion(version: JsonObject): CustomVersion {
       name: textAt(column, 'name'),
       type: textAt(column, 'type'),
       jsonPath: pathOf(column),
+      format: textAt(column, 'format'),
+      priority: numberAt(column, 'priority'),
     })),
   };
 }

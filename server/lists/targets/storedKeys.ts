@@ -20,7 +20,7 @@ async function firstKeyBelow(from: StorageRead, path: string): Promise<string | 
 }
 
 /** Names of the API services, such as `v1.apps`: the API server keeps one for each version it serves. */
-const API_SERVICES = 'apiregistration.k8s.io/apiservices/';
+export const API_SERVICES = 'apiregistration.k8s.io/apiservices/';
 
 /**
  * Whether the cluster serves a built-in resource. An optional one counts as served if it has stored

@@ -20,7 +20,7 @@ import {
   type SelectableFields,
 } from '../../kube/fields/selectableFields';
 import { builtInColumns } from '../../kube/columns/builtInColumns';
-import { customColumns } from '../../kube/columns/customColumns';
+import { customColumns, type ColumnDefinition } from '../../kube/columns/customColumns';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import { itemTypeOf, type FoundResource } from '../../kube/resources/resources';
 import type { FieldTransform } from '../../kube/selectors/types';
@@ -62,6 +62,8 @@ export interface ListTarget {
   readonly objectKind?: string;
   /** The columns of kubectl's table, if known. */
   readonly columns?: TableColumns;
+  /** Only for a custom resource: the columns that its definition declares. */
+  readonly printerColumns?: readonly ColumnDefinition[];
 }
 
 /** Whether the user's word has a version, as `deployments.v1.apps` does, and the target is built in. */
@@ -217,6 +219,7 @@ export function customTarget(
     ...(convert && { convert }),
     objectKind: definition.kind,
     columns: customColumns(version?.columns ?? []),
+    printerColumns: version?.columns ?? [],
   };
 }
 

@@ -1,0 +1,59 @@
+/** Answers `kubectl auth can-i`, and k9s, which asks before each list. Nothing is written. */
+import { detectEncoding } from '../kube/decode/encoding';
+import { openEnvelope } from '../kube/decode/envelope';
+import { parseJsonObject } from '../kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '../kube/decode/jsonValue';
+import { WireReader, WireType } from '../kube/decode/wire';
+import { textAt, valueAt } from '../lists/targets/jsonFields';
+import { isDiscoveryPath, READ_VERBS } from './discovery';
+
+const TYPE = { kind: 'SelfSubjectAccessReview', apiVersion: 'authorization.k8s.io/v1' };
+
+/** Each message's fields, from number 1 on. Upstream: `k8s.io/api/authorization/v1/generated.proto`. */
+const FIELDS: Readonly<Record<string, readonly string[]>> = {
+  review: ['metadata', 'spec'],
+  metadata: [],
+  spec: ['resourceAttributes', 'nonResourceAttributes'],
+  resourceAttributes: ['namespace', 'verb', 'group', 'version', 'resource', 'subresource', 'name'],
+  nonResourceAttributes: ['path', 'verb'],
+};
+
+/** Undefined if the path is not that of access reviews. Throws `DecodeError`. */
+export function reviewAccess(
+  path: string,
+  body: Uint8Array,
+  showSecrets: boolean,
+): JsonObject | undefined {
+  if (path !== `/apis/${TYPE.apiVersion}/selfsubjectaccessreviews`) return undefined;
+  const review =
+    detectEncoding(body).kind === 'protobuf'
+      ? readMessage(new WireReader(openEnvelope(body, TYPE).raw), 'review')
+      : parseJsonObject(body);
+  const spec = valueAt(review, 'spec') ?? {};
+  const reason = findRefusal(spec, showSecrets);
+  const status = reason === undefined ? { allowed: true } : { allowed: false, reason };
+  return { ...TYPE, metadata: {}, spec, status };
+}
+
+function findRefusal(spec: JsonValue, showSecrets: boolean): string | undefined {
+  const url = valueAt(spec, 'nonResourceAttributes');
+  const asked = (name: string): string => textAt(url ?? valueAt(spec, 'resourceAttributes'), name);
+  if (!READ_VERBS.includes(asked('verb'))) return 'etcd-list only reads';
+  const isServed = url
+    ? isDiscoveryPath(asked('path'))
+    : ['', 'status'].includes(asked('subresource'));
+  if (!isServed) return 'etcd-list serves only stored objects';
+  const hasSecrets =
+    ['', '*'].includes(asked('group')) && ['secrets', '*'].includes(asked('resource'));
+  return hasSecrets && !showSecrets ? 'the content of Secrets is not served' : undefined;
+}
+
+function readMessage(reader: WireReader, message: string): JsonObject {
+  const members: Record<string, JsonValue> = {};
+  while (reader.next(message)) {
+    const name = FIELDS[message]?.[reader.field - 1];
+    if (name === undefined || reader.wireType !== WireType.bytes) reader.skip();
+    else members[name] = name in FIELDS ? readMessage(reader.message(), name) : reader.text();
+  }
+  return members;
+}

@@ -1,0 +1,158 @@
+/** Version, health and discovery. Clients that ask for aggregated discovery accept this older form. */
+import { compareUtf8 } from '../common/goText';
+import type { JsonObject } from '../kube/decode/jsonValue';
+import { BUILT_IN } from '../kube/resources/resources';
+import { compareApiVersions } from '../kube/resources/versionPriority';
+import {
+  definitionNames,
+  readDefinition,
+  readDefinitions,
+  type StorageRead,
+} from '../lists/targets/definitions';
+import { hasVersion } from '../lists/targets/matchDefinitions';
+import { MAX_DEFINITIONS_MIB } from '../lists/targets/resolveResource';
+import { NEWEST_VERSION } from '../protocol/kubernetes';
+import type { Source } from '../sources/source';
+import { builtInResources, customResources, isAggregated, type ApiResource } from './apiResources';
+
+export type { ApiResource };
+
+export const READ_VERBS: readonly string[] = ['get', 'list', 'watch'];
+
+const HEALTH_PATHS = ['/healthz', '/livez', '/readyz'];
+const DISCOVERY_PATH = /^\/(?:version|api|api\/v1|apis(?:\/[^/]+){0,2})$/;
+
+export const isDiscoveryPath = (path: string): boolean =>
+  HEALTH_PATHS.includes(path) || DISCOVERY_PATH.test(path);
+
+export class Discovery {
+  /** What the last answer to `/apis` left out. */
+  warnings: readonly string[] = [];
+  private resources: readonly ApiResource[] | undefined;
+
+  constructor(private readonly source: Source) {}
+
+  /** A string is plain text. Undefined if there is no such document. */
+  async document(path: string, signal: AbortSignal): Promise<JsonObject | string | undefined> {
+    if (!isDiscoveryPath(path)) return undefined;
+    if (path === '/readyz') await definitionNames(this.storage(signal), 1n);
+    if (HEALTH_PATHS.includes(path)) return 'ok';
+    if (path === '/version') return versionInfo((await this.source.describeServer(signal)).version);
+    if (path === '/api') return { kind: 'APIVersions', versions: ['v1'] };
+    // Clients start at /apis, and then ask for all groups at once.
+    const mayBeStale = path === '/apis' && this.source.cannot.changes === undefined;
+    if (this.resources === undefined || mayBeStale) this.resources = await this.readAll(signal);
+    return describePath(path, this.resources);
+  }
+
+  /** A string says why we refuse the resource. Undefined if the cluster does not have it. */
+  async find(
+    group: string,
+    version: string,
+    resource: string,
+    signal: AbortSignal,
+  ): Promise<ApiResource | string | undefined> {
+    const isNamed = (each: Pick<ApiResource, 'group' | 'resource'>): boolean =>
+      each.group === group && each.resource === resource;
+    const known = this.resources?.find((each) => isNamed(each) && each.version === version);
+    if (known !== undefined) return known;
+    const from = this.storage(signal);
+    const builtIn = BUILT_IN.find(isNamed);
+    if (builtIn !== undefined) {
+      const [offered] = await builtInResources(from, builtIn);
+      if (offered === undefined || offered.version === version) return offered;
+      return builtIn.versions.includes(version)
+        ? cannotConvert(resource, version, offered)
+        : undefined;
+    }
+    const definition = await readDefinition(from, `${resource}.${group}`);
+    if (definition?.plural === resource && hasVersion(definition, version)) {
+      const offered = customResources(definition);
+      return (
+        offered.find((each) => each.version === version) ??
+        cannotConvert(resource, version, offered[0])
+      );
+    }
+    if (!(await isAggregated(from, `${version}.${group}`))) return undefined;
+    return `${group}/${version} is an aggregated API, which only its own server can answer`;
+  }
+
+  /** Built-in resources come first, since kubectl gives a name to the first group that has it. */
+  private async readAll(signal: AbortSignal): Promise<ApiResource[]> {
+    const from = this.storage(signal);
+    const names = await definitionNames(from);
+    const { definitions } = await readDefinitions(
+      from,
+      names,
+      names,
+      MAX_DEFINITIONS_MIB * 2 ** 20,
+    );
+    const missing = names.length - definitions.length;
+    const warning = `left out ${missing} of ${names.length} custom resources: their definitions are encrypted, damaged, or beyond the first ${MAX_DEFINITIONS_MIB} MiB`;
+    this.warnings = missing > 0 ? [warning] : [];
+    const plurals = new Set(definitions.map(({ plural }) => plural));
+    const builtIns = await Promise.all(
+      BUILT_IN.map((each) => builtInResources(from, each, plurals.has(each.resource))),
+    );
+    const custom = definitions.flatMap(customResources);
+    return [...builtIns.flat(), ...custom.sort((a, b) => compareUtf8(a.group, b.group))];
+  }
+
+  private storage(signal: AbortSignal): StorageRead {
+    const { etcd, root } = this.source;
+    if (etcd === undefined) throw new Error('discovery needs an etcd or a snapshot');
+    return { etcd: etcd.reader, root, encryption: etcd.encryption, signal };
+  }
+}
+
+function cannotConvert(resource: string, version: string, offered?: ApiResource): string {
+  const advice = offered ? `: ask for ${resource}.${offered.version}.${offered.group}` : '';
+  return `only an API server can convert the stored ${resource} to ${version}${advice}`;
+}
+
+/** Clients fail on a version that they cannot parse, so an unknown one is our engine's, marked. */
+function versionInfo(
+  version = `${NEWEST_VERSION}.0+etcd-list.cluster-version-unknown`,
+): JsonObject {
+  const gitVersion = version.replace(/^v?/, 'v');
+  const [major = '', minor = ''] = gitVersion.slice(1).split('.');
+  return { major, minor, gitVersion };
+}
+
+function describePath(path: string, all: readonly ApiResource[]): JsonObject | undefined {
+  const [group, version] = path === '/api/v1' ? ['', 'v1'] : path.split('/').slice(2);
+  if (group === undefined) {
+    const names = new Set(all.map((each) => each.group).filter((name) => name !== ''));
+    const groups = [...names].map((name) => describeGroup(name, all));
+    return { kind: 'APIGroupList', apiVersion: 'v1', groups };
+  }
+  const found = all.filter(
+    (each) => each.group === group && (version === undefined || each.version === version),
+  );
+  if (found.length === 0) return undefined;
+  if (version === undefined)
+    return { kind: 'APIGroup', apiVersion: 'v1', ...describeGroup(group, all) };
+  const groupVersion = group === '' ? version : `${group}/${version}`;
+  const resources = found.map(describeResource);
+  return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources };
+}
+
+function describeGroup(name: string, all: readonly ApiResource[]): JsonObject {
+  const names = new Set(all.filter(({ group }) => group === name).map(({ version }) => version));
+  const versions = [...names]
+    .sort(compareApiVersions)
+    .map((version) => ({ groupVersion: `${name}/${version}`, version }));
+  return { name, versions, preferredVersion: versions[0] ?? null };
+}
+
+function describeResource(each: ApiResource): JsonObject {
+  const {
+    resource: name,
+    singular: singularName,
+    namespaced,
+    kind,
+    shortNames,
+    categories = [],
+  } = each;
+  return { name, singularName, namespaced, kind, verbs: READ_VERBS, shortNames, categories };
+}

@@ -1,0 +1,59 @@
+/** The API's `Table` form, which kubectl prints. Upstream: `pkg/printers/internalversion/printers.go`. */
+import type { GroupResource } from '../common/groupResource';
+import { cellNames, findColumns, readForCells } from '../kube/columns/builtInColumns';
+import { customTable } from '../kube/columns/customColumns';
+import { columns, parseLayout } from '../kube/columns/resourceColumns';
+import type { ServedTable } from '../kube/columns/tableColumns';
+import { sinceAt, UNKNOWN_VALUE } from '../kube/columns/values';
+import type { JsonObject } from '../kube/decode/jsonValue';
+import { listAt, textAt } from '../lists/targets/jsonFields';
+import type { ListTarget } from '../lists/targets/target';
+
+/** Upstream has no printer for these, so they show their time of creation instead of an age. */
+const WITHOUT_PRINTER = ['clusterroles', 'csistoragecapacities', 'limitranges', 'roles'];
+
+const DEFAULT_CLASS_ANNOTATIONS: Readonly<Record<string, readonly string[]>> = {
+  ingressclasses: ['ingressclass.kubernetes.io/is-default-class'],
+  storageclasses: [
+    'storageclass.kubernetes.io/is-default-class',
+    'storageclass.beta.kubernetes.io/is-default-class',
+  ],
+};
+
+export function tableFor({ groupResource, printerColumns, name }: ListTarget): ServedTable {
+  if (printerColumns !== undefined) return customTable(printerColumns);
+  const table = builtInTable(groupResource);
+  if (name !== 'flowschemas.flowcontrol.apiserver.k8s.io') return table;
+  const at = table.columnDefinitions.findIndex((column) => column.name === 'MatchingPrecedence');
+  const precedence = (row: JsonObject): number => Number(listAt(row, 'cells')[at]);
+  return { ...table, compareRows: (a, b) => precedence(a) - precedence(b) };
+}
+
+function builtInTable(groupResource: GroupResource): ServedTable {
+  const { resource } = groupResource;
+  const plainLayout = WITHOUT_PRINTER.includes(resource) ? 'Created At:date' : 'Age';
+  const found = findColumns(groupResource) ?? columns(plainLayout, () => []);
+  const columnDefinitions = parseLayout(found.layout);
+  const names = cellNames(found);
+  return {
+    columnDefinitions,
+    row: (stored, now) => {
+      const object =
+        stored.encoding === 'encrypted' ? undefined : readForCells(stored, groupResource);
+      const own = object === undefined ? [] : found.cells(object, now);
+      const cells = columnDefinitions.map(({ name }) => {
+        if (name === 'Name') return stored.metadata.name + defaultMark(resource, object);
+        if (name === 'Age') return sinceAt(object, 'metadata.creationTimestamp', now);
+        if (name === 'Created At') return stored.metadata.creationTimestamp ?? UNKNOWN_VALUE;
+        return own[names.indexOf(name)] ?? UNKNOWN_VALUE;
+      });
+      return { cells };
+    },
+  };
+}
+
+function defaultMark(resource: string, object: JsonObject | undefined): string {
+  const isSet = (name: string): boolean =>
+    textAt(object, 'metadata', 'annotations', name) === 'true';
+  return DEFAULT_CLASS_ANNOTATIONS[resource]?.some(isSet) ? ' (default)' : '';
+}
