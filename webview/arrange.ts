@@ -49,6 +49,8 @@ const compares: Readonly<Record<string, Compare>> = {
   // The younger has the smaller age.
   age: (a, b) => byText(b.created, a.created),
   version: (a, b) => byDigits(a.version, b.version),
+  'stored-as': (a, b) => byText(a.storage?.[0] ?? '', b.storage?.[0] ?? ''),
+  encryption: (a, b) => byText(a.storage?.[1] ?? '', b.storage?.[1] ?? ''),
   size: (a, b) => a.size - b.size,
   value: (a, b) => byCell(a.value ?? '', b.value ?? ''),
 };

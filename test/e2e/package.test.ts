@@ -68,6 +68,7 @@ const shipped = [
   'extension/docs/explain.md',
   'extension/docs/images/audit.png',
   'extension/docs/images/cluster.png',
+  'extension/docs/images/history.png',
   'extension/docs/images/manifest.png',
   'extension/docs/images/overview.png',
   'extension/docs/images/panel.png',

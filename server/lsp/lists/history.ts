@@ -8,6 +8,7 @@ import type { Router } from '../router';
 import { listingConnection, parseKey } from './openObject';
 import { toListRequest } from './query';
 
+const ALL_KEYS = '""';
 const PROGRESS_DELAY_MS = 500;
 
 export function registerHistory(
@@ -18,7 +19,7 @@ export function registerHistory(
   router.handle('etcdList/history', ({ subject, limit, confirmed }, call) => {
     const connection = listingConnection(holder, subject.connectionNumber);
     const key = subject.key === undefined ? undefined : parseKey(subject.key);
-    const resource = subject.resource || '/';
+    const resource = subject.resource || ALL_KEYS;
     const query = { ...defaultQuery, resource, namespace: subject.namespace ?? '' };
     const progress = startProgress('Reading the history', true, PROGRESS_DELAY_MS);
     const cancelled = AbortSignal.any([call.signal, progress.signal]);

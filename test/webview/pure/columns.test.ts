@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { compareOf } from '../../../webview/arrange';
 import { allColumns, layoutColumns, wantedColumns } from '../../../webview/columns';
 import { copiedTable } from '../../../webview/tableText';
 import * as data from '../support/data';
@@ -57,6 +58,13 @@ describe('the columns of a list', () => {
     expect(pods.map(({ id }) => id)).toContain('encryption');
     expect(wantedColumns(pods, [], false)).not.toContain('encryption');
     expect(allColumns(null, true).map(({ id }) => id)).not.toContain('encryption');
+  });
+
+  it.each(['stored-as', 'encryption'])('sorts by %s', (column) => {
+    const [row] = data.rows(0, 1);
+    const older = { ...row!, storage: ['v1', 'aescbc (key1)'] };
+    const newer = { ...row!, storage: ['v2', 'aescbc (key2)'] };
+    expect(compareOf({ column, descending: false })(older, newer)).toBeLessThan(0);
   });
 
   it('gives two headers with the same name different IDs', () => {
