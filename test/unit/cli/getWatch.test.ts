@@ -79,7 +79,9 @@ describe('get --watch', () => {
     const { store, watch } = await cluster({
       onCall: (method) => (method.includes('Watch') ? held : undefined),
     });
-    const { stdout, stderr } = await watch('/big/ -w -oname --chunk-size=1 --byte-budget=2097152');
+    const { stdout, stderr } = await watch(
+      '/big/ -w -oname --stream=off --chunk-size=1 --byte-budget=2097152',
+    );
     for (const name of 'abcd') store.put(utf8(`/big/${name}`), new Uint8Array(900_000));
     store.compact(store.revision);
     release();
