@@ -91,11 +91,11 @@ export class Discovery {
     const warning = `left out ${missing} of ${names.length} custom resources: their definitions are encrypted, damaged, or beyond the first ${MAX_DEFINITIONS_MIB} MiB`;
     this.warnings = missing > 0 ? [warning] : [];
     const plurals = new Set(definitions.map(({ plural }) => plural));
-    const builtIns = await Promise.all(
-      BUILT_IN.map((each) => builtInResources(from, each, plurals.has(each.resource))),
-    );
+    const builtIns: ApiResource[] = [];
+    for (const each of BUILT_IN)
+      builtIns.push(...(await builtInResources(from, each, plurals.has(each.resource))));
     const custom = definitions.flatMap(customResources);
-    return [...builtIns.flat(), ...custom.sort((a, b) => compareUtf8(a.group, b.group))];
+    return [...builtIns, ...custom.sort((a, b) => compareUtf8(a.group, b.group))];
   }
 
   private storage(signal: AbortSignal): StorageRead {

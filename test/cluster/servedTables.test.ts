@@ -37,8 +37,9 @@ function comparable({ columnDefinitions, rows }: Table, ignored: readonly string
   return columnDefinitions
     .map(({ name, type, format, priority }, i) => {
       const cells = rows.map((row) => withoutAge(row.cells[i]));
-      // Upstream forgets the format of one Name column.
-      return { name, type, format: name === 'Name' ? format || 'name' : format, priority, cells };
+      // Upstream lacks the format `name` on one Name column, and has it on Attacher.
+      const isName = ['Name', 'Attacher'].includes(name);
+      return { name, type, format: isName ? format || 'name' : format, priority, cells };
     })
     .filter(({ name }) => !ignored.includes(name.toUpperCase()));
 }
@@ -115,7 +116,9 @@ describe.skipIf(under === undefined)(
         );
         if (compareRows) rows.sort(compareRows);
         const table = JSON.parse(compactJson({ columnDefinitions, rows })) as Table;
-        const ignored = changedColumns(cluster.minor)[name];
+        // Kubernetes 1.34 does not mark the default IngressClass yet.
+        const lacksMark = cluster.minor === 34 && served.resource === 'ingressclasses';
+        const ignored = lacksMark ? ['NAME'] : changedColumns(cluster.minor)[name];
         expect(comparable(table, ignored)).toEqual(comparable(real, ignored));
       },
     );
