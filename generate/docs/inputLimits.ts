@@ -21,6 +21,7 @@ import { MAX_COUNTED_NAMESPACES } from '../../server/reports/audit/askFacts';
 import { MAX_ROW_NAMESPACES } from '../../server/reports/audit/count/row';
 import { MAX_GROUPS } from '../../server/reports/audit/count/rowTable';
 import * as log from '../../server/reports/audit/log/limits';
+import * as serve from '../../server/serve/limits';
 import { MAX_TRIES, SEARCH } from '../../server/sources/apiServer/scrapeServers';
 import { MAX_DIFF_LINES } from '../../server/cli/commands/history';
 import { MAX_REPLAYED } from '../../server/protocol/history';
@@ -89,6 +90,18 @@ const OF_COMMANDS: readonly Row[] = [
   [
     'definitions read to find a short name',
     `${MAX_DEFINITIONS_MIB} MiB; ${binarySize(MAX_SHORT_NAME_BYTES)} for a built-in one`,
+  ],
+  [
+    '`serve`: at once',
+    `${serve.MAX_LISTS} lists or gets, while others wait; ${serve.MAX_WATCHES} watches; ${serve.MAX_CONNECTIONS} connections`,
+  ],
+  [
+    '`serve`: a request',
+    `${binarySize(serve.MAX_HEADER_BYTES)} of URL and headers, ${binarySize(serve.MAX_BODY_BYTES)} of body; ${seconds(serve.MAX_STALL_MS)} to send it, or to read on in its reply`,
+  ],
+  [
+    '`serve`: a reply',
+    `${serve.MAX_WARNINGS} warnings. After ${binarySize(serve.MAX_HELD_BYTES)}, an error breaks the connection, and only our own output has the warnings`,
   ],
   ['`compare`', `${MAX_ROUNDS} rounds`],
   ['`demo`', `${count(MAX_PODS)} Pods`],

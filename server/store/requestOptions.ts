@@ -21,6 +21,7 @@ type Field = 'resourceVersionMatch' | 'sendInitialEvents';
 
 /** The invalid option and upstream's full message. */
 export interface RequestProblem {
+  readonly type: 'FieldValueForbidden' | 'FieldValueNotSupported';
   readonly field: Field;
   readonly message: string;
 }
@@ -29,12 +30,13 @@ const EXACT = 'Exact';
 const NOT_OLDER_THAN = 'NotOlderThan';
 
 function forbidden(field: Field, text: string): RequestProblem {
-  return { field, message: `${field}: Forbidden: ${text}` };
+  return { type: 'FieldValueForbidden', field, message: `${field}: Forbidden: ${text}` };
 }
 
 function unsupportedMatch(match: string, supported: readonly string[]): RequestProblem {
   const values = supported.map((value) => goQuote(value)).join(', ');
   return {
+    type: 'FieldValueNotSupported',
     field: 'resourceVersionMatch',
     message: `resourceVersionMatch: Unsupported value: ${goJsonString(match)}: supported values: ${values}`,
   };

@@ -40,7 +40,11 @@ export class WireJson {
   private budget = new Budget();
   private skipsFieldSets = false;
 
-  constructor(layout: Layout) {
+  constructor(
+    layout: Layout,
+    /** Chooses the object's top-level members. */
+    private readonly keeps: (name: string) => boolean = () => true,
+  ) {
     this.json = new JsonWriter(layout);
   }
 
@@ -134,6 +138,7 @@ export class WireJson {
   /** Prints the members that differ from what is stored, and returns false for all others. */
   private changed(member: JsonMember, count: number, options: PrintOptions): boolean {
     const { json } = this;
+    if (json.depth === 1 && !this.keeps(member.name)) return true;
     if (json.depth === 1 && member.name === 'metadata') {
       if (count === 0 || member.field === undefined) throw unusual();
       this.name(member);

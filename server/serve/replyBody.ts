@@ -1,0 +1,163 @@
+/** The JSON of one reply. Every object that we serve passes `objectText`, which guards Secrets. */
+import { DecodeError } from '../kube/decode/errors';
+import { isObject } from '../kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '../kube/decode/jsonValue';
+import type { StoredObject } from '../kube/decode/storedObject';
+import { compactJson, jsonText } from '../kube/print/json';
+import { hasMaskedColumns, isMasked, MASK, toPrintable } from '../kube/print/printable';
+import { isSecret } from '../kube/print/secrets';
+import { WireJson } from '../kube/print/wireJson';
+import type { Page } from '../lists/run';
+import type { ListTarget, StoredValue } from '../lists/targets/target';
+import type { ListItem } from '../store/interfaces';
+import type { ReplyForm } from './apiRequest';
+import type { ApiResource } from './discovery';
+import type { ServeOptions } from './model';
+import { StatusError } from './status';
+import { tableFor } from './table';
+
+export type Item = ListItem<StoredValue>;
+
+interface BodyOptions extends ReplyForm, Pick<ServeOptions, 'showSecrets' | 'revealSecrets'> {
+  readonly resource: ApiResource;
+  readonly target: ListTarget;
+  readonly isList: boolean;
+  readonly warn: (text: string) => void;
+}
+
+export class ReplyBody {
+  private readonly wireJson = new WireJson('compact', (name) => this.keeps(name));
+  private readonly table: ReturnType<typeof tableFor> | undefined;
+  /** The type of the objects in this reply. */
+  private readonly type: { readonly kind: string; readonly apiVersion: string };
+  /** The rows of a table that the API server sorts. They wait for the end of the page. */
+  private readonly unsorted: { readonly row: JsonObject; readonly text: string }[] = [];
+  private hasSentColumns = false;
+
+  constructor(private readonly options: BodyOptions) {
+    const { resource, content, isTable, target, metaVersion, showSecrets } = options;
+    const { group, version, kind } = resource;
+    if (content === 'Object' && isSecret(resource) && !showSecrets) throw this.forbidden();
+    this.table = isTable ? tableFor(target) : undefined;
+    this.type =
+      content === 'Object'
+        ? { kind, apiVersion: group === '' ? version : `${group}/${version}` }
+        : { kind: 'PartialObjectMetadata', apiVersion: metaVersion };
+  }
+
+  listStart(): string {
+    const { content, resource, metaVersion: apiVersion } = this.options;
+    if (this.table === undefined) {
+      const kind = content === 'Object' ? resource.listKind : 'PartialObjectMetadataList';
+      return `${openObject({ ...this.type, kind })}"items":[`;
+    }
+    // A watch has the columns only in its first event.
+    const columnDefinitions = this.hasSentColumns ? null : this.table.columnDefinitions;
+    this.hasSentColumns = true;
+    return `${openObject({ kind: 'Table', apiVersion, columnDefinitions })}"rows":[`;
+  }
+
+  listEnd({ resourceVersion, continueToken, remainingItemCount }: Partial<Page>): string {
+    const metadata = {
+      resourceVersion: String(resourceVersion),
+      ...(continueToken && { continue: continueToken }),
+      ...(typeof remainingItemCount === 'bigint' && { remainingItemCount }),
+    };
+    const rows = this.unsorted.sort((a, b) => this.table?.compareRows?.(a.row, b.row) ?? 0);
+    return `${rows.map(({ text }) => text).join(',')}],"metadata":${compactJson(metadata)}}`;
+  }
+
+  /**
+   * An item or row of a list, or else a whole document. Undefined if `listEnd` will have it. Throws
+   * `DecodeError` and `StatusError`.
+   */
+  item(item: Item): string | undefined {
+    const { object } = item.object;
+    if (object === undefined) throw new DecodeError('the value is not a Kubernetes object');
+    const text = this.objectText(object, item);
+    if (this.table === undefined) return text;
+    const isHidden = !this.options.showSecrets && hasMaskedColumns(object, item.key);
+    const hasCells = !isHidden && object.encoding !== 'encrypted';
+    const row = hasCells ? this.table.row(object, Date.now()) : this.emptyRow(object.metadata.name);
+    const rowText = this.rowText(row, text, item.modRevision);
+    if (!this.options.isList || this.table.compareRows === undefined) return rowText;
+    this.unsorted.push({ row, text: rowText });
+    return undefined;
+  }
+
+  bookmark(revision: bigint, more: JsonObject = {}): string {
+    const metadata = { resourceVersion: String(revision), ...more };
+    const text = compactJson({ ...this.type, metadata });
+    return this.table ? this.rowText(this.emptyRow(''), text, revision) : text;
+  }
+
+  private emptyRow(name: string): JsonObject {
+    const columns = this.table?.columnDefinitions ?? [];
+    return { cells: columns.map(({ format }) => (format === 'name' ? name : '<unknown>')) };
+  }
+
+  private rowText(row: JsonObject, object: string, resourceVersion: bigint): string {
+    const text = `${openObject(row)}"object":${object}}`;
+    return this.options.isList ? text : this.listStart() + text + this.listEnd({ resourceVersion });
+  }
+
+  private objectText(object: StoredObject, { key, modRevision }: Item): string {
+    const { content, showSecrets: reveal, resource, warn } = this.options;
+    if (content === 'None') return 'null';
+    const isWhole = content === 'Object';
+    const hasSecrets = !reveal && (isSecret(object) || isMasked(object, key));
+    if (isWhole && hasSecrets) throw this.forbidden();
+    if (object.encoding === 'encrypted') {
+      const { name, namespace } = object.metadata;
+      const metadata = { name, namespace, resourceVersion: String(modRevision) };
+      return compactJson({ ...this.type, metadata });
+    }
+    const options = { key, modRevision, reveal, group: resource.group, asStored: !isWhole };
+    const text = this.wireJson.print(object, options);
+    if (text && !isWhole) return openObject(this.type) + text.slice(1);
+    if (text && object.apiVersion === this.type.apiVersion) return text;
+    const { value, warning, damage } = toPrintable(object, options);
+    if (damage !== undefined) throw new DecodeError(damage);
+    if (!isWhole) {
+      const { metadata = {} } = value;
+      return compactJson({ ...this.type, metadata: hasSecrets ? dropMasked(metadata) : metadata });
+    }
+    if (value['apiVersion'] !== this.type.apiVersion) throw this.unconvertible(object);
+    if (warning !== undefined) warn(warning);
+    const members = Object.entries(value).filter(([name]) => this.keeps(name));
+    return jsonText(Object.fromEntries(members), 'compact', 'kubectl');
+  }
+
+  private keeps(member: string): boolean {
+    const { content, isList, isTable, target } = this.options;
+    if (content !== 'Object') return member === 'metadata';
+    // The items of a built-in list do not name their type.
+    const hasType = !isList || isTable || target.objectKind !== undefined;
+    return hasType || (member !== 'apiVersion' && member !== 'kind');
+  }
+
+  private forbidden(): StatusError {
+    const { revealSecrets } = this.options;
+    return new StatusError(403, `the content of Secrets is not served: ${revealSecrets}`);
+  }
+
+  private unconvertible({ kind, metadata, apiVersion }: StoredObject): StatusError {
+    const stored = `${kind} ${JSON.stringify(metadata.name)} is stored as ${apiVersion}`;
+    return new StatusError(
+      406,
+      `${stored}: etcd-list cannot convert it to ${this.type.apiVersion}`,
+    );
+  }
+}
+
+/** The start of a JSON object, for more members to follow. */
+const openObject = (members: JsonObject): string => `${compactJson(members).slice(0, -1)},`;
+
+/** A masked value is never served, because somebody would apply it. */
+function dropMasked(value: JsonValue): JsonValue {
+  const isOpen = (part: JsonValue): boolean => typeof part !== 'string' || !part.endsWith(MASK);
+  if (Array.isArray(value)) return (value as JsonValue[]).filter(isOpen).map(dropMasked);
+  if (!isObject(value)) return value;
+  const members = Object.entries(value).filter((member) => member.every(isOpen));
+  return Object.fromEntries(members.map(([name, inner]) => [name, dropMasked(inner)]));
+}

@@ -1,0 +1,143 @@
+/** Decides what a request asks for, and refuses what we cannot do. */
+import type { IncomingMessage } from 'node:http';
+import { unescape } from 'node:querystring';
+import pLimit from 'p-limit';
+import { DecodeError } from '../kube/decode/errors';
+import type { JsonObject } from '../kube/decode/jsonValue';
+import type { ListNotice } from '../lists/notices';
+import { noticeText } from '../notices/noticeText';
+import type { EtcdSource } from '../sources/etcdSource';
+import { reviewAccess } from './accessReview';
+import { chooseForm, parseQuery, parseResourcePath, type ResourcePath } from './apiRequest';
+import { ClientLists } from './clientLists';
+import { Discovery, type ApiResource } from './discovery';
+import { MAX_BODY_BYTES, MAX_LISTS, MAX_WATCHES } from './limits';
+import type { ServeOptions } from './model';
+import { beginWatch, sendChanges, sendList, sendObject, type Read } from './read';
+import type { Reply } from './reply';
+import { ReplyBody } from './replyBody';
+import { StatusError, unknownPath } from './status';
+
+const READ_ONLY = 'etcd-list is read-only: it cannot create, change or delete anything';
+const NO_OPENAPI = 'etcd-list serves stored objects read-only, and has no OpenAPI schemas';
+
+/** These say nothing about the reply, or about a version that it would refuse. */
+const UNSENT_NOTICES: readonly ListNotice['kind'][] = [
+  'readingDefinition',
+  'resolved',
+  'forWatchCache',
+  'storedVersion',
+  'unconverted',
+];
+
+export class Router {
+  private readonly discovery: Discovery;
+  private readonly lists = new ClientLists();
+  private readonly inTurn = pLimit(MAX_LISTS);
+  private watches = 0;
+
+  constructor(private readonly options: ServeOptions & { readonly source: EtcdSource }) {
+    this.discovery = new Discovery(options.source);
+  }
+
+  async answer(message: IncomingMessage, reply: Reply): Promise<void> {
+    const [encoded = '', search = ''] = (message.url ?? '').split(/\?(.*)/s);
+    const path = unescape(encoded).replace(/\/$/, '');
+    const route = parseResourcePath(path);
+    if (route?.subresource !== undefined && route.subresource !== 'status') {
+      const name = `${route.resource}/${route.subresource}`;
+      throw new StatusError(
+        405,
+        `etcd-list only reads stored objects: ${name} needs a running cluster`,
+      );
+    }
+    if (message.method === 'POST') return reply.send(201, await this.review(path, message));
+    if (message.method !== 'GET') throw new StatusError(405, READ_ONLY);
+    if (route !== undefined) return this.read(route, new URLSearchParams(search), message, reply);
+    // Here, kubectl shows an error's text only if it is plain.
+    if (path.startsWith('/openapi/')) return reply.send(406, NO_OPENAPI);
+    const document = await this.discovery.document(path, reply.signal);
+    if (document === undefined) throw unknownPath();
+    if (path === '/apis') for (const text of this.discovery.warnings) reply.warn(text);
+    reply.send(200, document);
+  }
+
+  private async review(path: string, message: IncomingMessage): Promise<JsonObject> {
+    const parts: Buffer[] = [];
+    let bytes = 0;
+    for await (const part of message as AsyncIterable<Buffer>) {
+      bytes += part.length;
+      if (bytes <= MAX_BODY_BYTES) parts.push(part);
+    }
+    // Only a write is that large.
+    if (bytes > MAX_BODY_BYTES) throw new StatusError(405, READ_ONLY);
+    try {
+      const review = reviewAccess(path, Buffer.concat(parts), this.options.showSecrets);
+      if (review !== undefined) return review;
+    } catch (error) {
+      throw error instanceof DecodeError ? new StatusError(400, error.message) : error;
+    }
+    throw new StatusError(405, READ_ONLY);
+  }
+
+  private async findResource(route: ResourcePath, signal: AbortSignal): Promise<ApiResource> {
+    const found = await this.discovery.find(route.group, route.version, route.resource, signal);
+    if (typeof found === 'string') throw new StatusError(406, found);
+    if (found === undefined) throw unknownPath();
+    const isWholeList = route.namespace === '' && route.name === undefined;
+    if (!isWholeList && found.namespaced !== (route.namespace !== '')) throw unknownPath();
+    return found;
+  }
+
+  private async read(
+    route: ResourcePath,
+    query: URLSearchParams,
+    { headers }: IncomingMessage,
+    reply: Reply,
+  ): Promise<void> {
+    const { options, inTurn } = this;
+    const { source, stream = 'auto', remedies, onList } = options;
+    const { signal } = reply;
+    const resource = await this.findResource(route, signal);
+    const form = chooseForm(headers.accept ?? '', query);
+    const { request, watch } = parseQuery(route, query);
+    const warn = (text: string): void => reply.warn(text);
+    const advice = {
+      addConfig: `${remedies.addEncryptionConfig} to read them.`,
+      dropLimit: 'leave out the limit',
+    };
+    const notice = (each: ListNotice): void => {
+      if (!UNSENT_NOTICES.includes(each.kind)) warn(noticeText(each, advice));
+    };
+    const isGet = request.name !== undefined;
+    const list = await source.prepare(
+      {
+        ...request,
+        resource: resource.word,
+        stream,
+        skipUnreadable: options.skipUnreadable && !isGet,
+      },
+      { signal, notice, needsContent: !form.isTable || form.content === 'Object' },
+    );
+    const { target } = list;
+    const isList = !isGet && watch === undefined;
+    const body = new ReplyBody({ ...options, ...form, resource, target, isList, warn });
+    const report: Read['report'] = (receipt, error) =>
+      onList?.({ ...this.lists.add(list, headers['user-agent'] ?? '', receipt), error });
+    const read = { ...options, list, body, reply, notice, report };
+    if (watch === undefined) await inTurn(isGet ? sendObject : sendList, read);
+    else {
+      this.countWatch(signal);
+      await sendChanges(read, watch, await inTurn(beginWatch, read, watch));
+    }
+    reply.end();
+  }
+
+  private countWatch(signal: AbortSignal): void {
+    signal.throwIfAborted();
+    if (this.watches >= MAX_WATCHES)
+      throw new StatusError(429, `etcd-list serves at most ${MAX_WATCHES} watches at once`);
+    this.watches++;
+    signal.addEventListener('abort', () => this.watches--);
+  }
+}

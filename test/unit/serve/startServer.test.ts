@@ -1,0 +1,377 @@
+import type { IncomingMessage } from 'node:http';
+import { request, type RequestOptions } from 'node:https';
+import { createInterface } from 'node:readline';
+import { text as readText } from 'node:stream/consumers';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { FLAG_REMEDIES } from '../../../server/cli/remedies';
+import { utf8 } from '../../../server/common/bytes';
+import * as limits from '../../../server/serve/limits';
+import type { ClientList, ServeOptions } from '../../../server/serve/model';
+import { startServer } from '../../../server/serve/startServer';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { etcdSource } from '../../../server/sources/etcdSource';
+import { eventually } from '../../support/eventually';
+import { openEtcd } from '../../support/followedList';
+import { overriding } from '../../support/readerOverride';
+import { storedPods } from '../../support/storedPods';
+
+const MAPS = '/api/v1/namespaces/shop/configmaps';
+const SECRETS = '/api/v1/namespaces/shop/secrets';
+const TABLE = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json' };
+const METADATA = { accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1' };
+const STREAMED =
+  'watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true';
+
+interface Body {
+  metadata: Record<string, string>;
+  items: Body[];
+  rows: { cells: unknown[]; object: Body }[];
+  message: string;
+}
+
+const names = ({ items }: Body) => items.map(({ metadata }) => metadata['name']);
+
+const secret = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: {
+    name: 'db',
+    namespace: 'shop',
+    annotations: { copy: 'aHVudGVy', 'meta.helm.sh/release-name': 'db' },
+  },
+  data: { password: 'aHVudGVy' },
+  type: 'Opaque',
+};
+
+/** Serves the ConfigMaps a, b and c, written at revisions 2 to 4, and a Secret. */
+async function serve(options: Partial<ServeOptions> = {}) {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const put = (key: string, value: object | string) =>
+    etcd.store.put(
+      utf8(`/registry/${key}`),
+      utf8(typeof value === 'string' ? value : JSON.stringify(value)),
+    );
+  const putMap = (name: string, data = {}) =>
+    put(`configmaps/shop/${name}`, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name, namespace: 'shop' },
+      data,
+    });
+  for (const name of ['a', 'b', 'c']) putMap(name);
+  put('secrets/shop/db', secret);
+  const access = (await openEtcd({ endpoints: [etcd.endpoint] })).etcd!;
+  /** Reads of ConfigMaps wait for `open`. */
+  const gate = { open: Promise.resolve(), signals: [] as AbortSignal[] };
+  const reader = overriding(access.reader, {
+    range: async (range, call) => {
+      if (Buffer.from(range.key).includes('configmaps/shop')) {
+        gate.signals.push(call!.signal!);
+        await gate.open;
+      }
+      return access.reader.range(range, call);
+    },
+  });
+  const lists: ClientList[] = [];
+  const warnings: string[] = [];
+  const server = await startServer({
+    source: etcdSource({ ...access, reader }),
+    showSecrets: false,
+    skipUnreadable: false,
+    remedies: FLAG_REMEDIES,
+    revealSecrets: 'add --show-secrets',
+    onList: (list) => lists.push(list),
+    onWarning: (text) => warnings.push(text),
+    ...options,
+  });
+  onTestFinished(() => server.close());
+  const open = (path: string, more = {}, others: RequestOptions = {}) =>
+    new Promise<IncomingMessage>((resolve, reject) => {
+      const headers = { authorization: `Bearer ${server.token}`, ...more };
+      request(server.url, { path, headers, ca: server.certificate, ...others }, resolve)
+        .on('error', reject)
+        .end();
+    });
+  const get = async (...args: Parameters<typeof open>) => {
+    const response = await open(...args);
+    const text = await readText(response);
+    const warning = Buffer.from(response.headers.warning ?? '', 'latin1').toString();
+    return { code: response.statusCode, warning, text, body: JSON.parse(text) as Body };
+  };
+  const watch = async (...args: Parameters<typeof open>) => {
+    const input = await open(...args);
+    const events: { type: string; object: Body }[] = [];
+    createInterface({ input })
+      .on('line', (line) => events.push(JSON.parse(line) as never))
+      .on('error', () => undefined);
+    const shows = (...types: string[]) =>
+      eventually(() => expect(events.map(({ type }) => type)).toEqual(types));
+    return { events, shows, leave: () => input.destroy() };
+  };
+  return { etcd, server, gate, put, putMap, lists, warnings, open, get, watch };
+}
+
+describe('access', () => {
+  it('needs the token on every path', async () => {
+    const { get, etcd, server } = await serve();
+    expect(server.url).toMatch(/^https:\/\/127\.0\.0\.1:/);
+    const before = etcd.calls.length;
+    for (const path of ['/', '/healthz', '/version', '/apis', '/openapi/v3', MAPS])
+      for (const authorization of ['', `Bearer ${'0'.repeat(64)}`])
+        expect((await get(path, { authorization })).code).toBe(401);
+    expect(etcd.calls).toHaveLength(before);
+  });
+
+  it('refuses writes, logs, exec, OpenAPI, protobuf and huge requests', async () => {
+    const { get, open } = await serve();
+    for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
+      expect((await get(`${MAPS}/a`, {}, { method })).body.message).toContain('read-only');
+    for (const part of ['log', 'exec'])
+      expect((await get(`/api/v1/namespaces/shop/pods/a/${part}`)).body.message).toContain(
+        `pods/${part} needs`,
+      );
+    expect(await readText(await open('/openapi/v3'))).toContain('no OpenAPI');
+    expect((await get(MAPS, { accept: 'application/vnd.kubernetes.protobuf' })).code).toBe(406);
+    expect((await open(`/${'x'.repeat(limits.MAX_HEADER_BYTES)}`)).statusCode).toBe(431);
+  });
+
+  it('reads nothing outside the resource of the path', async () => {
+    const { get } = await serve({ showSecrets: true });
+    const token = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 5, start: '../../secrets/' });
+    for (const path of [
+      `${MAPS}/..%2F..%2Fsecrets%2Fshop%2Fdb`,
+      '/api/v1/namespaces/%2E%2E/configmaps',
+      '/api/v1/%2Fregistry%2Fsecrets',
+      '/api/v1/configmaps/shop',
+      '/api/v1/namespaces/shop/nodes',
+      '/api/v1/cm',
+      '/api/v1/%zz',
+      `${MAPS}?continue=${Buffer.from(token).toString('base64url')}`,
+    ])
+      expect([400, 404], path).toContain((await get(path)).code);
+    const selector = 'fieldSelector=metadata.namespace=../secrets/shop,metadata.name=db';
+    expect((await get(`/api/v1/configmaps?${selector}`)).body.items).toEqual([]);
+  });
+});
+
+describe('gets and lists', () => {
+  it('reports the pages of one list together', async () => {
+    const { get, lists } = await serve();
+    const { body } = await get(`${MAPS}?limit=2`);
+    expect(body).toMatchObject({ kind: 'ConfigMapList', metadata: { remainingItemCount: 1 } });
+    await get(`${MAPS}/a`);
+    await get(`${MAPS}?limit=5`);
+    const rest = await get(`${MAPS}?limit=2&continue=${body.metadata['continue']}`);
+    expect([names(body), names(rest.body)]).toEqual([['a', 'b'], ['c']]);
+    expect(lists.map(({ id }) => id)).toEqual([1, 2, 1]);
+    expect(lists[2]).toMatchObject({
+      requests: [{ n: 1 }, { n: 2 }],
+      totals: { total: { returned: 3 } },
+    });
+  });
+
+  it('serves the same protobuf object in every form', async () => {
+    const { get, etcd } = await serve();
+    for (const [key, value] of storedPods(1)) etcd.store.put(utf8(key), value);
+    const item = (await get('/api/v1/pods')).body.items[0]!;
+    const { metadata } = item;
+    expect(Object.keys(item)).toEqual(['metadata', 'spec', 'status']);
+    const whole = { apiVersion: 'v1', kind: 'Pod', ...item };
+    const partial = { apiVersion: 'meta.k8s.io/v1', kind: 'PartialObjectMetadata', metadata };
+    const path = `/api/v1/namespaces/${metadata['namespace']}/pods/${metadata['name']}`;
+    expect((await get(path)).body).toEqual(whole);
+    expect((await get(`${path}/status`)).body).toEqual(whole);
+    expect((await get('/api/v1/pods', METADATA)).body.items).toEqual([partial]);
+    for (const [policy, object] of Object.entries({ '': partial, Object: whole, None: null }))
+      expect((await get(`${path}?includeObject=${policy}`, TABLE)).body.rows[0]?.object).toEqual(
+        object,
+      );
+  });
+
+  it("fails with the API server's Status", async () => {
+    const { get, etcd, putMap } = await serve();
+    const token = (await get(`${MAPS}?limit=1`)).body.metadata['continue'];
+    putMap('d');
+    etcd.store.compact(6n);
+    for (const [rest, status] of Object.entries({
+      '/x': { code: 404, message: 'configmaps "x" not found', details: { name: 'x' } },
+      '?limit=x': { code: 400, reason: 'BadRequest' },
+      '?fieldSelector=a=b': { code: 400, reason: 'BadRequest' },
+      '?resourceVersionMatch=Exact': {
+        code: 422,
+        details: { causes: [{ reason: 'FieldValueForbidden' }] },
+      },
+      '?resourceVersion=99': {
+        code: 504,
+        details: { causes: [{ reason: 'ResourceVersionTooLarge' }] },
+      },
+      [`?continue=${token}`]: { code: 410, metadata: { continue: expect.any(String) as string } },
+    }))
+      expect(await get(MAPS + rest)).toMatchObject({ code: status.code, body: status });
+  });
+
+  it('serves a past revision, and does not start at a future one', async () => {
+    const { get } = await serve({ revision: 3n });
+    expect(names((await get(MAPS)).body)).toEqual(['a', 'b']);
+    await expect(serve({ revision: 99n })).rejects.toMatchObject({ code: 'futureRevision' });
+  });
+
+  it('refuses an object that is stored in another version', async () => {
+    const { get, put } = await serve();
+    for (const name of ['v2', 'v1'])
+      put(`horizontalpodautoscalers/${name === 'v2' ? 'a' : 'b'}/${name}`, {
+        apiVersion: `autoscaling/${name}`,
+        kind: 'HorizontalPodAutoscaler',
+        metadata: { name },
+      });
+    const { code, body } = await get('/apis/autoscaling/v2/horizontalpodautoscalers');
+    expect([code, body.message]).toEqual([
+      406,
+      expect.stringContaining('stored as autoscaling/v1'),
+    ]);
+  });
+
+  it('fails on an unreadable object, also after the reply has begun', async () => {
+    const { get, put, putMap, warnings } = await serve();
+    put('configmaps/shop/z', 'damaged');
+    expect(await get(MAPS)).toMatchObject({ code: 500, body: { kind: 'Status' } });
+    put('configmaps/shop/z', secret);
+    putMap('large', { text: 'x'.repeat(limits.MAX_HELD_BYTES) });
+    await expect(get(MAPS)).rejects.toThrow('aborted');
+    expect(warnings).toEqual([expect.stringContaining('cut off')]);
+  });
+
+  it('names skipped objects in warnings', async () => {
+    const { get, put, warnings } = await serve({ skipUnreadable: true });
+    for (let i = 0; i <= limits.MAX_WARNINGS; i++) put(`configmaps/shop/語"\n${i}`, 'damaged');
+    const { body, warning } = await get(MAPS);
+    expect(names(body)).toEqual(['a', 'b', 'c']);
+    expect(warning).toMatch(/^299 - ".*語.* was skipped.*and 1 more/);
+    expect(warnings).toHaveLength(1);
+  });
+
+  it('runs few lists at once, and ends the etcd calls of clients that leave', async () => {
+    const { get, gate } = await serve();
+    let release = (): void => undefined;
+    gate.open = new Promise((resolve) => (release = resolve));
+    const leave = new AbortController();
+    const left = Promise.allSettled(
+      Array.from({ length: limits.MAX_LISTS + 2 }, () => get(MAPS, {}, { signal: leave.signal })),
+    );
+    await eventually(() => expect(gate.signals).toHaveLength(limits.MAX_LISTS));
+    await get('/api');
+    leave.abort();
+    await left;
+    await eventually(() => expect(gate.signals.every(({ aborted }) => aborted)).toBe(true));
+    expect(gate.signals).toHaveLength(limits.MAX_LISTS);
+    release();
+    expect((await get(MAPS)).code).toBe(200);
+  });
+
+  it('waits for a client that does not read', async () => {
+    const { open, get, putMap, lists } = await serve();
+    putMap('large', { text: 'x'.repeat(limits.MAX_HELD_BYTES) });
+    const response = await open(MAPS);
+    await get('/api');
+    expect(lists).toEqual([]);
+    expect(names(JSON.parse(await readText(response)) as Body)).toHaveLength(4);
+    expect(lists).toHaveLength(1);
+  });
+});
+
+describe('Secrets', () => {
+  it('refuses their content until it is asked for', async () => {
+    const { get } = await serve();
+    for (const rest of ['?', '/db?', '/db/status?', '?watch=1', '?labelSelector=none'])
+      for (const accept of [{}, TABLE]) {
+        const { code, body } = await get(`${SECRETS}${rest}&includeObject=Object`, accept);
+        expect([code, body.message]).toEqual([403, expect.stringContaining('--show-secrets')]);
+      }
+    const shown = await serve({ showSecrets: true });
+    expect((await shown.get(`${SECRETS}/db`)).body).toMatchObject(secret);
+  });
+
+  it('leaves masked annotations out of tables, metadata and their watches', async () => {
+    const { get, watch } = await serve();
+    for (const accept of [TABLE, METADATA]) {
+      const { events, shows } = await watch(`${SECRETS}?watch=1`, accept);
+      await shows('ADDED');
+      for (const text of [(await get(SECRETS, accept)).text, JSON.stringify(events)]) {
+        expect(text).toContain('"annotations":{"meta.helm.sh/release-name":"db"}');
+        expect(text).not.toMatch(/aHVudGVy|masked/);
+      }
+    }
+  });
+
+  it('hides a Secret that is stored under another resource', async () => {
+    const { get, put, watch } = await serve();
+    const { events, shows } = await watch(`${MAPS}?watch=1&resourceVersion=5`);
+    put('configmaps/shop/db', secret);
+    await shows('ERROR');
+    expect(JSON.stringify(events)).not.toMatch(/aHVudGVy|masked/);
+    for (const accept of [{}, TABLE, METADATA])
+      expect((await get(MAPS, accept)).text).not.toMatch(/aHVudGVy|masked/);
+  });
+
+  it('lists encrypted ones by name, and says how to read them', async () => {
+    const { get, put } = await serve({ showSecrets: true });
+    put('secrets/shop/db', `k8s:enc:aescbc:v1:key1:${'x'.repeat(32)}`);
+    const [table, whole] = [await get(SECRETS, TABLE), await get(SECRETS)];
+    expect(table.body.rows[0]?.cells).toEqual(['db', '<unknown>', '<unknown>', '<unknown>']);
+    expect(whole.code).toBe(500);
+    for (const { warning } of [table, whole]) expect(warning).toContain('--encryption-config');
+  });
+});
+
+describe('watches', () => {
+  it('sends initial events, their bookmark and changes, until the client leaves', async () => {
+    const { watch, putMap, etcd } = await serve();
+    const { events, shows, leave } = await watch(`${MAPS}?${STREAMED}`);
+    putMap('a', { changed: 'yes' });
+    await shows('ADDED', 'ADDED', 'ADDED', 'BOOKMARK', 'MODIFIED');
+    expect(events[3]?.object).toEqual({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { resourceVersion: '5', annotations: { 'k8s.io/initial-events-end': 'true' } },
+    });
+    leave();
+    await eventually(() => expect(etcd.watches()).toEqual([]));
+  });
+
+  it('sends only changes with sendInitialEvents=false, and the columns once', async () => {
+    const { watch, putMap } = await serve();
+    const { events, shows } = await watch(
+      `${MAPS}?watch=1&sendInitialEvents=false&resourceVersionMatch=NotOlderThan`,
+      TABLE,
+    );
+    putMap('a');
+    putMap('d');
+    await shows('MODIFIED', 'ADDED');
+    expect(events[0]?.object).toHaveProperty('columnDefinitions.0.name', 'Name');
+    expect(events[1]?.object).toHaveProperty('columnDefinitions', null);
+  });
+
+  it('ends with 410 if its revision is compacted', async () => {
+    const { get, etcd } = await serve();
+    etcd.store.compact(5n);
+    expect((await get(`${MAPS}?watch=1&resourceVersion=2`)).body).toMatchObject({
+      type: 'ERROR',
+      object: { code: 410 },
+    });
+  });
+
+  it('stays quiet on a past revision until its timeout', async () => {
+    const { get } = await serve({ revision: 2n });
+    expect((await get(`${MAPS}?watch=1&timeoutSeconds=1`)).body).toMatchObject({ type: 'ADDED' });
+  });
+
+  it('refuses one watch too many, until another ends', async () => {
+    const { open } = await serve({ revision: 2n });
+    const start = () => open(`${MAPS}?watch=1&resourceVersion=2`);
+    const running = await Promise.all(Array.from({ length: limits.MAX_WATCHES }, start));
+    expect((await start()).statusCode).toBe(429);
+    running[0]?.destroy();
+    await eventually(async () => expect((await start()).statusCode).toBe(200));
+  });
+});
