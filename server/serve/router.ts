@@ -19,6 +19,7 @@ import { ReplyBody } from './replyBody';
 import { StatusError, unknownPath } from './status';
 
 const READ_ONLY = 'etcd-list is read-only: it cannot create, change or delete anything';
+const NO_USERS = 'etcd-list does not apply RBAC, so it cannot answer as another user';
 const NO_OPENAPI = 'etcd-list serves stored objects read-only, and has no OpenAPI schemas';
 
 /** These say nothing about the reply, or about a version that it would refuse. */
@@ -41,6 +42,7 @@ export class Router {
   }
 
   async answer(message: IncomingMessage, reply: Reply): Promise<void> {
+    if ('impersonate-user' in message.headers) throw new StatusError(403, NO_USERS);
     const [encoded = '', search = ''] = (message.url ?? '').split(/\?(.*)/s);
     const path = unescape(encoded).replace(/\/$/, '');
     const route = parseResourcePath(path);

@@ -123,7 +123,7 @@ describe('access', () => {
     expect(etcd.calls).toHaveLength(before);
   });
 
-  it('refuses writes, logs, exec, OpenAPI, protobuf and huge requests', async () => {
+  it('refuses writes, logs, exec, OpenAPI, other users, protobuf and huge requests', async () => {
     const { get, open } = await serve();
     for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
       expect((await get(`${MAPS}/a`, {}, { method })).body.message).toContain('read-only');
@@ -132,6 +132,7 @@ describe('access', () => {
         `pods/${part} needs`,
       );
     expect(await readText(await open('/openapi/v3'))).toContain('no OpenAPI');
+    expect((await get(MAPS, { 'impersonate-user': 'ann' })).code).toBe(403);
     expect((await get(MAPS, { accept: 'application/vnd.kubernetes.protobuf' })).code).toBe(406);
     expect((await open(`/${'x'.repeat(limits.MAX_HEADER_BYTES)}`)).statusCode).toBe(431);
   });
@@ -236,9 +237,9 @@ describe('gets and lists', () => {
     const { get, put, putMap, warnings } = await serve();
     put('configmaps/shop/z', 'damaged');
     expect(await get(MAPS)).toMatchObject({ code: 500, body: { kind: 'Status' } });
-    put('configmaps/shop/z', secret);
     putMap('large', { text: 'x'.repeat(limits.MAX_HELD_BYTES) });
-    await expect(get(MAPS)).rejects.toThrow('aborted');
+    // The damaged object is in etcd's second reply.
+    await expect(get(`${MAPS}?limit=4&fieldSelector=metadata.name!=a`)).rejects.toThrow('aborted');
     expect(warnings).toEqual([expect.stringContaining('cut off')]);
   });
 
@@ -312,6 +313,33 @@ describe('Secrets', () => {
     expect(JSON.stringify(events)).not.toMatch(/aHVudGVy|masked/);
     for (const accept of [{}, TABLE, METADATA])
       expect((await get(MAPS, accept)).text).not.toMatch(/aHVudGVy|masked/);
+  });
+
+  it('hides the content and columns of a custom resource that is called secrets', async () => {
+    const { get, put, watch } = await serve();
+    const additionalPrinterColumns = [
+      { name: 'Password', type: 'string', jsonPath: '.data.password' },
+    ];
+    put('apiextensions.k8s.io/customresourcedefinitions/secrets.example.com', {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'secrets.example.com' },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { plural: 'secrets', kind: 'Vault' },
+        versions: [{ name: 'v1', served: true, storage: true, additionalPrinterColumns }],
+      },
+    });
+    put('example.com/secrets/shop/db', { ...secret, apiVersion: 'example.com/v1', kind: 'Vault' });
+    const path = '/apis/example.com/v1/secrets';
+    expect((await get(path)).code).toBe(403);
+    const { events, shows } = await watch(`${path}?watch=1&resourceVersion=6`);
+    await shows('ERROR');
+    expect(events[0]?.object).toMatchObject({ code: 403 });
+    const { body, text } = await get(path, TABLE);
+    expect(body.rows[0]?.cells).toEqual(['db', '<unknown>']);
+    expect(text).not.toMatch(/aHVudGVy|masked/);
   });
 
   it('lists encrypted ones by name, and says how to read them', async () => {
