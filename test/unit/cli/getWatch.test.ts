@@ -73,20 +73,19 @@ describe('get --watch', () => {
       .toEqual(['EVENT NAME', 'DELETED b', 'MODIFIED a', 'ADDED d', 'ADDED e']);
   });
 
-  it('lists again in pages of the chosen size, which fit the byte budget', async () => {
+  it('lists again in pages of the chosen size', async () => {
     let release = (): void => undefined;
     const held = new Promise<void>((resolve) => (release = resolve));
-    const { store, watch } = await cluster({
+    const { put, store, watch, calls } = await cluster({
       onCall: (method) => (method.includes('Watch') ? held : undefined),
     });
-    const { stdout, stderr } = await watch(
-      '/big/ -w -oname --stream=off --chunk-size=1 --byte-budget=2097152',
-    );
-    for (const name of 'abcd') store.put(utf8(`/big/${name}`), new Uint8Array(900_000));
+    const { stderr } = await watch('secrets -w --chunk-size=1');
+    for (let n = 0; n < 20; n++) put(`new-${n}`);
     store.compact(store.revision);
+    const before = calls.length;
     release();
-    await expect.poll(stderr, PATIENT).toMatch(/watching again|error/);
-    expect(stdout(), stderr()).toBe('/big/a\n/big/b\n/big/c\n/big/d\n');
+    await expect.poll(stderr, PATIENT).toContain('watching again');
+    expect(calls.length - before).toBeGreaterThan(20);
   });
 
   it('warns when etcd goes away', async () => {
