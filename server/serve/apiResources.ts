@@ -76,12 +76,13 @@ export async function isAggregated(from: StorageRead, name: string): Promise<boo
 
 /** The first object whose key starts with this path. An unreadable one has no members. */
 async function readFirst(from: StorageRead, path: string): Promise<JsonObject | undefined> {
-  const key = concatBytes(rootBytes(from.root), utf8(path));
+  const { etcd, root, encryption, signal } = from;
+  const key = concatBytes(rootBytes(root), utf8(path));
   const range = { key, rangeEnd: prefixEnd(key), limit: 1n };
-  const [stored] = (await from.etcd.range(range, { signal: from.signal })).kvs;
+  const [stored] = (await etcd.range(range, { signal })).kvs;
   if (stored === undefined) return undefined;
   try {
-    const value = readByKey(from, stored.value, stored.key);
+    const value = readByKey({ root, encryption }, stored.value, stored.key);
     return toPrintable(decodeObject(value, metadataFields(false)), stored).value;
   } catch (error) {
     if (error instanceof DecodeError || error instanceof TransformError) return {};
