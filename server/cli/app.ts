@@ -89,6 +89,8 @@ async function runCommand(plan: Plan, context: Context, version: string): Promis
       return (await import('./commands/mcp')).runMcp(plan, context, version, (argv, inner) =>
         runApp(argv, inner, version, plan.isDemo),
       );
+    case 'serve':
+      return (await import('./commands/serve')).runServe(plan, context);
     case 'lint':
       return (await import('./commands/lint')).runLint(plan, context, version);
     case 'completion':

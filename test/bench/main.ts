@@ -8,6 +8,7 @@ import { dist } from '../support/programs';
 import { audit, charts, editor, lint, start } from './fileCases';
 import { measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
+import { serve } from './serveCases';
 import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
 import { watch } from './watchCase';
 
@@ -21,6 +22,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   context,
   audit,
   snapshots,
+  serve,
   lint,
   charts,
   selectors,

@@ -31,7 +31,7 @@ export interface Case {
   readonly ours: Side | TimedSide;
   /** The least that any program would have to do, if a plain tool does just that. */
   readonly floor?: Side;
-  readonly peers: readonly Side[];
+  readonly peers: readonly (Side | TimedSide)[];
   /** The right answer, if the input tells it. */
   readonly expected?: string;
   /** The first release that can run it. An older baseline is left out. */

@@ -33,11 +33,13 @@ export function etcdctl(): string {
 
 /** Builds the tool that the module in `folder` pins. */
 function goTool(folder: string, version: string, main: string): string {
-  const name = posix.basename(main);
+  const name = posix.basename(main.replace(/\/v\d+$/, ''));
   const binary = join(cacheDir(), name, version, name);
   if (!existsSync(binary)) buildGo(join(import.meta.dirname, folder), binary, 'readonly', main);
   return binary;
 }
+
+export const etcdutl = (): string => goTool('etcdutl', '3.7', 'go.etcd.io/etcd/etcdutl/v3');
 
 export const kubeconform = (): string =>
   goTool('kubeconform', '0.8.0', 'github.com/yannh/kubeconform/cmd/kubeconform');

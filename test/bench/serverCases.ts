@@ -14,12 +14,13 @@ import { runSide, type Answer, type Case, type Side } from './measure';
 import { BROKEN, storedWorkloads } from './storedWorkloads';
 import { etcdctl, etcdList, kubernetes, oracle } from './peers';
 
-const PODS = 150_000;
+export const PODS = 150_000;
+export const QUOTA_BYTES = 16 * 2 ** 30;
 
 const lastLine = (text: string): unknown => JSON.parse(text.trimEnd().split('\n').at(-1)!);
 
 /** `bytes` is the size of all keys and values. */
-async function* withPods(
+export async function* withPods(
   pods: number,
   cases: (etcd: RunningEtcd, bytes: number) => AsyncGenerator<Case>,
   options: EtcdOptions = {},
@@ -31,7 +32,7 @@ async function* withPods(
       yield [key, value];
     }
   }
-  const etcd = await startEtcd('3.7', { quotaBytes: 16 * 2 ** 30, ...options });
+  const etcd = await startEtcd('3.7', { quotaBytes: QUOTA_BYTES, ...options });
   try {
     await etcd.writer.bulkLoad(entries());
     yield* cases(etcd, bytes);
@@ -133,14 +134,24 @@ function* everyFourth<T>(all: Iterable<T>): Generator<T> {
   for (const one of all) if (count++ % 4 === 0) yield one;
 }
 
+/** Returns the snapshot's file. */
+export async function saveWithHistory(
+  etcd: RunningEtcd,
+  pods: number,
+  dir: string,
+): Promise<string> {
+  // A quarter of the Pods get history, which `usage` reads in a pass of its own.
+  await etcd.writer.bulkLoad(everyFourth(storedPods(pods)));
+  const file = join(dir, 'snapshot.db');
+  const save = ['snapshot', 'save', file, '--endpoints', etcd.endpoint];
+  await promisify(execFile)(etcdctl(), save, { env: {} });
+  return file;
+}
+
 export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
   const pods = Math.ceil(PODS * scale);
   return withPods(pods, async function* (etcd, bytes) {
-    // A quarter of the Pods get history, which `usage` reads in a pass of its own.
-    await etcd.writer.bulkLoad(everyFourth(storedPods(pods)));
-    const file = join(dir, 'snapshot.db');
-    const save = ['snapshot', 'save', file, '--endpoints', etcd.endpoint];
-    await promisify(execFile)(etcdctl(), save, { env: {} });
+    const file = await saveWithHistory(etcd, pods, dir);
     yield {
       name: `usage of a snapshot of ${bytesText(statSync(file).size)}`,
       ours: etcdList(['usage', '--snapshot', file, '-ojson'], readUsage),

@@ -13,6 +13,8 @@ const tokenOfLatest = Buffer.from('{"v":"meta.k8s.io/v1","rv":-1,"start":"a"}').
   'base64url',
 );
 
+const client = join(import.meta.dirname, '../support/getPaths.mjs');
+
 /** Every command and its exit code, with each set of flags that changes how it reads. */
 const commands: readonly (readonly [readonly string[], number])[] = [
   [['get', 'pods'], 0],
@@ -27,6 +29,7 @@ const commands: readonly (readonly [readonly string[], number])[] = [
   [['get', 'widgets', '--limit=2'], 0],
   [['get', 'gadgets.example.com'], 2],
   [['get', '/registry/services/', '-o', 'ndjson'], 0],
+  [['serve', process.execPath, client, '/apis', '/api/v1/pods'], 0],
   [['resources'], 0],
   [['history', 'pods', '--limit=1', '--yes'], 0],
   [['usage'], 0],
@@ -66,7 +69,8 @@ async function runAll(connection: readonly string[], env: Record<string, string>
   const outcomes: unknown[] = [];
   for (const [args] of commands) {
     const more = withoutEndpoint.has(nameOf(args)) ? [] : connection;
-    const { code, stderr } = await runCommand([...args, ...more], { env });
+    const argv = args[0] === 'serve' ? [...more, ...args] : [...args, ...more];
+    const { code, stderr } = await runCommand(argv, { env });
     outcomes.push([args.join(' '), code, code === 2 ? stderr.includes('gadgets') : true]);
   }
   expect(outcomes).toEqual(commands.map(([args, code]) => [args.join(' '), code, true]));

@@ -27,7 +27,7 @@ export const program = {
 
 export const commands = words(`
   get token probe resources lint run explain metrics compare demo help doctor usage audit
-  completion overview mcp`);
+  completion overview mcp serve`);
 
 /** Flags with sample values. Not all flags of a command can be combined. */
 export const flags = {
@@ -67,6 +67,7 @@ export const flags = {
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
+  serve: words('--show-secrets --skip-unreadable --stream=auto --receipt=json'),
   overview: words('--interval=10s --anonymize -o json --output=json'),
 };
 
@@ -90,6 +91,7 @@ export const connectingCommands = [
   'resources',
   'overview',
   'mcp',
+  'serve',
 ] as const;
 
 export const contextFlags = words('--context=prod --kubeconfig=kubeconfig');

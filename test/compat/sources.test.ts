@@ -112,6 +112,26 @@ describe('a snapshot with history', () => {
     expect(result.stdout + result.stderr).not.toMatch(new RegExp(`aisle|${secret}`));
   });
 
+  it('serve runs a program, prints its lists as JSON and returns its exit code', async () => {
+    const serve = ['serve', '--snapshot=history.db.gz', ...contract.flags.serve];
+    const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
+    const result = await run(...serve, '--', ...client, '/api/v1/namespaces/shop/secrets');
+    expect([outcome(result), result.stdout]).toEqual([0, '200\n']);
+    const records = recordsOf(result.stderr);
+    expect(records).toMatchObject({
+      list: { resource: 'secrets', namespace: 'shop', labelSelector: '', fieldSelector: '' },
+      request: { n: 1 },
+      total: { continue: '' },
+    });
+    const revision = `--revision=${String(records['total']?.['resourceVersion'])}`;
+    const script =
+      'process.exitCode = 7; JSON.parse(fs.readFileSync(process.env.KUBECONFIG))["current-context"]';
+    expect(await run(...serve, revision, process.execPath, '-p', script)).toMatchObject({
+      code: 7,
+      stdout: 'etcd-list\n',
+    });
+  });
+
   it('history lists the changes of an object, and get reads it as it was', async () => {
     const stock = ['cm', 'stock', '-n', 'shop', '--snapshot=history.db.gz', '-o', 'json'];
     const found = jsonOf(await run('history', ...stock, '--limit=1', '--diff', '--show-secrets'));

@@ -12,12 +12,30 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
  * and flags before the command move behind it.
  */
 export function normalizeArgv(argv: readonly string[], program: Command): string[] {
+  const start = servedCommandIndex(argv, program);
+  if (start < argv.length) {
+    const served = argv.slice(argv[start] === '--' ? start + 1 : start);
+    const own = normalizeArgv(argv.slice(0, start), program);
+    // Commander would take `--` for the value.
+    const lacksValue = flagsOf(program).get(own.at(-1) ?? '')?.required;
+    return lacksValue ? own : [...own, '--', ...served];
+  }
   const end = argv.indexOf('--');
   const head = end < 0 ? argv : argv.slice(0, end);
   const tail = end < 0 ? [] : argv.slice(end);
   const flags = flagsOf(program);
   const words = head.flatMap((word) => normalizeFlag(word, flags));
   return withDemoSeparator([...commandFirst(words, program), ...tail], program);
+}
+
+/** Where the command of `serve` starts, at `--` or the first plain word. Its words are not ours. */
+export function servedCommandIndex(argv: readonly string[], program: Command): number {
+  const nextPlain = (from: number): number => from + commandIndex(argv.slice(from), program);
+  const first = nextPlain(0);
+  const at = argv[first] === 'demo' ? nextPlain(first + 1) : first;
+  if (argv[at] !== 'serve') return argv.length;
+  const separator = argv.indexOf('--', at);
+  return Math.min(nextPlain(at + 1), separator < 0 ? argv.length : separator);
 }
 
 /**

@@ -9,6 +9,7 @@ import type { MetricsPlan } from './metrics';
 import type { OverviewPlan } from './overview';
 import type { ResourcesPlan } from './resources';
 import type { RunPlan } from './run';
+import type { ServePlan } from './serve';
 import type { ServerUsagePlan, UsagePlan } from './usage';
 import type { GetPlan, TokenPlan, SourcePlan, CompletionPlan, McpPlan } from './plan';
 
@@ -25,6 +26,7 @@ export type Plan =
   | DemoPlan
   | LintPlan
   | RunPlan
+  | ServePlan
   | ExplainPlan
   | ComparePlan
   | MetricsPlan

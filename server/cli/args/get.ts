@@ -26,6 +26,7 @@ import {
 import { refuseRewrittenPath } from './gitBash';
 import { cacheGates, flagGates } from './gates';
 import { getHelp } from './help';
+import { orKubectl } from './kubectlFlags';
 import { servingSources, streamModes, type GetPlan, type ServeFrom, type WatchPlan } from './plan';
 import { REVISION, revisionOptions } from './revision';
 import {
@@ -238,7 +239,9 @@ function parseTarget(operands: readonly string[], given: GetFlags): Target {
   refuseRewrittenPath(first);
   refuseUnquoted(operands, given);
   if (third !== undefined) {
-    throw usageError(`get shows one object at a time: "${cellText(third)}" is a second name`);
+    throw usageError(
+      `get shows one object at a time: "${cellText(third)}" is a second name. ${orKubectl('get …')}`,
+    );
   }
   if (!/^[/"]/.test(first)) return resourceTarget(first, second);
   if (second === undefined) return { resource: first };
@@ -269,11 +272,13 @@ export function refuseUnquoted(operands: readonly string[], given: GetFlags): vo
 function resourceTarget(first: string, second: string | undefined): Target {
   if (first === 'all') {
     throw usageError(
-      '"all" names several resources: list one at a time, such as "get pods". "etcd-list resources" counts the objects of each',
+      `"all" names several resources: list one at a time, such as "get pods". ${orKubectl('get all')}`,
     );
   }
   if (first.includes(',')) {
-    throw usageError(`"${cellText(first)}" names several resources: list one at a time`);
+    throw usageError(
+      `"${cellText(first)}" names several resources: list one at a time. ${orKubectl('get …')}`,
+    );
   }
   const [resource = '', joined, more] = first.split('/');
   const name = joined ?? second;

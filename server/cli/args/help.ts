@@ -83,6 +83,18 @@ export const historyHelp: HelpText = {
 Kubernetes keeps only 5 to 10 minutes of history. A key that ends in a slash is a prefix.`,
 };
 
+export const serveHelp: HelpText = {
+  examples: `
+  # Run kubectl on a backup
+  etcd-list serve --snapshot backup.db -- kubectl get all -n shop
+
+  # Browse an etcd whose API server is down
+  etcd-list serve --from-manifest kube-apiserver.yaml -- k9s`,
+  notes: `
+Put these flags before the command. serve ends with the command, prints what its lists cost, and
+returns its exit code. Without a command, it prints how to set KUBECONFIG, and runs until Ctrl-C.`,
+};
+
 export const completionHelp: HelpText = {
   examples: `
   # bash or zsh: add this to ~/.bashrc, or with zsh to ~/.zshrc after compinit

@@ -7,6 +7,14 @@ const AS_JSON = 'use -o json and jq';
 const BY_NAME = 'name a resource, such as pods. For a query file, use "etcd-list run FILE"';
 const NOT_NEEDED = 'leave it out';
 
+/** Ends the advice on something that only kubectl can do. */
+export const orKubectl = (args: string): string =>
+  `Or run kubectl itself: etcd-list serve -- kubectl ${args}`;
+
+/** These work through `serve`. */
+const SERVED_FLAG =
+  /^(?:-[fk]|--(?:sort-by|show-kind|template|filename|kustomize|raw|ignore-not-found|allow-missing-template-keys|server-print))$/;
+
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['-w', WITH_GET],
   ['--watch', WITH_GET],
@@ -27,6 +35,8 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['--template', AS_JSON],
   ['-f', BY_NAME],
   ['--filename', BY_NAME],
+  ['-k', BY_NAME],
+  ['--kustomize', BY_NAME],
   ['--raw', 'run the request as a query: echo "GET /api/v1/pods" | etcd-list run -'],
   ['--ignore-not-found', 'if the object is missing, the exit code is 1'],
   ['--show-managed-fields', '-o json and -o yaml always have them'],
@@ -38,6 +48,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 
 /** Why a command that connects to etcd cannot use a context. */
 const NO_CONTEXT: ReadonlyMap<string, string> = new Map([
+  ['serve', 'kubectl can use a context directly. Use --snapshot, --endpoints or --from-manifest'],
   [
     'compare',
     'an API server decides by itself how it reads etcd, so there are no ways to compare. Use --endpoints or --snapshot',
@@ -59,12 +70,16 @@ const NO_SNAPSHOT =
 export function flagAdvice(command: string, given: string): string | undefined {
   if (given === '--context' || given === '--kubeconfig') return NO_CONTEXT.get(command);
   if (given === '--snapshot') return NO_SNAPSHOT;
-  return ADVICE.get(given) ?? (/^-[^-]/.test(given) ? ADVICE.get(given.slice(0, 2)) : undefined);
+  if (command === 'serve') return undefined;
+  const flag = /^-[^-]/.test(given) ? given.slice(0, 2) : given;
+  const advice = ADVICE.get(flag);
+  if (advice === undefined || command !== 'get' || !SERVED_FLAG.test(flag)) return advice;
+  return `${advice}. ${orKubectl(`get ${flag} …`)}`;
 }
 
 /** Commands of kubectl and etcdctl, and what to type instead. */
 export const COMMAND_ADVICE: ReadonlyMap<string, string> = new Map([
-  ['describe', 'use "etcd-list get RESOURCE NAME -o yaml"'],
+  ['describe', `use "etcd-list get RESOURCE NAME -o yaml". ${orKubectl('describe …')}`],
   ['api-resources', 'use "etcd-list resources"'],
   ['top', 'use "etcd-list usage" for space in etcd, or "etcd-list metrics" for load'],
   ['events', 'use "etcd-list get events"'],

@@ -28,6 +28,7 @@ import { HelpShown, translateParserError } from './parserErrors';
 import { shells, type SourcePlan } from './plan';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
+import { serveCommand } from './serve';
 import { checkCommand, decodeCommand, encodeCommand } from './token';
 import { usageCommand } from './usage';
 import type { Plan } from './commandPlan';
@@ -119,6 +120,7 @@ export function buildProgram(options: ParseOptions, printed: string[], accept: A
   add('resources', resourcesCommand);
   add('usage', usageCommand);
   add('history', historyCommand);
+  add('serve', serveCommand);
   add('lint', lintCommand);
   add('run', runCommand);
   add('explain', explainCommand);
@@ -161,7 +163,7 @@ const QUESTIONS: readonly (readonly [question: string, commands: readonly string
   ['What is wrong with my cluster?', ['overview', 'mcp']],
   ['What does this list cost?', ['get', 'explain', 'compare', 'run']],
   ['Who loads my cluster?', ['audit', 'metrics']],
-  ['What fills my etcd?', ['usage', 'resources', 'history']],
+  ['What fills my etcd?', ['usage', 'resources', 'history', 'serve']],
   ['Is this selector or token right?', ['lint', 'token']],
   ['How do I get started?', ['demo', 'doctor', 'probe', 'completion', 'help']],
 ];

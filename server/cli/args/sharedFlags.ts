@@ -4,6 +4,7 @@ import { checkListOptions, plainProblem } from '../../language/query/checkListOp
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { choice, grouped, parsed, text, toggle, type Flag } from './flags';
+import { orKubectl } from './kubectlFlags';
 import { outputFormats, receiptForms, type OutputFormat } from './plan';
 
 /** The first format is the default. */
@@ -24,7 +25,8 @@ export const LIST_OUTPUT: Flag<string, OutputFormat> = {
   parse: (raw, name) => {
     const [parts] = PARTS.exec(raw ?? '') ?? [];
     if (parts === undefined) return outputFlag(outputFormats).parse(raw, name);
-    throw usageError(`-o ${parts} is not supported: use -o json and jq`);
+    const hint = orKubectl(`get -o ${parts}=…`);
+    throw usageError(`-o ${parts} is not supported: use -o json and jq. ${hint}`);
   },
 };
 

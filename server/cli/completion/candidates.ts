@@ -2,7 +2,7 @@
 import type { Command, Option } from 'commander';
 import { qualifiedName } from '../../common/groupResource';
 import { BUILT_IN } from '../../kube/resources/resources';
-import { commandFirst, withDemoSeparator } from '../args/argv';
+import { commandFirst, servedCommandIndex, withDemoSeparator } from '../args/argv';
 import { receiptForms, servingSources, streamModes } from '../args/plan';
 
 export interface ShellCandidate {
@@ -22,6 +22,7 @@ const TAKES_RESOURCE: ReadonlySet<string> = new Set(['get', 'explain', 'compare'
 
 /** `words` follow the program's name. The last one is being typed, and may be empty. */
 export function candidates(program: Command, words: readonly string[]): ShellCandidate[] {
+  if (servedCommandIndex(words, program) < words.length - 1) return [];
   const current = words.at(-1) ?? '';
   const earlier = withDemoSeparator(commandFirst(words.slice(0, -1), program), program);
   const end = earlier.indexOf('--');

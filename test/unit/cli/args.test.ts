@@ -451,3 +451,31 @@ describe('lint', () => {
     });
   });
 });
+
+describe('serve', () => {
+  const run = 'kubectl exec -n=web --watch=false --port 1 --help --version -- ls'.split(' ');
+
+  it.each([
+    'serve --revision 7',
+    'serve --revision 7 --show-secrets=false --',
+    '--revision 7 serve',
+    'demo serve --revision 7',
+    'demo --pods 5 serve --revision=7 --',
+    'demo -- serve --revision 7 --show-secrets',
+    'demo -- serve --revision 7 --',
+  ])('leaves the words after "%s" as they are', (start) => {
+    const outer = parse([...start.split(' '), ...run]);
+    const plan = outer.command === 'demo' ? parse([...outer.run]) : outer;
+    expect(plan).toMatchObject({ command: 'serve', revision: 7n, run });
+  });
+
+  it.each([
+    ['serve --context prod kubectl', 'kubectl can use a context directly'],
+    ['serve --snapshot -- kubectl', '--snapshot needs a value'],
+    ['get pods --sort-by=.a', 'etcd-list serve -- kubectl get --sort-by'],
+    ['get pods -o custom-columns=A:.a', 'etcd-list serve -- kubectl get -o custom-columns'],
+    ['get all', 'etcd-list serve -- kubectl get all'],
+  ])('refuses %s with a hint', (line, hint) => {
+    expect(refusal(line)).toContain(hint);
+  });
+});

@@ -1,0 +1,58 @@
+/** Holds back lists and warnings until they can be printed: a program may own the terminal. */
+import { thousands } from '../../common/text/numbers';
+import type { ClientList } from '../../serve/model';
+import type { ServePlan } from '../args/serve';
+import { note, warn, type Context } from '../context';
+import { costLine, printCosts } from './listCosts';
+
+/** @internal For the tests. */
+export const MAX_KEPT_LISTS = 1000;
+const MAX_KEPT_WARNINGS = 20;
+
+export class ClientLog {
+  private readonly lists = new Map<number, ClientList>();
+  private readonly warnings: string[] = [];
+  private droppedLists = 0;
+  private droppedWarnings = 0;
+
+  constructor(
+    private readonly plan: Pick<ServePlan, 'run' | 'receipt'>,
+    private readonly context: Context,
+  ) {}
+
+  /** Call it after each page. */
+  addList(list: ClientList): void {
+    const { lists, plan, context } = this;
+    lists.set(list.id, list);
+    if (plan.run.length === 0) {
+      const mayContinue = list.error === undefined && list.totals.total?.continueToken;
+      if (mayContinue) context.notes.status(`${costLine(list)} …`);
+      else this.release(list);
+    }
+    const [oldest] = lists.values();
+    if (oldest && lists.size > MAX_KEPT_LISTS) this.release(oldest);
+  }
+
+  addWarning(text: string): void {
+    if (this.plan.run.length === 0) warn(this.context, text);
+    else if (this.warnings.length < MAX_KEPT_WARNINGS) this.warnings.push(text);
+    else this.droppedWarnings++;
+  }
+
+  finish(): void {
+    const { lists, plan, context, droppedLists, droppedWarnings } = this;
+    for (const text of this.warnings) warn(context, text);
+    if (droppedWarnings > 0) warn(context, `and ${thousands(droppedWarnings)} more`);
+    if (droppedLists > 0) note(context, `earlier lists left out: ${thousands(droppedLists)}`);
+    if (plan.run.length > 0) printCosts([...lists.values()], plan.receipt, context);
+    else for (const list of lists.values()) this.release(list);
+  }
+
+  /** Forgets a list, and prints it unless a program owns the terminal. */
+  private release(list: ClientList): void {
+    this.lists.delete(list.id);
+    if (this.plan.run.length > 0) this.droppedLists++;
+    else if (this.plan.receipt === 'json') printCosts([list], 'json', this.context);
+    else this.context.notes.line(costLine(list));
+  }
+}
