@@ -10,7 +10,7 @@ import type { StatusError } from './status';
 export class Reply {
   private readonly closed = new AbortController();
   /** Aborts when the reply has ended, or the client has left. */
-  readonly signal = this.closed.signal;
+  readonly signal: AbortSignal = this.closed.signal;
   private readonly warnings = new Set<string>();
   private held = '';
 
@@ -58,9 +58,10 @@ export class Reply {
   }
 
   fail({ code, body, message }: StatusError): void {
-    if (!this.response.headersSent) return this.send(code, body);
-    this.warn(`a reply was cut off: ${message}`);
-    this.response.destroy();
+    if (this.response.headersSent) {
+      this.warn(`a reply was cut off: ${message}`);
+      this.response.destroy();
+    } else this.send(code, body);
   }
 
   private writeHead(code: number, type: string): void {

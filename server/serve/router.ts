@@ -53,11 +53,16 @@ export class Router {
         `etcd-list only reads stored objects: ${name} needs a running cluster`,
       );
     }
-    if (message.method === 'POST') return reply.send(201, await this.review(path, message));
-    if (message.method !== 'GET') throw new StatusError(405, READ_ONLY);
-    if (route !== undefined) return this.read(route, new URLSearchParams(search), message, reply);
+    if (message.method === 'POST') reply.send(201, await this.review(path, message));
+    else if (message.method !== 'GET') throw new StatusError(405, READ_ONLY);
+    else if (route !== undefined)
+      await this.read(route, new URLSearchParams(search), message, reply);
     // Here, kubectl shows an error's text only if it is plain.
-    if (path.startsWith('/openapi/')) return reply.send(406, NO_OPENAPI);
+    else if (path.startsWith('/openapi/')) reply.send(406, NO_OPENAPI);
+    else await this.sendDocument(path, reply);
+  }
+
+  private async sendDocument(path: string, reply: Reply): Promise<void> {
     const document = await this.discovery.document(path, reply.signal);
     if (document === undefined) throw unknownPath();
     if (path === '/apis') for (const text of this.discovery.warnings) reply.warn(text);
