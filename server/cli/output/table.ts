@@ -1,5 +1,5 @@
 /**
- * Aligned columns. Widths come from the first page; a wider cell later shifts the rest of its line.
+ * Aligned columns. Widths come from the first page; a wider cell later widens its column for good.
  */
 import { alignRow, columnWidths } from '../../common/text/table';
 import type { Style } from '../style';
@@ -19,7 +19,7 @@ interface TableStyle {
   readonly hasHeaders?: boolean;
 }
 
-/** Most rows to buffer before column widths are fixed. */
+/** Most rows to buffer before the first is printed. */
 const MAX_BUFFERED_ROWS = 500;
 
 export function tableWriter(
@@ -48,6 +48,8 @@ export function tableWriter(
     async rows(items) {
       const lines = items.map((item) => columns.map((column) => column.cell(item)));
       if (buffered === undefined) {
+        const needed = columnWidths(lines);
+        widths = widths.map((width, i) => Math.max(width, needed[i] ?? 0));
         await write(lines.map((cells) => `${line(cells)}\n`).join(''));
         return;
       }

@@ -93,12 +93,13 @@ describe('table', () => {
     expect(out.text()).toMatch(/^\nNAMESPACE /);
   });
 
-  it('sizes columns by the first page, and lets later rows overflow', async () => {
+  it('sizes columns by the first page, and widens them for later rows', async () => {
     const { out, writer } = table([]);
     await writer.rows([item('a'), item('bbbbbb')]);
     expect(out.text()).toBe('');
     await writer.pageEnd();
     await writer.rows([item('cccccccccccc')]);
+    await writer.rows([item('d')]);
     await writer.end(end);
     expect(out.text()).toBe(
       [
@@ -106,6 +107,7 @@ describe('table', () => {
         'web         a        24h      12345   1234',
         'web         bbbbbb   24h      12345   1234',
         'web         cccccccccccc   24h      12345   1234',
+        'web         d              24h      12345   1234',
         '',
       ].join('\n'),
     );
