@@ -17,7 +17,8 @@ export const FLAG_REMEDIES: Remedies = {
   addEncryptionConfig: 'Add --encryption-config FILE',
   root: {
     use: (root) => `--root ${root}`,
-    otherwise: 'Set the storage root of the API server with --root.',
+    otherwise:
+      'Set the storage root of the API server with --root. To list all keys, use "get --prefix=".',
   },
   raiseTimeout: 'raise --command-timeout',
   raiseByteBudget: 'raise --byte-budget, or use smaller pages (--chunk-size or --limit)',

@@ -256,6 +256,15 @@ describe('messages', () => {
     },
   );
 
+  it('points to --prefix on an etcd without Kubernetes', async ({ onTestFinished }) => {
+    const plain = await startDemoEtcd();
+    onTestFinished(() => plain.stop());
+    plain.store.put(utf8('leader'), utf8('worker-1'));
+    const env = { ...longDialTimeout, ETCDCTL_ENDPOINTS: plain.endpoint };
+    expect((await run(['resources'], { env })).said).toContain('use "get --prefix="');
+    expect((await run(['get', '--prefix=', '-o', 'name'], { env })).printed).toBe('leader\n');
+  });
+
   it('does not mention the storage root when it has keys', async () => {
     const { said } = await run(['get', 'leases']);
     expect(said).toContain('no leases.coordination.k8s.io found');
