@@ -188,6 +188,7 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
   'show-labels': { effect: 'ignored' },
   'label-columns': { effect: 'ignored' },
   'show-secrets': { effect: 'ignored' },
+  'show-storage': { effect: 'ignored' },
   'show-managed-fields': { effect: 'ignored' },
   'watch-cache-limit': { effect: 'ignored' },
   explain: { effect: 'ignored' },
