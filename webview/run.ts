@@ -107,6 +107,7 @@ export interface Run {
   readonly otherRoots: readonly string[];
   /** A run of the history, or from before a reload: its rows were not kept. */
   readonly past: boolean;
+  readonly sentBy?: HistoryEntry['sentBy'];
   /** For a past run whose requests were not all kept: the list's bytes, without samples. */
   readonly pastBytes: number | null;
 }
@@ -295,6 +296,7 @@ export function pastRun(entry: HistoryEntry): Run {
     kind: entry.kind ?? null,
     skipped: entry.skipped ?? 0,
     past: true,
+    sentBy: entry.sentBy,
     pastBytes: bytes === undefined ? null : bytes - (ownReadsIn(total).samples?.bytes ?? 0),
   };
 }

@@ -60,6 +60,7 @@ export function savedRun(run: Run | null): SavedRun | undefined {
     total: withoutNames(total),
     bytes: progressOf(run).bytes + (ownReadsIn(total).samples?.bytes ?? 0),
     ...(source && { source }),
+    ...(run.sentBy !== undefined && { sentBy: run.sentBy }),
     ...(kind && { kind }),
     ...(skipped > 0 && { skipped }),
     ...(run.phase === 'stopped' && { failure: { code: 'cancelled', sentence: '' } }),

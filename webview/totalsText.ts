@@ -81,7 +81,12 @@ export function rowsText(run: Run): string {
   const count = run.past ? (run.total?.returned ?? 0) : run.rowCount;
   const rows = counted(count, 'row');
   if (isRunning(run)) return run.follow ? `${rows} · loading` : `${rows} so far`;
-  if (run.past) return joined([rows, unfinishedText(run), `from history (${run.connection})`]);
+  if (run.past)
+    return joined([
+      rows,
+      unfinishedText(run),
+      `from ${run.sentBy ?? 'history'} (${run.connection})`,
+    ]);
   if (run.phase === 'stopped') return `${rows} · stopped`;
   if (run.failure) return count === 0 ? 'No rows: the list failed' : `${rows} before the error`;
   const { query, total } = run;

@@ -9,3 +9,6 @@ export const isMaskedContext = 'etcdList.isMasked';
 
 /** Set once a history was read. Until then its view is hidden. */
 export const hasHistoryContext = 'etcdList.hasHistory';
+
+/** Set once a kubectl terminal has sent a list. Until then their view is hidden. */
+export const hasClientListsContext = 'etcdList.hasClientLists';

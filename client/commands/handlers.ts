@@ -8,7 +8,9 @@ import { confirmed, showInformation } from '../common/notices';
 import { copyToClipboard, showDone } from '../common/statusMessage';
 import { checkWorkspace } from '../language/checkWorkspace';
 import { openSampleManifest } from '../language/sampleManifest';
+import { editorAccess } from '../queries/editorAccess';
 import { newQueryFile } from '../queries/saveQuery';
+import { openKubectlTerminal } from '../terminal/kubectlTerminal';
 import { openTerminal } from '../terminal/openTerminal';
 import { runFromMenu } from './choices';
 import { openDocumentation } from './openDocumentation';
@@ -48,6 +50,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.showLog]: () => log.show(),
     [commands.openDocumentation]: () => openDocumentation(context.extensionUri),
     [commands.openTerminal]: () => openTerminal(context, lsp, status.status),
+    [commands.openKubectlTerminal]: () => openKubectlTerminal(lsp, editorAccess(status)),
     [commands.openStoredObject]: (argument) => objects.openNamed(argument),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),

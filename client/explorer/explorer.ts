@@ -16,6 +16,7 @@ import { canRun, type EditorAccess } from '../queries/access';
 import { copyText } from '../queries/copies';
 import { editorAccess } from '../queries/editorAccess';
 import type { StatusStore } from '../status/statusStore';
+import { ClientListTree } from './clientListTree';
 import { ConnectionTree } from './connectionTree';
 import { explanationOf, listOfNode, withContextNamespace, type StoredNode } from './nodes';
 import { QueryTree } from './queryTree';
@@ -46,6 +47,7 @@ export class Explorer {
     this.access = editorAccess(status);
     this.tree = new ConnectionTree({ lsp, status, connections });
     const queries = new QueryTree(lsp);
+    const clientLists = new ClientListTree();
     this.subscriptions = [
       this.tree,
       queries,
@@ -53,6 +55,9 @@ export class Explorer {
       window.registerTreeDataProvider(views.connections, this.tree),
       window.registerTreeDataProvider(views.queries, queries),
       window.registerTreeDataProvider(views.recent, recent),
+      clientLists,
+      lsp.clientLists.on((runs) => clientLists.add(runs)),
+      window.registerTreeDataProvider(views.clientLists, clientLists),
     ];
   }
 

@@ -14,6 +14,16 @@ const MAX_RUNS = 20;
 
 const ICONS = { done: 'history', stopped: 'stop-circle', failed: 'warning' } as const;
 
+export function runItem(entry: HistoryEntry): TreeItem {
+  const item = new TreeItem(selectionText(entry.query), TreeItemCollapsibleState.None);
+  item.description = [runText(entry), plainText(entry.connection)].filter(Boolean).join(' · ');
+  item.tooltip = runTooltip(entry);
+  item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);
+  item.contextValue = 'run';
+  item.command = { command: commands.openRun, title: 'Show in panel', arguments: [entry] };
+  return item;
+}
+
 export class RecentTree implements TreeDataProvider<HistoryEntry> {
   private readonly changed = new EventEmitter<undefined>();
   readonly onDidChangeTreeData = this.changed.event;
@@ -37,13 +47,7 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   }
 
   getTreeItem(entry: HistoryEntry): TreeItem {
-    const item = new TreeItem(selectionText(entry.query), TreeItemCollapsibleState.None);
-    item.description = [runText(entry), plainText(entry.connection)].filter(Boolean).join(' · ');
-    item.tooltip = runTooltip(entry);
-    item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);
-    item.contextValue = 'run';
-    item.command = { command: commands.openRun, title: 'Show in panel', arguments: [entry] };
-    return item;
+    return runItem(entry);
   }
 
   getChildren(entry?: HistoryEntry): HistoryEntry[] {

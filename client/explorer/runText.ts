@@ -39,6 +39,7 @@ export function runTooltip(entry: HistoryEntry): string {
   return [
     selectionText(query),
     `${plainText(connection)} · ${timeOfDay(at)}`,
+    entry.sentBy === undefined ? '' : `Sent by ${entry.sentBy}`,
     result[runEnding(entry)],
     isServed(total) ? serverCountsText(total) : notCountedText(total),
   ]

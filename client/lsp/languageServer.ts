@@ -38,6 +38,8 @@ const notifications: Record<LspNotification, true> = {
   'etcdList/overviewProgress': true,
   'etcdList/compareProgress': true,
   'etcdList/auditProgress': true,
+  'etcdList/serveStarted': true,
+  'etcdList/clientLists': true,
 };
 
 const stopTimeoutMs = 2000;

@@ -46,6 +46,7 @@ const givenUp: Failure = {
 const LONG_READS: readonly LspRequest[] = [
   'etcdList/list',
   'etcdList/watch',
+  'etcdList/serve',
   'etcdList/usage',
   'etcdList/history',
   'etcdList/checkCluster',
@@ -68,6 +69,8 @@ export class LspClient implements LspCaller {
   readonly overviewProgress = new Emitter<LspNotifications['etcdList/overviewProgress']>();
   readonly auditProgress = new Emitter<LspNotifications['etcdList/auditProgress']>();
   readonly compareProgress = new Emitter<LspNotifications['etcdList/compareProgress']>();
+  readonly serveStarted = new Emitter<LspNotifications['etcdList/serveStarted']>();
+  readonly clientLists = new Emitter<LspNotifications['etcdList/clientLists']>();
 
   readonly watchCachesChanged = new Emitter<LspNotifications['etcdList/watchCaches']>();
   /** The running server's latest report. */
@@ -80,6 +83,8 @@ export class LspClient implements LspCaller {
     'etcdList/overviewProgress': this.overviewProgress,
     'etcdList/auditProgress': this.auditProgress,
     'etcdList/compareProgress': this.compareProgress,
+    'etcdList/serveStarted': this.serveStarted,
+    'etcdList/clientLists': this.clientLists,
     'etcdList/watchCaches': this.watchCachesChanged,
   };
   private life: Life | undefined;
@@ -127,7 +132,7 @@ export class LspClient implements LspCaller {
     }
   }
 
-  /** Whether closing the connection would stop a read or a watch cache. */
+  /** Whether closing the connection would stop a read, a watch cache or a kubectl terminal. */
   get isBusy(): boolean {
     return this.longReads > 0 || this.watchCaches.some(({ state }) => state !== 'stopped');
   }

@@ -12,6 +12,7 @@ import { MAX_DELAY_MS, MIN_DELAY_MS } from '../../server/lsp/language/diagnostic
 import { MAX_NAMESPACES } from '../../server/sources/source';
 import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
+import { MAX_CLIENT_LISTS } from '../../server/protocol/serve';
 import { MAX_CACHES } from '../../server/lsp/watchCaches/watchCaches';
 import {
   MAX_FILE_LENGTH,
@@ -128,6 +129,7 @@ const OF_VS_CODE: readonly Row[] = [
     count(MAX_CELL_LENGTH),
   ],
   ['changes in the view **etcd history**', count(MAX_SHOWN_CHANGES)],
+  ['rows in the view **Client lists**', count(MAX_CLIENT_LISTS)],
   ['watch caches at a time', count(MAX_CACHES)],
   ['runs in **History**', count(maxRuns)],
   [

@@ -40,6 +40,7 @@ import { languageCapabilities, registerLanguage } from './language/registerLangu
 import { registerSelectorInputs } from './language/selectorInputs';
 import { connectionFacts, type KnownServer } from './connectionFacts';
 import { registerList } from './lists/list';
+import { registerServe } from './lists/serve';
 import { registerWatch } from './lists/watch';
 import { LabelStore } from './labelIndexes/labelStore';
 import { registerHistory } from './lists/history';
@@ -109,6 +110,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     },
   });
   registerWatch(router, shared);
+  registerServe(router, shared, notify);
   registerResources(router, holder);
   registerExplorer(router, holder);
   registerUsage(router, holder, notify);

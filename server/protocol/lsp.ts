@@ -68,6 +68,7 @@ import { ObjectAddress } from './storedObject';
 import { MAX_PASTE_LENGTH, QueryPlace, type FileQueries, type PastedRequest } from './queryFiles';
 import type { QueryToExplain } from './queryToExplain';
 import { flag, nothing, record, text, whole, type TypeOf } from './schema';
+import { ServeParams, type ClientRun, type ServeStarted } from './serve';
 import type { Settings } from './settings';
 import { OverviewParams, type OverviewProgress, type OverviewRead } from './overview';
 import { UsageParams, type UsageProgress, type UsageReport } from './usage';
@@ -107,6 +108,7 @@ export const requestParams = {
   'etcdList/list': ListParams,
   'etcdList/watch': WatchParams,
   'etcdList/watchUpdate': WatchId,
+  'etcdList/serve': ServeParams,
   'etcdList/forecastWays': CompareParams,
   'etcdList/compareWays': CompareParams,
   'etcdList/stopWatchCache': record({ resource: text(1000) }),
@@ -184,6 +186,8 @@ interface Results {
   'etcdList/watch': null;
   /** Answers within a second; null once the watch has ended. */
   'etcdList/watchUpdate': WatchUpdate | null;
+  /** Stays open while it serves, and fails with the reason for its end. */
+  'etcdList/serve': null;
   /** What comparing the ways to read a list would read, from a bounded sample of at most 500 objects. */
   'etcdList/forecastWays': WaysForecast;
   /** Reads the list in every way. Returns partial results on failure or cancellation. */
@@ -238,6 +242,9 @@ export interface LspNotifications {
   'etcdList/overviewProgress': OverviewProgress;
   'etcdList/compareProgress': CompareProgress;
   'etcdList/auditProgress': AuditProgress;
+  'etcdList/serveStarted': ServeStarted;
+  /** The lists that are new or have more pages, oldest first. */
+  'etcdList/clientLists': readonly ClientRun[];
 }
 
 /** The options that the client sends when the server starts. */

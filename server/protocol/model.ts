@@ -361,6 +361,8 @@ export const HistoryEntry = record({
   connection: text(),
   /** Absent in older entries. */
   source: v.exactOptional(SourceId),
+  /** The program in a kubectl terminal that sent the list. */
+  sentBy: v.exactOptional(text()),
   query: ListQuery,
   /** All tokens were followed to the end. */
   follow: v.exactOptional(flag),

@@ -15,6 +15,7 @@ export const commands = {
   showLog: 'etcdList.showLog',
   openDocumentation: 'etcdList.openDocumentation',
   openTerminal: 'etcdList.openTerminal',
+  openKubectlTerminal: 'etcdList.openKubectlTerminal',
   newQueryFile: 'etcdList.newQueryFile',
   runQuery: 'etcdList.runQuery',
   runQueryToEnd: 'etcdList.runQueryToEnd',
@@ -112,6 +113,7 @@ export const views = {
   connections: 'etcdList.connectionsView',
   queries: 'etcdList.queriesView',
   recent: 'etcdList.recentView',
+  clientLists: 'etcdList.clientListsView',
   history: 'etcdList.historyView',
 } as const;
 

@@ -457,7 +457,8 @@ export const yamlQuery = {
 
 export const vscodeCommands = words(`
   listResources inspectToken connect connectDemo disconnect probe statusMenu toggleRangeStream
-  forgetPasswords showLog openTerminal runQuery runQueryToEnd runQueryBeside runAllQueries
+  forgetPasswords showLog openTerminal openKubectlTerminal
+  runQuery runQueryToEnd runQueryBeside runAllQueries
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
   showHistory showDeleted openChange
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
@@ -471,7 +472,7 @@ export const vscodeCommands = words(`
 /** VS Code keeps people's layout and progress by these ids. */
 export const viewContainer = 'etcdList';
 export const views = words(
-  'etcdList.connectionsView etcdList.queriesView etcdList.recentView etcdList.historyView',
+  'etcdList.connectionsView etcdList.queriesView etcdList.recentView etcdList.historyView etcdList.clientListsView',
 );
 export const walkthrough = 'firstList';
 export const walkthroughSteps = words('list cost token stream selectors overview audit error own');

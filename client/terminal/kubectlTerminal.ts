@@ -1,0 +1,75 @@
+/** A terminal whose kubectl, Helm and k9s read the open connection through the language server. */
+import { randomUUID } from 'node:crypto';
+import { CancellationTokenSource, window, type Terminal } from 'vscode';
+import { plainText } from '../../server/common/text/escape';
+import { FailureError } from '../../server/protocol/errors';
+import type { ServeParams } from '../../server/protocol/serve';
+import { disposeAll } from '../common/emitter';
+import { showInformation } from '../common/notices';
+import { failureOfRequest, refused } from '../lsp/failure';
+import type { LspClient } from '../lsp/lspClient';
+import { canRun, type EditorAccess } from '../queries/access';
+
+type Server = Pick<LspClient, 'request' | 'serveStarted'>;
+
+const SECRET_CHOICES = [
+  { label: 'Hide Secrets', detail: 'Clients get only their tables and metadata', isShown: false },
+  {
+    label: 'Show Secrets',
+    detail: 'Clients can read their values. Helm needs this',
+    isShown: true,
+  },
+];
+
+export async function openKubectlTerminal(lsp: Server, access: EditorAccess): Promise<void> {
+  if (!access.facts().trusted) {
+    const sentence = 'Trust this workspace to open a kubectl terminal.';
+    throw new FailureError({ code: 'untrusted', sentence });
+  }
+  await canRun(access);
+  const { status } = access.facts();
+  if (status.state !== 'connected') return;
+  if (status.cannot.keys !== undefined)
+    throw refused('kubectl reaches a context by itself. Connect to an etcd or a snapshot first.');
+  const title = `kubectl on ${plainText(status.name)}`;
+  const placeHolder = 'May programs in this terminal read the content of Secrets?';
+  const secrets = await window.showQuickPick(SECRET_CHOICES, { title, placeHolder });
+  if (!secrets) return;
+  const { connectionNumber } = status;
+  await serve(lsp, title, {
+    serveId: randomUUID(),
+    showSecrets: secrets.isShown,
+    connectionNumber,
+  });
+}
+
+/** Resolves once the terminal is open. */
+function serve(lsp: Server, name: string, params: ServeParams): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const stop = new CancellationTokenSource();
+    let terminal: Terminal | undefined;
+    const subscriptions = [
+      lsp.serveStarted.on(({ serveId, variables: env, greeting }) => {
+        if (serveId !== params.serveId) return;
+        const message = greeting.join('\r\n');
+        // A reload ends the server, so VS Code must not restore the terminal.
+        terminal = window.createTerminal({ name, env, message, isTransient: true });
+        terminal.show();
+        resolve();
+      }),
+      window.onDidCloseTerminal((closed) => {
+        if (closed === terminal) stop.cancel();
+      }),
+    ];
+    lsp.request('etcdList/serve', params, stop.token).catch((error: unknown) => {
+      disposeAll(subscriptions);
+      const failure = failureOfRequest(error);
+      if (!terminal) reject(new FailureError(failure));
+      else if (!stop.token.isCancellationRequested) {
+        // Without its kubeconfig, kubectl falls back to localhost or the cluster that it runs in.
+        terminal.dispose();
+        void showInformation(`The terminal "${name}" has ended. ${failure.sentence}`);
+      }
+    });
+  });
+}

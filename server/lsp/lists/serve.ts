@@ -1,0 +1,132 @@
+/** Handles `etcdList/serve`: answers kubectl from the open connection, and reports its lists. */
+import { once } from 'node:events';
+import { plainText } from '../../common/text/escape';
+import { headAndTail } from '../../protocol/keptRequests';
+import { defaultQuery, type HistoryEntry } from '../../protocol/model';
+import { MAX_CLIENT_LISTS, type ServeParams } from '../../protocol/serve';
+import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '../../serve/kubeconfig';
+import type { ClientList } from '../../serve/model';
+import { requestToJson, totalToJson } from '../../store/receiptForm';
+import { onConnection } from '../connections/onConnection';
+import type { OpenConnection } from '../connections/openConnection';
+import { engineGates } from '../engineGates';
+import { badRequest, cancelled, failureOf } from '../failures';
+import type { Router } from '../router';
+import type { Notify } from '../services';
+import type { ListDeps } from './list';
+import { kindNames } from './rows';
+
+type ServeDeps = Pick<ListDeps, 'holder' | 'settings' | 'clock' | 'log' | 'metrics'>;
+
+/** A client may read hundreds of pages a second, and the side bar is drawn for each report. */
+const REPORT_MS = 200;
+
+export function registerServe(router: Router, deps: ServeDeps, notify: Notify): void {
+  const { holder } = deps;
+  router.handle('etcdList/serve', (params, call) => {
+    holder.requireTrust('Trust this workspace to open a kubectl terminal.');
+    return onConnection(holder.required(), call.signal, async (signal, connection) => {
+      if (params.connectionNumber !== holder.connectionNumber)
+        throw badRequest('The connection has changed. Open the kubectl terminal again.');
+      connection.requireEtcd('keys');
+      await serve(params, connection, deps, notify, signal);
+      throw cancelled();
+    });
+  });
+}
+
+async function serve(
+  { serveId, showSecrets }: ServeParams,
+  connection: OpenConnection,
+  { holder, settings, clock, log, metrics }: ServeDeps,
+  notify: Notify,
+  signal: AbortSignal,
+): Promise<void> {
+  const { startServer } = await import('../../serve/startServer');
+  const server = await startServer({
+    source: connection.source,
+    engine: { clock, log, metrics, gates: engineGates(holder, settings) },
+    showSecrets,
+    skipUnreadable: false,
+    remedies: { ...connection.remedies, skipUnreadable: 'use etcd-list serve --skip-unreadable' },
+    revealSecrets: 'open another kubectl terminal, and choose "Show Secrets"',
+    onList: listReporter(serveId, connection, notify),
+    onWarning: (text) => log.warn(text),
+  });
+  try {
+    if (signal.aborted) return;
+    const kubeconfig = writeKubeconfig(server);
+    const inherited = Object.keys(process.env).filter(redirectsClient);
+    const cleared = Object.fromEntries(inherited.map((name) => [name, null]));
+    const variables = { ...cleared, ...kubeconfig.variables };
+    const greeting = greetingLines(connection, showSecrets);
+    notify('etcdList/serveStarted', { serveId, variables, greeting });
+    await once(signal, 'abort');
+    kubeconfig.remove();
+  } finally {
+    await server.close();
+  }
+}
+
+function greetingLines({ name, id }: OpenConnection, showSecrets: boolean): string[] {
+  const lines = [
+    `The context etcd-list reads ${plainText(name)}, and ${showSecrets ? 'shows' : 'hides'} the content of Secrets.`,
+    "Name it in each command: your shell's profile may set KUBECONFIG to a real cluster.",
+    `  ${EXAMPLE_COMMANDS.kubectl}`,
+  ];
+  if (showSecrets) lines.push(`  ${EXAMPLE_COMMANDS.helm}`);
+  if (id.kind === 'etcd') lines.push('No watch cache protects this etcd: each list reads it.');
+  return lines;
+}
+
+function listReporter(
+  serveId: string,
+  connection: OpenConnection,
+  notify: Notify,
+): (list: ClientList) => void {
+  const pending = new Map<number, ClientList>();
+  const report = (): void => {
+    const runs = [...pending.values()].slice(-MAX_CLIENT_LISTS).flatMap((list) => {
+      const entry = toEntry(list, connection);
+      return entry ? [{ id: `${serveId}/${list.id}`, entry }] : [];
+    });
+    pending.clear();
+    notify('etcdList/clientLists', runs);
+  };
+  return (list) => {
+    if (pending.size === 0) setTimeout(report, REPORT_MS);
+    pending.set(list.id, list);
+  };
+}
+
+/** Undefined for a list that failed before it had a receipt. */
+function toEntry(
+  { list: { request, target }, userAgent, requests, pages, totals, error }: ClientList,
+  { name, id, clock, remedies }: OpenConnection,
+): HistoryEntry | undefined {
+  if (totals.total === undefined) return undefined;
+  const kind = kindNames(target);
+  return {
+    at: clock.now(),
+    connection: name,
+    source: id,
+    sentBy: /^[\w.-]{1,40}/.exec(userAgent)?.[0] ?? 'a client',
+    query: {
+      ...defaultQuery,
+      resource: target.name,
+      namespace: request.namespace,
+      labelSelector: request.labelSelector,
+      fieldSelector: request.fieldSelector,
+      limit: request.limit > 0n ? String(request.limit) : '',
+      resourceVersion: request.resourceVersion,
+      resourceVersionMatch: request.resourceVersionMatch,
+      continueToken: request.continueToken,
+    },
+    follow: pages.length > 1,
+    requests: headAndTail(requests).map((each) => requestToJson(each, Number)),
+    total: totalToJson(totals.total, Number),
+    bytes: requests.reduce((sum, { bytes }) => sum + bytes, 0),
+    ...(kind && { kind }),
+    ...(error && { failure: failureOf(error, remedies) }),
+  };
+}

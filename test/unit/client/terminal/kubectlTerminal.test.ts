@@ -1,0 +1,61 @@
+import { beforeEach, expect, it, vi } from 'vitest';
+import { Emitter } from '../../../../client/common/emitter';
+import { ClientListTree } from '../../../../client/explorer/clientListTree';
+import { refused } from '../../../../client/lsp/failure';
+import type { EditorAccess } from '../../../../client/queries/access';
+import { openKubectlTerminal } from '../../../../client/terminal/kubectlTerminal';
+import {
+  MAX_CLIENT_LISTS,
+  type ClientRun,
+  type ServeStarted,
+} from '../../../../server/protocol/serve';
+import { connected } from '../support';
+
+const showQuickPick = vi.hoisted(() => vi.fn<(choices: unknown[]) => unknown>());
+
+vi.mock('vscode', async () => {
+  const rpc = await import('vscode-jsonrpc/node');
+  return {
+    CancellationTokenSource: rpc.CancellationTokenSource,
+    EventEmitter: rpc.Emitter,
+    commands: { executeCommand: vi.fn() },
+    window: { showQuickPick, onDidCloseTerminal: new rpc.Emitter().event },
+  };
+});
+
+const request = vi.fn<(...given: unknown[]) => Promise<never>>();
+
+beforeEach(() => void vi.resetAllMocks());
+
+function open(facts: object = {}): Promise<void> {
+  const access = { facts: () => ({ trusted: true, status: connected, ...facts }) } as EditorAccess;
+  return openKubectlTerminal({ request, serveStarted: new Emitter<ServeStarted>() }, access);
+}
+
+it('refuses a context and an untrusted workspace before it asks about Secrets', async () => {
+  const status = { ...connected, cannot: { keys: 'it is an API server' } };
+  await expect(open({ status })).rejects.toThrow('Connect to an etcd or a snapshot');
+  await expect(open({ trusted: false })).rejects.toThrow('Trust this workspace');
+  expect(showQuickPick).not.toHaveBeenCalled();
+});
+
+it('serves nothing if the question is dismissed', async () => {
+  await open();
+  expect(request).not.toHaveBeenCalled();
+});
+
+it('hides Secrets by default, and reports a server that does not start', async () => {
+  showQuickPick.mockImplementation(([first]) => first);
+  request.mockRejectedValue(refused('No port is free.'));
+  await expect(open()).rejects.toThrow('No port is free.');
+  expect(request.mock.calls[0]?.[1]).toMatchObject({ showSecrets: false });
+});
+
+it('shows the last lists, newest first, and updates a row in its place', () => {
+  const run = (id: number, at = 0) => ({ id: String(id), entry: { at } }) as ClientRun;
+  const tree = new ClientListTree();
+  for (let id = 0; id <= MAX_CLIENT_LISTS; id++) tree.add([run(id)]);
+  tree.add([run(1, 5)]);
+  expect(tree.getChildren()).toHaveLength(MAX_CLIENT_LISTS);
+  expect(tree.getChildren().at(-1)).toEqual(run(1, 5));
+});
