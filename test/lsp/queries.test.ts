@@ -260,6 +260,8 @@ describe('with a connection', () => {
     const entry = entries.find(({ name }) => name === 'widgets.example.com');
     expect(entry).toMatchObject({ kind: 'Widget', shortNames: ['wd'], stored: true });
     expect((await check({ resource: 'podz' })).problems[0]).toMatchObject({ severity: 'error' });
+    expect((await check({ resource: 'foo' })).problems[0]?.message).toContain('in double quotes');
+    expect((await check({ resource: '"foo"' })).problems).toEqual([]);
     const one = await list({ resource: 'nodes', fieldSelector: 'metadata.name=node-0' });
     expect(one.total.requests).toBe(1);
     const values = await list({ resource: '/registry/namespaces/' });

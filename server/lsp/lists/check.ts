@@ -108,7 +108,10 @@ function checkResource(query: ListQuery, known: KnownTarget): QueryProblem[] {
   }
   if (known.kind === 'target') return [];
   const names = known.nearest().map(cellText);
-  const nearest = names.length === 0 ? 'no resource has a similar name' : nearestText(names);
+  const nearest =
+    names.length === 0
+      ? 'to list the etcd keys that start with it, type it in double quotes'
+      : nearestText(names);
   return known.certain
     ? problem('error', `There is no resource "${cellText(word)}": ${nearest}.`)
     : problem(

@@ -114,6 +114,18 @@ describe.skipIf(noBrowser)('finding a row', () => {
     expect(await panel.page.getByRole('menuitem', { name: 'as kubectl' }).count()).toBe(0);
   });
 
+  it('does not squeeze Show values in a narrow panel', async () => {
+    panel = await openPanel(browser);
+    panel.host.list = plainValues;
+    await panel.press('Run');
+    const width = async () => (await panel.button('Show values').boundingBox())!.width;
+    const wide = await width();
+    await panel.textbox('Filter').fill('config');
+    await panel.page.setViewportSize({ width: 460, height: 700 });
+    await takePictures('values-narrow');
+    expect(await width()).toBeCloseTo(wide);
+  });
+
   it('connects again to ask for a user, when a list finds that etcd requires one', async () => {
     panel = await openPanel(browser);
     const failure = { code: 'etcd', sentence: 'etcd requires a user.', needs: 'user' } as const;
