@@ -59,7 +59,9 @@ export const isPinned = (run: Run, pinned: PinnedFigures | null): boolean =>
 /** When the figures on the screen were read, if that was before a reload or they are from the history. */
 export function oldFiguresText(run: Run | null, pinned: PinnedFigures | null, now: number): string {
   const sentences = [];
-  if (run?.past) sentences.push(`Old figures: read at ${timeText(run.at, now)}.`);
+  if (run?.sentBy !== undefined)
+    sentences.push(`Sent by ${run.sentBy} at ${timeText(run.at, now)}.`);
+  else if (run?.past) sentences.push(`Old figures: read at ${timeText(run.at, now)}.`);
   if (pinned?.run.past && !(run && isPinned(run, pinned)))
     sentences.push(`The pinned run was read at ${timeText(pinned.run.at, now)}.`);
   return sentences.join(' ');

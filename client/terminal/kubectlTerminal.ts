@@ -51,7 +51,8 @@ function serve(lsp: Server, name: string, params: ServeParams): Promise<void> {
     const subscriptions = [
       lsp.serveStarted.on(({ serveId, variables: env, greeting }) => {
         if (serveId !== params.serveId) return;
-        const message = greeting.join('\r\n');
+        // A shell that redraws its first prompt may erase the line above it.
+        const message = [...greeting, ''].join('\r\n');
         // A reload ends the server, so VS Code must not restore the terminal.
         terminal = window.createTerminal({ name, env, message, isTransient: true });
         terminal.show();

@@ -22,7 +22,9 @@ async function run(code: Workbench, command: string, output: RegExp): Promise<st
 /** Returns the path of its kubeconfig. */
 async function openTerminal(code: Workbench, secrets: RegExp): Promise<string> {
   await code.palette('etcd LIST: Open kubectl terminal', secrets);
-  await expect.poll(() => code.terminalText()).toMatch(/etcd-list reads demo[^]*[$#]$/m);
+  await expect
+    .poll(() => code.terminalText())
+    .toMatch(/etcd-list reads demo[^]*under Client lists[^]*[$#]$/m);
   await code.screenshot('greeting');
   return run(
     code,
@@ -50,6 +52,7 @@ describe.skipIf(requireOrSkip('kubectl', findKubernetes(), 'see test/README.md')
       await code.page.locator('.part.sidebar [role=tree]:focus').waitFor();
       await code.page.keyboard.press('Home');
       await code.page.keyboard.press('Enter');
+      await panel.frame.getByText(/^Sent by kubectl at/).waitFor();
       await panel.footerSays(/from kubectl \(demo\)/);
       await panel.frame.getByRole('region', { name: 'Page sizes' }).waitFor();
       await code.page.getByText('Your last lists appear here').waitFor();

@@ -75,6 +75,7 @@ function greetingLines({ name, id }: OpenConnection, showSecrets: boolean): stri
     `  ${EXAMPLE_COMMANDS.kubectl}`,
   ];
   if (showSecrets) lines.push(`  ${EXAMPLE_COMMANDS.helm}`);
+  lines.push('The LIST Explorer view shows what each list costs, under Client lists.');
   if (id.kind === 'etcd') lines.push('No watch cache protects this etcd: each list reads it.');
   return lines;
 }
