@@ -3,7 +3,7 @@ import { DecodeError } from '../kube/decode/errors';
 import { isObject } from '../kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '../kube/decode/jsonValue';
 import type { StoredObject } from '../kube/decode/storedObject';
-import { compactJson, jsonText } from '../kube/print/json';
+import { compactJson, jsonText, JsonWriter } from '../kube/print/json';
 import { hasMaskedColumns, isMasked, MASK, toPrintable } from '../kube/print/printable';
 import { isSecret } from '../kube/print/secrets';
 import { WireJson } from '../kube/print/wireJson';
@@ -26,6 +26,7 @@ interface BodyOptions extends ReplyForm, Pick<ServeOptions, 'showSecrets' | 'rev
 }
 
 export class ReplyBody {
+  private readonly json = new JsonWriter('compact');
   private readonly wireJson = new WireJson('compact', (name) => this.keeps(name));
   private readonly table: ReturnType<typeof tableFor> | undefined;
   /** The type of the objects in this reply. */
@@ -49,12 +50,12 @@ export class ReplyBody {
     const { content, resource, metaVersion: apiVersion } = this.options;
     if (this.table === undefined) {
       const kind = content === 'Object' ? resource.listKind : 'PartialObjectMetadataList';
-      return `${openObject({ ...this.type, kind })}"items":[`;
+      return `${this.openObject({ ...this.type, kind })}"items":[`;
     }
     // A watch has the columns only in its first event.
     const columnDefinitions = this.hasSentColumns ? null : this.table.columnDefinitions;
     this.hasSentColumns = true;
-    return `${openObject({ kind: 'Table', apiVersion, columnDefinitions })}"rows":[`;
+    return `${this.openObject({ kind: 'Table', apiVersion, columnDefinitions })}"rows":[`;
   }
 
   listEnd({ resourceVersion, continueToken, remainingItemCount }: Partial<Page>): string {
@@ -97,7 +98,7 @@ export class ReplyBody {
   }
 
   private rowText(row: JsonObject, object: string, resourceVersion: bigint): string {
-    const text = `${openObject(row)}"object":${object}}`;
+    const text = `${this.openObject(row)}"object":${object}}`;
     return this.options.isList ? text : this.listStart() + text + this.listEnd({ resourceVersion });
   }
 
@@ -114,7 +115,7 @@ export class ReplyBody {
     }
     const options = { key, modRevision, reveal, group: resource.group, asStored: !isWhole };
     const text = this.wireJson.print(object, options);
-    if (text && !isWhole) return openObject(this.type) + text.slice(1);
+    if (text && !isWhole) return this.openObject(this.type) + text.slice(1);
     if (text && object.apiVersion === this.type.apiVersion) return text;
     const { value, warning, damage } = toPrintable(object, options);
     if (damage !== undefined) throw new DecodeError(damage);
@@ -126,6 +127,13 @@ export class ReplyBody {
     if (warning !== undefined) warn(warning);
     const members = Object.entries(value).filter(([name]) => this.keeps(name));
     return jsonText(Object.fromEntries(members), 'compact', 'kubectl');
+  }
+
+  /** The start of a JSON object, for more members to follow. */
+  private openObject(members: JsonObject): string {
+    this.json.rewind(0, 0);
+    this.json.value(members, 'given');
+    return `${this.json.out.toString().slice(0, -1)},`;
   }
 
   private keeps(member: string): boolean {
@@ -149,9 +157,6 @@ export class ReplyBody {
     );
   }
 }
-
-/** The start of a JSON object, for more members to follow. */
-const openObject = (members: JsonObject): string => `${compactJson(members).slice(0, -1)},`;
 
 /** A masked value is never served, because somebody would apply it. */
 function dropMasked(value: JsonValue): JsonValue {

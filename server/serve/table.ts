@@ -1,6 +1,6 @@
 /** The API's `Table` form, which kubectl prints. Upstream: `pkg/printers/internalversion/printers.go`. */
 import type { GroupResource } from '../common/groupResource';
-import { cellNames, findColumns, readForCells } from '../kube/columns/builtInColumns';
+import { cellNames, cellReader, findColumns } from '../kube/columns/builtInColumns';
 import { customTable } from '../kube/columns/customColumns';
 import { columns, parseLayout } from '../kube/columns/resourceColumns';
 import type { ServedTable } from '../kube/columns/tableColumns';
@@ -35,14 +35,15 @@ function builtInTable(groupResource: GroupResource): ServedTable {
   const found = findColumns(groupResource) ?? columns(plainLayout, () => []);
   const columnDefinitions = parseLayout(found.layout);
   const names = cellNames(found);
+  const read = cellReader(groupResource);
   return {
     columnDefinitions,
     row: (stored, now) => {
-      const object =
-        stored.encoding === 'encrypted' ? undefined : readForCells(stored, groupResource);
+      const object = stored.encoding === 'encrypted' ? undefined : read(stored);
       const own = object === undefined ? [] : found.cells(object, now);
+      const objectName = textAt(object, 'metadata', 'name') || stored.metadata.name;
       const cells = columnDefinitions.map(({ name }) => {
-        if (name === 'Name') return stored.metadata.name + defaultMark(resource, object);
+        if (name === 'Name') return objectName + defaultMark(resource, object);
         if (name === 'Age') return sinceAt(object, 'metadata.creationTimestamp', now);
         if (name === 'Created At') return stored.metadata.creationTimestamp ?? UNKNOWN_VALUE;
         return own[names.indexOf(name)] ?? UNKNOWN_VALUE;

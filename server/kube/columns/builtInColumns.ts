@@ -1,11 +1,15 @@
 /** The columns that kubectl's wide table shows of built-in resources. */
 import { qualifiedName, type GroupResource } from '../../common/groupResource';
+import { openEnvelope } from '../decode/envelope';
 import { DecodeError } from '../decode/errors';
+import { readNamed } from '../kinds/readObject';
+import { partialShape, shapeOf, type Shape } from '../kinds/shapes';
 import { toPrintable } from '../print/printable';
 import { clusterColumns } from './clusterColumns';
 import { evictionColumns } from './evictionColumns';
 import { machineryColumns } from './machineryColumns';
 import { networkColumns } from './networkColumns';
+import { POD_MEMBERS } from './podColumns';
 import { policyColumns } from './policyColumns';
 import { parseLayout, type ResourceColumns } from './resourceColumns';
 import { storageColumns } from './storageColumns';
@@ -41,20 +45,30 @@ export const cellNames = ({ layout }: ResourceColumns): string[] =>
 export function builtInColumns(resource: GroupResource): TableColumns | undefined {
   const found = findColumns(resource);
   if (found === undefined) return undefined;
+  const readObject = cellReader(resource);
   return {
     headers: cellNames(found).map((header) => header.toUpperCase()),
     cells: (object, now) => {
-      const read = readForCells(object, resource);
+      const read = readObject(object);
       return read === undefined ? [] : found.cells(read, now).map(cellText);
     },
   };
 }
 
-/** Undefined when the object cannot be read; its other columns show what is known. */
-export function readForCells(
-  object: StoredObject,
-  { resource }: GroupResource,
-): JsonObject | undefined {
+/** It returns undefined when an object cannot be read; its other columns show what is known. */
+export function cellReader(
+  resource: GroupResource,
+): (object: StoredObject) => JsonObject | undefined {
+  let pod: Shape | undefined;
+  return (object) => {
+    if (resource.resource !== 'pods' || object.encoding !== 'protobuf')
+      return readWhole(object, resource);
+    pod ??= partialShape(shapeOf({ message: 'core.v1.Pod' }), POD_MEMBERS);
+    return readNamed(pod, openEnvelope(object.value, object).raw).value;
+  };
+}
+
+function readWhole(object: StoredObject, { resource }: GroupResource): JsonObject | undefined {
   // An object of another kind stored among Secrets may still contain one.
   if (resource === 'secrets' && object.kind !== 'Secret') return undefined;
   try {

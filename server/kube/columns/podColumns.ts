@@ -1,5 +1,6 @@
 /** The columns of pods. Upstream: `printPod` in `pkg/printers/internalversion/printers.go`. */
 import { printAge } from '../../common/text/time';
+import type { WantedMembers } from '../kinds/shapes';
 import { columns } from './resourceColumns';
 import {
   conditionAt,
@@ -12,6 +13,25 @@ import {
   printedValueAt,
 } from './values';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
+
+/** All that a Pod's row needs. Reading the rest would take most of a large table's time. */
+export const POD_MEMBERS: WantedMembers = {
+  Pod: ['metadata', 'spec', 'status'],
+  ObjectMeta: ['name', 'creationTimestamp', 'deletionTimestamp'],
+  PodSpec: ['containers', 'initContainers', 'nodeName', 'readinessGates'],
+  Container: ['name', 'restartPolicy'],
+  PodStatus: [
+    'phase',
+    'reason',
+    'conditions',
+    'podIPs',
+    'nominatedNodeName',
+    'containerStatuses',
+    'initContainerStatuses',
+  ],
+  PodCondition: ['type', 'status', 'reason'],
+  ContainerStatus: ['name', 'state', 'lastState', 'ready', 'started', 'restartCount'],
+};
 
 export const podColumns = columns(
   'Ready|Status|Restarts|Age|IP+|Node+|Nominated Node+|Readiness Gates+',

@@ -69,7 +69,8 @@ class ObjectReader {
       if (depth > MAX_DEPTH) throw new DecodeError('it is nested too deeply to be shown');
       while (!this.budget.isSpent && reader.next(draft.shape.name)) {
         this.budget.spend(1);
-        this.field(reader, draft);
+        if (draft.shape.isPartial && !draft.shape.byNumber.has(reader.field)) reader.skip();
+        else this.field(reader, draft);
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;

@@ -56,6 +56,8 @@ export interface Shape {
   readonly byNumber: ReadonlyMap<number, Field>;
   /** Number of JSON members in an empty message. */
   readonly kept: number;
+  /** Fields that it lacks are skipped, not shown by number. */
+  readonly isPartial?: true;
 }
 
 const FIELD = /^(\d+) (\^|[\w$-]+)(?:\/(\w+))? (\*|\[\]|\{\})?([\w.]+)(!?)$/;
@@ -121,6 +123,21 @@ export function knownKinds(): readonly string[] {
 
 export function shapeOf(name: ShapeName): Shape {
   return (name.shape ??= messages.shape(name.message));
+}
+
+/** The members to read, by the name of their message. Other messages are read whole. */
+export type WantedMembers = Readonly<Record<string, readonly string[]>>;
+
+export function partialShape(shape: Shape, wanted: WantedMembers): Shape {
+  const names = wanted[shape.name];
+  if (names === undefined) return shape;
+  const narrow = (type: Field['type']): Field['type'] =>
+    typeof type === 'string' ? type : { ...type, shape: partialShape(shapeOf(type), wanted) };
+  const fields = shape.fields
+    .filter(({ name }) => names.includes(name))
+    .map((field, at) => ({ ...field, at, type: narrow(field.type) }));
+  const byNumber = new Map(fields.map((field) => [field.number, field]));
+  return { ...shape, fields, byNumber, isPartial: true };
 }
 
 function readShape(message: string, text: string): Shape {
