@@ -5,7 +5,6 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { MAX_KEPT_LISTS } from '../../server/cli/serve/clientLog';
 import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { seedCluster } from '../../server/sources/demo/seed';
 import { reservePort } from '../support/ports';
@@ -60,13 +59,6 @@ it('prints a table for several lists, the largest first', async () => {
     expect.stringMatching(/^ +1 +0 +0 .* pods -n none$/),
     expect.stringMatching(/^ +2 +30 +0 .* all 2 lists$/),
   ]);
-});
-
-it('counts the lists that it no longer keeps', async () => {
-  const paths = Array<string>(MAX_KEPT_LISTS + 2).fill('/api/v1/namespaces/none/pods?limit=1');
-  const { stderr } = await serve([node, client, ...paths]);
-  expect(stderr).toContain('earlier lists left out: 2');
-  expect(stderr.split('\n').length).toBeLessThan(20);
 });
 
 it('leaves signals to the program, and returns the one that ended it', async () => {

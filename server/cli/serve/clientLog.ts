@@ -5,7 +5,7 @@ import type { ServePlan } from '../args/serve';
 import { note, warn, type Context } from '../context';
 import { costLine, printCosts } from './listCosts';
 
-/** @internal For the tests. */
+/** @internal For the reference and the tests. */
 export const MAX_KEPT_LISTS = 1000;
 const MAX_KEPT_WARNINGS = 20;
 
