@@ -7,6 +7,7 @@ import {
   DEFAULT_CHANGES,
   fieldsText,
   historyNotes,
+  mayReplay,
   replayQuestion,
   unsearchedText,
 } from '../../server/protocol/history';
@@ -125,7 +126,7 @@ function lastRow(
       iconPath,
       open: () => read({ ...params, limit: MAX_SHOWN_CHANGES }),
     };
-  if (unsearched?.reason === 'notConfirmed') {
+  if (unsearched && mayReplay(unsearched)) {
     const open = async (): Promise<void> => {
       if (await confirmed(replayQuestion(unsearched.revisions), 'Search'))
         await read({ ...params, confirmed: true });

@@ -34,7 +34,7 @@ export interface Unsearched {
   readonly reason: 'notConfirmed' | 'tooMany' | 'earlierObjects';
 }
 
-/** Of a live etcd. */
+/** What the search cost a live etcd. All zero for a snapshot. */
 export interface HistoryCost {
   requests: number;
   bytes: number;
@@ -67,12 +67,16 @@ export function fieldsText({ fields, unknown }: Change): string {
 export const replayQuestion = (revisions: number): string =>
   `Search further back? etcd must read ${thousands(revisions)} revisions of all keys, which delays its writes.`;
 
-export function unsearchedText({ upTo, revisions, reason }: Unsearched): string {
-  const start = `revisions up to ${upTo} were not searched`;
-  if (reason === 'earlierObjects') return `${start} for an earlier object of this name`;
-  const why = `${start}: etcd would have to read ${thousands(revisions)} revisions of all keys`;
-  if (reason === 'notConfirmed') return why;
-  return `${why}, and the limit is ${thousands(MAX_REPLAYED)}. Save a snapshot, and read that`;
+/** Whether the rest can be searched once the user agrees. */
+export const mayReplay = ({ revisions }: Unsearched): boolean => revisions <= MAX_REPLAYED;
+
+export function unsearchedText(unsearched: Unsearched): string {
+  const { upTo, revisions, reason } = unsearched;
+  const cost = `: etcd would have to read ${thousands(revisions)} revisions of all keys`;
+  const why = reason === 'earlierObjects' ? ' for an earlier object of this name' : cost;
+  const limit = reason === 'tooMany' ? `, and the limit is ${thousands(MAX_REPLAYED)}` : '';
+  const advice = mayReplay(unsearched) ? '' : '. Save a snapshot, and read that';
+  return `revisions up to ${upTo} were not searched${why}${limit}${advice}`;
 }
 
 export function historyNotes(history: History): string[] {
@@ -84,7 +88,7 @@ export function historyNotes(history: History): string[] {
   if (!history.isLive) return notes;
   return [
     ...notes,
-    'to keep this history, save a snapshot now: etcdctl snapshot save FILE',
+    'to keep this history, run "etcdctl snapshot save FILE" now, with the same endpoint and credentials',
     `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}; etcd replayed ${counted(cost.replayedRevisions, 'revision')}`,
   ];
 }

@@ -85,7 +85,7 @@ describe.each(etcdVersions)('etcd %s', (version) => {
         const own = kept.filter((each) => each.key === key);
         const first = watched.find((each) => each.key === key && Number(each.revision) <= oldest);
         if (first && first.type !== 'deleted') own.push(first);
-        expected.set(`${key} --limit=0`, own).set(`${key} --limit=1`, own.slice(0, 1));
+        expected.set(`${key} --limit=0 --yes`, own).set(`${key} --limit=1`, own.slice(0, 1));
       }
       for (const source of await sources()) {
         for (const [words, changes] of expected) {
@@ -133,6 +133,26 @@ describe.skipIf(etcdMissing('3.7'))('history', () => {
     }
   });
 
+  it('does not report an old time of managedFields as the time of a write', async () => {
+    const { writer, live } = await start();
+    const put = (manager: string, time: string, fieldsV1: object) => {
+      const managedFields = [{ manager, operation: 'Apply', time, fieldsV1 }];
+      return writer.put(`${MAPS}shop/a`, object('a', { a: '1' }, { managedFields }));
+    };
+    const [lastYear, today] = ['2025-01-01T10:00:00Z', '2026-01-01T10:00:00Z'];
+    await put('restore', today, { 'f:data': {} });
+    // The restore tool puts back the entries of its backup.
+    await put('helm', lastYear, { 'f:data': {} });
+    // An apply that changes no value gains fields, and keeps its time.
+    await put('helm', lastYear, { 'f:data': { 'f:a': {} } });
+    const { changes } = await history('cm a -n shop', live);
+    expect(changes.map((change) => [change.writer, change.time])).toEqual([
+      ['helm', undefined],
+      [undefined, undefined],
+      ['restore', today],
+    ]);
+  });
+
   it('selects by the labels before or after, and prints a command for the last state', async () => {
     const { writer, sources } = await start();
     const labels = { app: 'web' };
@@ -173,6 +193,9 @@ describe.skipIf(etcdMissing('3.7'))('history', () => {
       'data.password',
     ]);
     expect(stdout + JSON.stringify(json)).not.toContain('hush');
+    const storage = await runCommand(['resources', '--storage', '--yes', '-ojson', live]);
+    expect(storage.stdout).toContain('shop/torn');
+    expect(storage.stdout + storage.stderr).not.toContain('hush');
     expect((await run('secrets --diff --show-secrets', live)).stdout).toContain(
       '+  password: hushhush',
     );

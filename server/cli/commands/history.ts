@@ -11,6 +11,7 @@ import {
   DEFAULT_CHANGES,
   fieldsText,
   historyNotes,
+  mayReplay,
   replayQuestion,
   unsearchedText,
   type Change,
@@ -42,11 +43,10 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     const history = await readHistory(source, query, {
       signal,
       onProgress: ({ bytes }) => showStatus(() => `reading the history: ${bytesText(bytes)} …`),
-      confirm: async (revisions) => {
+      confirmed: plan.yes,
+      ask: async (revisions) => {
         notes.clearStatus();
-        return (
-          plan.yes || (await context.confirm?.(`${replayQuestion(revisions)} [y/N] `)) === true
-        );
+        return (await context.confirm?.(`${replayQuestion(revisions)} [y/N] `)) === true;
       },
     }).finally(() => notes.clearStatus());
     const { changes } = history;
@@ -114,10 +114,11 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
     note(context, 'to compare encrypted objects, give their keys with --encryption-config');
   for (const text of historyNotes(history)) note(context, text);
   if (unsearched === undefined) return;
-  const text = unsearchedText(unsearched);
+  const advice = mayReplay(unsearched) ? '. Use --snapshot, or --yes' : '';
+  const text = unsearchedText(unsearched) + advice;
   const isFull = changes.length === (plan.limit ?? DEFAULT_CHANGES);
   if (isFull || unsearched.reason === 'earlierObjects') note(context, text);
-  else throw failure(unsearched.reason === 'tooMany' ? text : `${text}. Use --snapshot, or --yes`);
+  else throw failure(text);
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Context): string {

@@ -29,11 +29,7 @@ export function registerHistory(
       return readHistory(
         source,
         { list, ...(key && { key }), onlyDeleted: !key, limit, withTexts: true, reveal: false },
-        {
-          signal,
-          confirm: () => Promise.resolve(confirmed),
-          onProgress: ({ bytes }) => progress.report(bytesText(bytes)),
-        },
+        { signal, confirmed, onProgress: ({ bytes }) => progress.report(bytesText(bytes)) },
       );
     }).finally(() => progress.end());
   });

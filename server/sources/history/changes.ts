@@ -1,4 +1,4 @@
-/** Compares revisions of an object, and finds the writer in `managedFields`. Returns no value. */
+/** Compares revisions of an object, and finds the writer in `managedFields`. It never returns a field's value. */
 import { isObject, member } from '../../kube/decode/jsonText';
 import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
@@ -79,7 +79,12 @@ export function findStatedWrite(
     before.every((old) => old.stamp !== stamp || hasMoreFields(old.fields, fields)),
   );
   if (entry === undefined || other !== undefined) return {};
-  return { writer: entry.name, ...(entry.time !== '' && { time: entry.time }) };
+  const { name: writer, stamp, time } = entry;
+  const isNew = before.every((old) => old.stamp !== stamp);
+  // An apply that changes no value gains fields, but keeps the time of its last change.
+  if (time === '' || (!isNew && changedPaths(older, newer).length === 0)) return { writer };
+  // An entry that is older than the previous write was copied, for example from a backup.
+  return Date.parse(time) < (findWriteTime(older) ?? 0) ? {} : { writer, time };
 }
 
 function hasMoreFields(older: Value, newer: Value): boolean {

@@ -1,6 +1,7 @@
 /** Finds the resource, namespace and name of any key, also of a deleted one. */
-import { utf8Lossy } from '../../common/bytes';
+import { latin1, nextKey, utf8Lossy } from '../../common/bytes';
 import { qualifiedName } from '../../common/groupResource';
+import type { RangeRequest } from '../../etcd/interfaces';
 import {
   discoverNextProbe,
   resourceOfOwner,
@@ -16,6 +17,15 @@ export const keyBytes = (key: RawKey): Uint8Array => Buffer.from(key, 'latin1');
 
 export const rawKeyText = (key: RawKey): string =>
   /[\x80-\xff]/.test(key) ? utf8Lossy(keyBytes(key)) : key;
+
+/** Greater than any key, whose characters are bytes. */
+const AFTER_ALL_KEYS = '\u0100';
+
+/** The start of the range, and the first key after it. A single NUL stands for the end of all keys. */
+export function keyBounds({ key, rangeEnd = nextKey(key) }: RangeRequest): [RawKey, RawKey] {
+  const end = latin1(rangeEnd);
+  return [latin1(key), end === '\0' ? AFTER_ALL_KEYS : end];
+}
 
 export interface KeyPlace {
   /** As in `ResourceUsage`. Outside of the root, the prefix. */

@@ -15,8 +15,10 @@ export interface Write {
 
 export interface HistoryOptions {
   readonly signal: AbortSignal;
+  /** The user already agreed to a long replay. */
+  readonly confirmed: boolean;
   /** Asks whether a live etcd may replay this many revisions. */
-  readonly confirm: (revisions: number) => Promise<boolean>;
+  readonly ask?: (revisions: number) => Promise<boolean>;
   readonly onProgress?: (cost: HistoryCost) => void;
 }
 

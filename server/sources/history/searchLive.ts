@@ -2,11 +2,12 @@
  * Finds writes in a live etcd. For a watch from the past, etcd replays the revisions of all keys
  * under a lock. So an existing key is walked with Range, and watches go back in growing steps.
  */
-import { compareBytes, equalBytes, latin1 } from '../../common/bytes';
+import { latin1 } from '../../common/bytes';
 import { progressIsSound } from '../../etcd/features';
-import type { EtcdReader, KeyValue, WatchEvent } from '../../etcd/interfaces';
+import type { EtcdReader, WatchEvent } from '../../etcd/interfaces';
 import { MAX_REPLAYED, type Unsearched } from '../../protocol/history';
 import { NoHistoryError } from './errors';
+import { keyBounds } from './keyPlaces';
 import { PastReader, storedBytes } from './pastReader';
 import { keepNewest, type FoundWrites, type Search, type Write } from './search';
 
@@ -37,7 +38,9 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
     kv = prevKv;
   }
 
-  const unasked = status.dbSizeInUseBytes > UNASKED.smallBytes ? UNASKED.always : UNASKED.ifSmall;
+  // If the key exists, a replay can only add an earlier object of that name. That is rarely needed.
+  const isSmall = status.dbSizeInUseBytes <= UNASKED.smallBytes;
+  const unasked = isSmall && !exists ? UNASKED.ifSmall : UNASKED.always;
   for (const step of [UNASKED.always, unasked, Infinity]) {
     const after = Math.max(oldest, latest - step);
     if (after >= upTo || writes.length > limit) continue;
@@ -45,7 +48,8 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
     const reason = revisions > unasked ? await whyNotReplay(revisions, exists, search) : undefined;
     if (reason !== undefined)
       return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
-    search.cost.replayedRevisions = revisions;
+    // Each watch replays up to the latest revision, so the steps overlap.
+    search.cost.replayedRevisions += revisions;
     writes = writes.concat(await replay(etcd, search, { after, upTo, version: status.version }));
     upTo = after;
   }
@@ -58,11 +62,12 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
 async function whyNotReplay(
   revisions: number,
   exists: boolean,
-  { confirm }: Search,
+  { confirmed, ask }: Search,
 ): Promise<Unsearched['reason'] | undefined> {
+  if (confirmed && revisions <= MAX_REPLAYED) return undefined;
   if (exists) return 'earlierObjects';
   if (revisions > MAX_REPLAYED) return 'tooMany';
-  return (await confirm(revisions)) ? undefined : 'notConfirmed';
+  return (await ask?.(revisions)) ? undefined : 'notConfirmed';
 }
 
 /** The writes between two revisions, newest first. */
@@ -72,6 +77,7 @@ async function replay(
   { after, upTo, version }: { after: number; upTo: number; version: string },
 ): Promise<Write[]> {
   const { keys, signal, cost } = search;
+  const [start, end] = keyBounds(keys);
   // Older releases report progress too early. Among all keys, an event marks the end instead.
   const hasProgress = progressIsSound(version);
   const watched = hasProgress ? keys : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
@@ -84,8 +90,9 @@ async function replay(
     for await (const { events, revision, partial } of watch) {
       for (const event of events) {
         cost.bytes += storedBytes(event.kv) + (event.prevKv ? storedBytes(event.prevKv) : 0);
-        if (event.kv.modRevision <= upTo && (hasProgress || includes(keys, event.kv)))
-          keepNewest(writes, toWrite(event), search);
+        const write = toWrite(event);
+        if (write.revision <= upTo && write.key >= start && write.key < end)
+          keepNewest(writes, write, search);
       }
       search.onProgress?.(cost);
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
@@ -95,12 +102,6 @@ async function replay(
     clearInterval(timer);
   }
   return writes.reverse();
-}
-
-function includes({ key, rangeEnd }: Search['keys'], kv: KeyValue): boolean {
-  if (rangeEnd === undefined) return equalBytes(kv.key, key);
-  const isOpen = equalBytes(rangeEnd, Uint8Array.of(0));
-  return compareBytes(kv.key, key) >= 0 && (isOpen || compareBytes(kv.key, rangeEnd) < 0);
 }
 
 const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({

@@ -19,6 +19,7 @@ import type {
   WatchStream,
 } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
+import { keyBounds } from '../history/keyPlaces';
 import type { PageFilter } from './boltFile';
 import { BoltError, UnusableSnapshotError } from './errors';
 import { findWrite, revisionPages, revisionsOn, toOldRevision, type FileRevision } from './history';
@@ -38,15 +39,6 @@ export interface SnapshotSource {
   readonly state: StoredState;
   readonly byteBudget: number;
   readonly clock: Clock;
-}
-
-/** Greater than any key, whose characters are bytes. */
-const AFTER_ALL_KEYS = '\u0100';
-
-/** The start of the range, and the first key after it. A single NUL stands for the end of all keys. */
-function keyBounds({ key, rangeEnd = nextKey(key) }: RangeRequest): [string, string] {
-  const end = latin1(rangeEnd);
-  return [latin1(key), end === '\0' ? AFTER_ALL_KEYS : end];
 }
 
 export class SnapshotReader implements EtcdReader {

@@ -18,26 +18,41 @@ async function start(laterWrites: number) {
   );
   return async (...words: string[]) => {
     const result = await runCommand(['history', ...words, '-ojson', '--endpoints', etcd.endpoint]);
-    const { changes, cost } = JSON.parse(result.stdout) as History;
-    return { ...result, found: changes.length, replayed: cost.replayedRevisions };
+    const { changes, cost, unsearched } = JSON.parse(result.stdout) as History;
+    return { ...result, unsearched, found: changes.length, replayed: cost.replayedRevisions };
   };
 }
 
 it('needs --yes to replay many revisions', async () => {
   const history = await start(6000);
   const refused = await history('/app/gone');
-  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 5000 });
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 5000 });
+  expect(refused.unsearched).toEqual({ upTo: '1005', revisions: 6004, reason: 'notConfirmed' });
   expect(refused.stderr).toContain('6,004 revisions of all keys. Use --snapshot, or --yes');
-  expect(await history('/app/gone', '--yes')).toMatchObject({ code: 0, found: 2, replayed: 6004 });
+  expect(await history('/app/gone', '--yes')).toMatchObject({
+    code: 0,
+    found: 2,
+    replayed: 500 + 5000 + 6004,
+  });
+});
+
+it.each([1000, 6000])('needs --yes to replay %i revisions for an existing key', async (writes) => {
+  const history = await start(writes);
+  const walked = await history('/app/kept');
+  expect(walked).toMatchObject({ code: 0, found: 2, replayed: 0 });
+  expect(walked.stderr).toContain('an earlier object of this name. Use --snapshot, or --yes');
+  const searched = await history('/app/kept', '--yes');
+  expect(searched).toMatchObject({ code: 0, found: 2, replayed: writes + 4 });
+  expect(searched.stderr).not.toContain('not searched');
 });
 
 it('requires a snapshot above the limit, except for an existing key or recent changes', async () => {
   const history = await start(MAX_REPLAYED);
   const refused = await history('/app/', '--yes');
-  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 5000 });
+  expect(refused).toMatchObject({ code: 1, found: 0, replayed: 500 + 5000 });
   expect(refused.stderr).toContain('the limit is 50,000. Save a snapshot');
-  const kept = await history('/app/kept');
+  const kept = await history('/app/kept', '--yes');
   expect(kept).toMatchObject({ code: 0, found: 2, replayed: 0 });
-  expect(kept.stderr).toContain('not searched for an earlier object of this name');
+  expect(kept.stderr).toContain('an earlier object of this name. Save a snapshot');
   expect(await history('/busy/')).toMatchObject({ code: 0, found: 20, replayed: 500 });
 });

@@ -19,24 +19,29 @@ const history: History = {
   latestRevision: '9000',
   isLive: true,
   hasMore: false,
-  unsearched: { upTo: '4000', revisions: 9000, reason: 'notConfirmed' },
   unreadable: 0,
   cost: { requests: 3, bytes: 0, replayedRevisions: 5000 },
 };
 
-it('names the revisions that it left out, and searches them only if the user agrees', async () => {
-  const request = vi.fn().mockResolvedValue(history);
-  const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
-  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-  await view.show({ resource: 'pods' });
-  expect(vscode.view.message).toMatch(/^Found no deleted pods on prod\..* 4000 were not searched/);
-  for (const answer of [undefined, 'Search']) {
-    vscode.ask.mockResolvedValueOnce(answer);
-    await view.open(view.getChildren()[0]);
-  }
-  const subject = { resource: 'pods', connectionNumber: 3 };
-  expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject([
-    { subject, confirmed: false },
-    { subject, confirmed: true },
-  ]);
-});
+it.each(['notConfirmed', 'earlierObjects'])(
+  'searches on only if the user agrees: %s',
+  async (reason) => {
+    const unsearched = { upTo: '4000', revisions: 9000, reason };
+    const request = vi.fn().mockResolvedValue({ ...history, unsearched });
+    const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
+    const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+    await view.show({ resource: 'pods' });
+    expect(vscode.view.message).toMatch(
+      /^Found no deleted pods on prod\..* 4000 were not searched/,
+    );
+    for (const answer of [undefined, 'Search']) {
+      vscode.ask.mockResolvedValueOnce(answer);
+      await view.open(view.getChildren()[0]);
+    }
+    const subject = { resource: 'pods', connectionNumber: 3 };
+    expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject([
+      { subject, confirmed: false },
+      { subject, confirmed: true },
+    ]);
+  },
+);

@@ -1,0 +1,52 @@
+/** The JSON of `history` and `resources --storage` on a live etcd. */
+import { expect, it, onTestFinished } from 'vitest';
+import { utf8 } from '../../server/common/bytes';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { cli } from '../cli/process';
+import { each, expectShape } from './shape';
+import { jsonOf } from './support';
+
+const time = '2026-01-01T10:00:00Z';
+const secret = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'db', namespace: 'shop', managedFields: [{ manager: 'helm', time }] },
+};
+
+async function readJson(...args: string[]): Promise<unknown> {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const put = (key: string, value: string) => etcd.store.put(utf8(`/registry/${key}`), utf8(value));
+  put('secrets/shop/torn', '{');
+  put('secrets/shop/db', JSON.stringify(secret));
+  put('secrets/shop/db', 'k8s:enc:aescbc:v1:key1:abc');
+  put('secrets/shop/plain', JSON.stringify(secret));
+  for (let i = 0; i < 600; i++) put('masterleases/a', '');
+  return jsonOf(await cli.run([...args, '-ojson', `--endpoints=${etcd.endpoint}`]));
+}
+
+it('history has the writer and time, and says what is unknown or left out', async () => {
+  expect(await readJson('history', 'secret', 'db', '-n', 'shop', '--diff')).toMatchObject({
+    changes: [{ unknown: 'unreadable' }, { writer: 'helm', time, texts: { masked: false } }],
+    isLive: true,
+    unsearched: { upTo: '2', revisions: 604, reason: 'earlierObjects' },
+  });
+});
+
+it('resources --storage counts versions and keys, and names unreadable objects', async () => {
+  const report = await readJson('resources', '--storage', '--yes');
+  const stored = [
+    { apiVersion: null, encryption: { provider: 'aescbc', keyName: 'key1' }, objects: 1 },
+    { apiVersion: 'v1', encryption: null, objects: 1 },
+    { apiVersion: null, encryption: null, objects: 1 },
+  ];
+  const notInStorageVersion = { count: 0, items: [] };
+  expect(report).toMatchObject({
+    resources: [{ resource: 'secrets', storageVersion: null, stored, notInStorageVersion }],
+    skipped: ['masterleases'],
+  });
+  expectShape(report, {
+    resources: [{ unreadable: { count: 'number', items: [each('string', 'key reason')] } }],
+    cost: each('number', 'requests keys bytes'),
+  });
+});
