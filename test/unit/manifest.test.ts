@@ -48,18 +48,19 @@ describe('package.json', () => {
     expect(always.map(({ command }) => command)).toContain(commands.listResources);
   });
 
-  it('has at most 17 commands in the palette, besides those of an open file', () => {
+  it('has at most 18 commands in the palette, besides those of an open file', () => {
     const elsewhere = ['false', inQueries, inObjects, isManifestContext, isMaskedContext];
     const offered = manifest.contributes.commands.filter(
       ({ command }) => !elsewhere.includes(paletteCondition(command)),
     );
-    expect(offered.length).toBeLessThanOrEqual(17);
+    expect(offered.length).toBeLessThanOrEqual(18);
     const titles = offered.map(({ category, title }) => `${category}: ${title}`);
     expect(titles.filter((title) => /: List|sample|demo/.test(title))).toEqual([
       'etcd LIST: List resources',
     ]);
     expect(titles.filter((title) => /: (Connect|Add|Import|Open \w+ \w)/.test(title))).toEqual([
       'etcd LIST: Connect…',
+      'etcd LIST: Open kubectl terminal',
     ]);
     expect(titles.filter((title) => title.includes('metrics'))).toHaveLength(1);
   });

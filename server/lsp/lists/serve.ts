@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { plainText } from '../../common/text/escape';
 import { headAndTail } from '../../protocol/keptRequests';
-import { defaultQuery, type HistoryEntry } from '../../protocol/model';
+import { defaultQuery, queryMembers, type HistoryEntry } from '../../protocol/model';
+import { valueIfValid } from '../../protocol/schema';
 import { MAX_CLIENT_LISTS, type ServeParams } from '../../protocol/serve';
 import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '../../serve/kubeconfig';
 import type { ClientList } from '../../serve/model';
@@ -45,7 +46,13 @@ async function serve(
   const { startServer } = await import('../../serve/startServer');
   const server = await startServer({
     source: connection.source,
-    engine: { clock, log, metrics, gates: engineGates(holder, settings) },
+    engine: {
+      clock,
+      log,
+      metrics,
+      gates: engineGates(holder, settings),
+      guardUnlimitedReads: true,
+    },
     showSecrets,
     skipUnreadable: false,
     remedies: { ...connection.remedies, skipUnreadable: 'use etcd-list serve --skip-unreadable' },
@@ -120,7 +127,8 @@ function toEntry(
       fieldSelector: request.fieldSelector,
       limit: request.limit > 0n ? String(request.limit) : '',
       resourceVersion: request.resourceVersion,
-      resourceVersionMatch: request.resourceVersionMatch,
+      resourceVersionMatch:
+        valueIfValid(queryMembers.resourceVersionMatch, request.resourceVersionMatch) ?? '',
       continueToken: request.continueToken,
     },
     follow: pages.length > 1,
