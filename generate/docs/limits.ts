@@ -32,7 +32,7 @@ import {
 import { CLUSTER_LIMITS } from '../../server/checks/cluster/clusterReader';
 import { MAX_ALTERNATIVES } from '../../server/checks/project/globs';
 import { MAX_PROJECT_BYTES } from '../../server/checks/project/yamlField';
-import { MAX_BUILT_OBJECTS } from '../../server/language/across/builds';
+import { MAX_BUILT_OBJECTS } from '../../server/language/kustomize/builds';
 import { MAX_LEXEMES } from '../../server/language/yaml/parseYaml';
 import { MAX_INDEX_SIZE } from '../../server/language/across/objectIndex';
 import { MAX_LABELS_COMPARED } from '../../server/language/across/search';
@@ -42,8 +42,8 @@ import {
 } from '../../server/language/manifest/textSelectors';
 import { MAX_MERGE_DEPTH, MAX_ALIASED_VALUES } from '../../server/language/yaml/yamlTree';
 import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
-import { MAX_BUDGETS, MAX_WORKLOADS } from '../../server/language/across/checkBudgets';
-import { MAX_FOLDERS } from '../../server/language/across/kustomizeContext';
+import { MAX_BUDGETS, MAX_WORKLOADS } from '../../server/language/across/rules/overlappingBudgets';
+import { MAX_FOLDERS } from '../../server/language/kustomize/kustomizeContext';
 import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspaceFiles';
 import { CHART_LIMITS } from '../../server/helm/model';
 import { binarySize, count, table, type Row } from './markdown';

@@ -6,18 +6,18 @@ import { dirname } from 'node:path';
 import { isRenderedFrom } from '../helm/find';
 import type { CheckedTemplate } from '../helm/model';
 import { withRendered } from '../helm/withRendered';
-import type { Builds } from '../language/across/builds';
+import type { Builds } from '../language/kustomize/builds';
 import {
   isVersionWarning,
   withChecksAcross,
   type IndexedPath,
 } from '../language/across/checkAcross';
-import { compareWithWorkspace, typosOf } from '../language/across/compareWithWorkspace';
+import { compareWithWorkspace, typosOf } from '../language/across/rules/probablyMisspelled';
 import {
   dependsOnKustomize,
   withoutFilledIn,
   type KustomizeContext,
-} from '../language/across/kustomizeContext';
+} from '../language/kustomize/kustomizeContext';
 import {
   sortByPosition,
   totalCount,

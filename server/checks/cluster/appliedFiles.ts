@@ -2,8 +2,8 @@
 import { isTemplate } from '../../helm/find';
 import type { CheckedTemplate, RenderedRelease } from '../../helm/model';
 import type { ObjectIndex } from '../../language/across/objectIndex';
-import type { Overlays } from '../../language/across/overlays';
-import { movesFile } from '../../language/across/repository';
+import type { Overlays } from '../../language/kustomize/overlays';
+import { movesFile } from '../../language/kustomize/repository';
 import { cached } from '../../language/cached';
 import { identityOf } from '../../language/manifest/foldOwned';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';

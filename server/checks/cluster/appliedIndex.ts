@@ -1,7 +1,7 @@
 /** The objects of a cluster as they will be after the files are applied. */
 import { sep } from 'node:path';
 import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
-import { addTo } from '../../language/across/overlays';
+import { addTo } from '../../language/kustomize/overlays';
 import { isMet, some } from '../../language/across/search';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
 import { isJob, NAMESPACE_NAME_LABEL, WORKLOAD_ENTRY } from '../../language/manifest/roles';

@@ -1,6 +1,6 @@
 /** Argo CD and Flux remove the labels that a file lacks, unless they add them themselves. */
 import type { IndexedObject, ObjectIndex } from '../../language/across/objectIndex';
-import { appliesFile } from '../../language/across/repository';
+import { appliesFile } from '../../language/kustomize/repository';
 import type { Diagnostic } from '../../language/diagnostics';
 import { templatePath } from '../../language/manifest/roles';
 import type {

@@ -3,7 +3,7 @@ import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { programWord } from '../../common/shellWord';
 import { chartToRender } from '../../helm/find';
-import type { KustomizeContext } from '../../language/across/kustomizeContext';
+import type { KustomizeContext } from '../../language/kustomize/kustomizeContext';
 import type { FileSummary } from '../../language/manifest/summary';
 import { STDIN } from '../readText';
 import type { LintedFile } from './report';

@@ -4,7 +4,7 @@ import { checkFile, withComments } from '../../checks/checkFile';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isBelow } from '../../common/localPath';
 import type { CheckedTemplate } from '../../helm/model';
-import { KustomizeContext } from '../../language/across/kustomizeContext';
+import { KustomizeContext } from '../../language/kustomize/kustomizeContext';
 import { storedName, titleOf } from '../../language/across/places';
 import {
   diagnostic,

@@ -2,7 +2,7 @@
 import { isJob } from '../manifest/roles';
 import { DELETION, type ObjectSelection } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
-import { touchesKey, type Changes } from './overlays';
+import { touchesKey, type Changes } from '../kustomize/overlays';
 import { Distance, isSameObject, some, type Search } from './search';
 
 /** Whether one `kubectl apply` puts them all into one namespace, with these labels. */

@@ -1,7 +1,7 @@
 /** The objects of a folder or workspace, by label, name and place. Both front ends fill one. */
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { addTo, Overlays } from './overlays';
+import { addTo, Overlays } from '../kustomize/overlays';
 import { WORKLOAD_ENTRY } from '../manifest/roles';
 import {
   UNREAD_FILE,

@@ -9,7 +9,7 @@ import type { DocumentObject } from '../manifest/summary';
 import type { CompletionChoice } from '../model';
 import type { IndexedPath } from './checkAcross';
 import { nameStem, type IndexedObject } from './objectIndex';
-import { patchableObjects } from './patchTargets';
+import { patchableObjects } from '../kustomize/patchTargets';
 import { titleOf } from './places';
 import { Distance, Search } from './search';
 

@@ -1,12 +1,12 @@
 /** Searches the index from the viewpoint of one file. */
 import { requirementMatcher } from '../../kube/selectors';
 import type { Diagnostic } from '../diagnostics';
-import type { AddedLabel } from '../manifest/kustomization';
+import type { AddedLabel } from '../kustomize/kustomization';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, type Labelled } from '../selectors/typos';
-import { hasLabelledFields } from './buildSteps';
+import { hasLabelledFields } from '../kustomize/buildSteps';
 import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
-import { movesFile } from './repository';
+import { movesFile } from '../kustomize/repository';
 import { templatePath, CONTROLLER_LABEL, WORKLOAD_ENTRY } from '../manifest/roles';
 import type { ObjectSummary, ObjectSelection, PodLabels } from '../manifest/summary';
 

@@ -14,7 +14,7 @@ import {
 import { DIAGNOSTICS } from '../rules';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
-import type { FieldPath, ID_PARTS } from './patchEdits';
+import type { FieldPath, ID_PARTS } from '../kustomize/patchEdits';
 
 export interface LabelDiagnostic extends Diagnostic {
   /** The key of the label that is wrong. Kustomize may replace it. */

@@ -2,7 +2,7 @@
 import type { YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { Fault, LabelDiagnostic } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
-import { splitApiVersion, type FieldPath } from './patchEdits';
+import { splitApiVersion, type FieldPath } from '../kustomize/patchEdits';
 import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
 import { firstIndex } from '../../common/firstIndex';
 import { isError } from '../diagnostics';

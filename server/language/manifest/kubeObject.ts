@@ -3,7 +3,7 @@ import { isSeq } from 'yaml';
 import { qualifiedName } from '../../common/groupResource';
 import { BUILT_IN, type Resource } from '../../kube/resources/resources';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
-import { normalizeKeys } from './kustomizationKeys';
+import { normalizeKeys } from '../kustomize/kustomizationKeys';
 import { isFragment } from './roles';
 import {
   apiGroup,

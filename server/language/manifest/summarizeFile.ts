@@ -1,7 +1,7 @@
 /** Joins the objects of a file's documents, and reads what the file changes in other files. */
 import { foldOwned } from './foldOwned';
 import { isKustomization } from './kubeObject';
-import { parseKustomization, unreadKustomization } from './kustomization';
+import { parseKustomization, unreadKustomization } from '../kustomize/kustomization';
 import { MAX_HANDWRITTEN_LENGTH } from './prefilter';
 import { LineIndex } from '../../common/sourceText/lines';
 import type { Span } from '../../common/sourceText/span';

@@ -1,7 +1,7 @@
 /** What the checks across files need to know of a file. Plain data, which may cross threads. */
 import type { Span } from '../../kube/selectors';
-import { allEdits, type Kustomization } from './kustomization';
-import type { PatchTarget } from './patchEdits';
+import { allEdits, type Kustomization } from '../kustomize/kustomization';
+import type { PatchTarget } from '../kustomize/patchEdits';
 import type { Purpose } from './selectorFields';
 import type { Diagnostic } from '../diagnostics';
 import type { Monitoring } from './summarizeMonitoring';

@@ -6,7 +6,7 @@ import {
   type LimitedDiagnostics,
   type Severities,
 } from '../../language/diagnostics';
-import { isMissExplained } from '../../language/across/compareWithWorkspace';
+import { isMissExplained } from '../../language/across/rules/probablyMisspelled';
 import type { StoredLabels } from '../../language/stored/storedLabels';
 import { whyNoMatch } from '../../language/stored/whyNoMatch';
 import type { SelectorInfo } from '../../language/model';

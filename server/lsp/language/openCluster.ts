@@ -8,7 +8,7 @@ import type { StoredObjects } from '../../checks/cluster/storedObjects';
 import { localPath } from '../../common/localPath';
 import { isTemplate } from '../../helm/find';
 import { nameStem, type ObjectIndex } from '../../language/across/objectIndex';
-import type { Overlays } from '../../language/across/overlays';
+import type { Overlays } from '../../language/kustomize/overlays';
 import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { OpenCharts } from './openCharts';

@@ -22,7 +22,7 @@ import { commands } from '../../protocol/names';
 import type { AnalysisCache, AnalysisResult } from './analysisCache';
 import { renderedHover } from './chartFeatures';
 import { clusterNote, ownersText } from './clusterFeatures';
-import { isMissExplained } from '../../language/across/compareWithWorkspace';
+import { isMissExplained } from '../../language/across/rules/probablyMisspelled';
 import { touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf, hoverAt } from './queryFeatures';

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { localPath } from '../../common/localPath';
 import type { Known } from '../../checks/checkFile';
 import { indexAlone, type IndexedPath } from '../../language/across/checkAcross';
-import { compareWithWorkspace } from '../../language/across/compareWithWorkspace';
+import { compareWithWorkspace } from '../../language/across/rules/probablyMisspelled';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import {
   hasSelections,
@@ -11,8 +11,8 @@ import {
   type ObjectSummary,
 } from '../../language/manifest/summary';
 import { isKustomization } from '../../language/manifest/kubeObject';
-import { Builds } from '../../language/across/builds';
-import { KustomizeContext } from '../../language/across/kustomizeContext';
+import { Builds } from '../../language/kustomize/builds';
+import { KustomizeContext } from '../../language/kustomize/kustomizeContext';
 import type { SelectorInfo } from '../../language/model';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
 import type { WorkspaceVerdicts } from '../../language/documentAnalysis';

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
-import { parseKustomization } from '../../../../server/language/manifest/kustomization';
-import { KustomizeContext } from '../../../../server/language/across/kustomizeContext';
+import { parseKustomization } from '../../../../server/language/kustomize/kustomization';
+import { KustomizeContext } from '../../../../server/language/kustomize/kustomizeContext';
 import { analyseYaml, marks } from './support';
 
 const deployment = (selector: string, labels = '{}'): string => `apiVersion: apps/v1

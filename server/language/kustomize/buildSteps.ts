@@ -1,6 +1,6 @@
 /** The steps of a kustomization: which objects and fields each one reaches. */
 import { requirementMatcher } from '../../kube/selectors';
-import type { AddedLabel, Kustomization } from '../manifest/kustomization';
+import type { AddedLabel, Kustomization } from './kustomization';
 import {
   ID_PARTS,
   NAME_PATH,
@@ -8,7 +8,7 @@ import {
   type FieldEdit,
   type FieldPath,
   type PatchTarget,
-} from '../manifest/patchEdits';
+} from './patchEdits';
 
 export const Reach = { none: 0, maybe: 1, certain: 2 } as const;
 

@@ -1,10 +1,10 @@
 /** Reports a Service that selects the Pods of another Service, as after a copy of its manifest. */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import type { ObjectSelection } from '../manifest/summary';
-import { runSideBySide } from './appliedTogether';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { Distance, mayBeMet, some, take, type Search, isFullyWritten } from './search';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import type { ObjectSelection } from '../../manifest/summary';
+import { runSideBySide } from '../appliedTogether';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { Distance, mayBeMet, some, take, type Search, isFullyWritten } from '../search';
 
 const MAX_WORKLOADS = 20;
 /** Workloads to which people send the traffic of another on purpose. */

@@ -1,10 +1,10 @@
 /** Reports a monitor whose `namespaceSelector` leaves out the namespace of what it would select. */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { TARGETS, type ObjectSelection } from '../manifest/summary';
-import { checkSelection } from './checkSelection';
-import { nameStem, type IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { Distance, some, take, TEMPLATED_NAME, type Search } from './search';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { TARGETS, type ObjectSelection } from '../../manifest/summary';
+import { checkSelection } from './selectsNoPod';
+import { nameStem, type IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { Distance, some, take, TEMPLATED_NAME, type Search } from '../search';
 
 const MAX_MATCHES = 100;
 

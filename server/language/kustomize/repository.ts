@@ -1,7 +1,7 @@
 /** Finds the repository around a file, and the folder that a path of Flux or Argo CD means. */
 import { existsSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import type { IndexedObject, ObjectIndex } from './objectIndex';
+import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 
 /** The nearest first, up to the root of the repository or of the file system. */
 export function foldersAbove(file: string): { tops: string[]; isRepository: boolean } {

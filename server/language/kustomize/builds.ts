@@ -10,7 +10,7 @@ import {
   type Diagnostic,
   type RelatedPlace,
 } from '../diagnostics';
-import { mayChangeLabels, UNKNOWN_EDIT } from '../manifest/patchEdits';
+import { mayChangeLabels, UNKNOWN_EDIT } from './patchEdits';
 import { TARGETS, UNREAD_FILE } from '../manifest/summary';
 import { BuildIndex, findMiss, usesOfLabel, type Break, type LabelUses } from './buildIndex';
 import { ownSteps } from './buildSteps';
@@ -22,10 +22,10 @@ import {
   type FinalObject,
 } from './builtObject';
 import { editReader } from './kustomizeContext';
-import type { IndexedObject, ObjectIndex } from './objectIndex';
+import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 import { MAX_OVERLAYS, touchesKey } from './overlays';
-import { atSelector, describeEntry, relatedTo } from './places';
-import { Search } from './search';
+import { atSelector, describeEntry, relatedTo } from '../across/places';
+import { Search } from '../across/search';
 
 /** A larger build is not checked. Counts only the objects of the index. */
 export const MAX_BUILT_OBJECTS = 2_000;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { Span } from '../../kube/selectors';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
-import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';
+import { DEFAULT_LABEL_RULES, parseLabels } from '../manifest/checkLabels';
 import { KNOWN_FIELDS, normalizeKeys } from './kustomizationKeys';
 import {
   editsOf,

@@ -4,13 +4,13 @@
  * Upstream: `getEndpointPorts` (`k8s.io/endpointslice`), `generateServiceMonitorConfig`
  * (prometheus-operator).
  */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { isJob } from '../manifest/roles';
-import { wantedValues, type ObjectSelection, type Port } from '../manifest/summary';
-import { canonicalRequirement } from '../selectors/contradictions';
-import { runSideBySide } from './appliedTogether';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { isJob } from '../../manifest/roles';
+import { wantedValues, type ObjectSelection, type Port } from '../../manifest/summary';
+import { canonicalRequirement } from '../../selectors/contradictions';
+import { runSideBySide } from '../appliedTogether';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
 import {
   Distance,
   isSameObject,
@@ -18,7 +18,7 @@ import {
   type Search,
   isFullyWritten,
   hasKnownLabels,
-} from './search';
+} from '../search';
 
 const MAX_MATCHES = 20;
 

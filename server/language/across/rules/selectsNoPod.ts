@@ -1,8 +1,8 @@
 /** Reports Services, budgets, monitors, policies and anti-affinity terms that miss their objects. */
-import { labelSelectorOf, type Span } from '../../kube/selectors';
-import { diagnostic, type CodeAction, type Diagnostic } from '../diagnostics';
-import type { SelectorRequirement } from '../model';
-import { findTypo, misspelledLabel } from '../selectors/typos';
+import { labelSelectorOf, type Span } from '../../../kube/selectors';
+import { diagnostic, type CodeAction, type Diagnostic } from '../../diagnostics';
+import type { SelectorRequirement } from '../../model';
+import { findTypo, misspelledLabel } from '../../selectors/typos';
 import {
   findNearMiss,
   isInSelectorOf,
@@ -10,19 +10,19 @@ import {
   Likeness,
   wasSelected,
   type NearMiss,
-} from './nearMiss';
-import { nameStem, type IndexedObject } from './objectIndex';
-import { describeEffect, mayLabelNamespace } from './policies';
-import { describeEntry, forAnyRelease, relatedTo } from './places';
-import { CONTROLLER_LABEL, templatePath } from '../manifest/roles';
-import { Distance, isSameObject, mayBeMet, some, take, type Search } from './search';
+} from '../nearMiss';
+import { nameStem, type IndexedObject } from '../objectIndex';
+import { describeEffect, mayLabelNamespace } from '../policies';
+import { describeEntry, forAnyRelease, relatedTo } from '../places';
+import { CONTROLLER_LABEL, templatePath } from '../../manifest/roles';
+import { Distance, isSameObject, mayBeMet, some, take, type Search } from '../search';
 import {
   isLostLabel,
   TARGETS,
   wantedValues,
   type ObjectSummary,
   type ObjectSelection,
-} from '../manifest/summary';
+} from '../../manifest/summary';
 
 /** Matching copies in other environments that are passed over. */
 const MAX_COPIES = 100;

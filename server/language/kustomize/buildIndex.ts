@@ -4,10 +4,10 @@ import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
 import { mismatchMessage } from '../manifest/checkTemplateLabels';
 import type { ObjectSelection } from '../manifest/summary';
 import type { FinalObject, PlacedStep } from './builtObject';
-import { checkSelection } from './checkSelection';
-import { ObjectIndex, type IndexedObject } from './objectIndex';
-import { atSelector, placeOfEntry, relatedTo } from './places';
-import { Distance, isMet, mayBeMet, Search, some, unlessTooMany } from './search';
+import { checkSelection } from '../across/rules/selectsNoPod';
+import { ObjectIndex, type IndexedObject } from '../across/objectIndex';
+import { atSelector, placeOfEntry, relatedTo } from '../across/places';
+import { Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../across/search';
 
 /** A step that writes the label `key`, with which a selector misses. */
 export interface Break extends PlacedStep {

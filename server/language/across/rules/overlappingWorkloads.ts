@@ -4,13 +4,13 @@
  *
  * Upstream: `ReplicaCalculator` and `validateAndParseSelector` (`k8s.io/kubernetes/pkg/controller/podautoscaler`).
  */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { isJob } from '../manifest/roles';
-import type { ObjectSelection } from '../manifest/summary';
-import { runSideBySide } from './appliedTogether';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { Distance, hasKnownLabels, isFullyWritten, take, type Search } from './search';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { isJob } from '../../manifest/roles';
+import type { ObjectSelection } from '../../manifest/summary';
+import { runSideBySide } from '../appliedTogether';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { Distance, hasKnownLabels, isFullyWritten, take, type Search } from '../search';
 
 const MAX_WORKLOADS = 20;
 

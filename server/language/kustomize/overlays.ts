@@ -1,8 +1,8 @@
 /** Which kustomizations build a file, and what they may change in it. */
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { allEdits, type AddedLabel, type Kustomization } from '../manifest/kustomization';
-import { mayChangeLabels, type EditFile, type FieldEdit } from '../manifest/patchEdits';
+import { allEdits, type AddedLabel, type Kustomization } from './kustomization';
+import { mayChangeLabels, type EditFile, type FieldEdit } from './patchEdits';
 import type { FileSummary } from '../manifest/summary';
 import { cached } from '../cached';
 

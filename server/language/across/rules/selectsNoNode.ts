@@ -2,16 +2,16 @@
  * Remarks on a node selector that nearly matches a known Node. It offers no fix: the selector may be
  * meant for a pool that is scaled to zero.
  */
-import { editDistance } from '../../common/nearest';
-import { parseLabelSelector } from '../../kube/selectors';
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { wantedValues } from '../manifest/summary';
-import type { SelectorInfo, SelectorRequirement } from '../model';
-import { unlessInvalid } from '../selectors/copySelector';
-import type { IndexedObject } from './objectIndex';
-import { touchesKey } from './overlays';
-import { describeEntry, relatedTo, storedName } from './places';
-import { Distance, isMet, type Search } from './search';
+import { editDistance } from '../../../common/nearest';
+import { parseLabelSelector } from '../../../kube/selectors';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { wantedValues } from '../../manifest/summary';
+import type { SelectorInfo, SelectorRequirement } from '../../model';
+import { unlessInvalid } from '../../selectors/copySelector';
+import type { IndexedObject } from '../objectIndex';
+import { touchesKey } from '../../kustomize/overlays';
+import { describeEntry, relatedTo, storedName } from '../places';
+import { Distance, isMet, type Search } from '../search';
 
 const labelsOf = ({ object }: IndexedObject): ReadonlyMap<string, string> =>
   object.ownLabels ?? new Map();

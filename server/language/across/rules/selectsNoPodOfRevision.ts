@@ -1,9 +1,9 @@
 /** Reports a selector that is tied to one revision of a workload, as after `kubectl expose pod`. */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import type { ObjectSelection, PodLabels } from '../manifest/summary';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { isMet, type Search } from './search';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import type { ObjectSelection, PodLabels } from '../../manifest/summary';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { isMet, type Search } from '../search';
 
 /** Argo Rollouts' own hash is left out: its controller updates the Service. */
 const REVISION_KEYS = ['pod-template-hash', 'controller-revision-hash'];

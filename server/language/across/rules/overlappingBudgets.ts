@@ -3,12 +3,12 @@
  *
  * Upstream: `EvictionREST.Create` (`k8s.io/kubernetes/pkg/registry/core/pod/storage`).
  */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { areAppliedTogether, runSideBySide } from './appliedTogether';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { Distance, take, type Search, isFullyWritten, hasKnownLabels } from './search';
-import type { ObjectSelection } from '../manifest/summary';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { areAppliedTogether, runSideBySide } from '../appliedTogether';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { Distance, take, type Search, isFullyWritten, hasKnownLabels } from '../search';
+import type { ObjectSelection } from '../../manifest/summary';
 
 /** The nearest workloads of a budget, and the nearest budgets of each of them, that are compared. */
 export const MAX_WORKLOADS = 20;

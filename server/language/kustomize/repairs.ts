@@ -2,8 +2,8 @@
 import { labelValueErrors, requirementMatcher } from '../../kube/selectors';
 import type { Fault } from '../manifest/diagnosticCollector';
 import { isKustomization } from '../manifest/kubeObject';
-import { allEdits, type AddedLabel } from '../manifest/kustomization';
-import { UNKNOWN_EDIT, type EditFile, type FieldPath } from '../manifest/patchEdits';
+import { allEdits, type AddedLabel } from './kustomization';
+import { UNKNOWN_EDIT, type EditFile, type FieldPath } from './patchEdits';
 import {
   firstId,
   ID_FIELDS,

@@ -1,8 +1,8 @@
 /** Follows the labels and selectors of one object through the steps of a build. */
 import { labelValueErrors, type Span } from '../../kube/selectors';
-import { mayChangeLabels, splitApiVersion } from '../manifest/patchEdits';
-import type { FieldEdit, FieldPath, PatchTarget } from '../manifest/patchEdits';
-import type { AddedLabel } from '../manifest/kustomization';
+import { mayChangeLabels, splitApiVersion } from './patchEdits';
+import type { FieldEdit, FieldPath, PatchTarget } from './patchEdits';
+import type { AddedLabel } from './kustomization';
 import { templatePath } from '../manifest/roles';
 import type { ObjectSelection } from '../manifest/summary';
 import {
@@ -16,7 +16,7 @@ import {
   sets,
 } from './buildSteps';
 import type { ObjectId, Renaming } from './buildSteps';
-import type { IndexedObject } from './objectIndex';
+import type { IndexedObject } from '../across/objectIndex';
 
 export interface PlacedStep<T = FieldEdit | AddedLabel> {
   readonly step: T;

@@ -1,17 +1,17 @@
 /** Reports a monitor or rule that no Prometheus selects, by the rules of prometheus-operator. */
-import { diagnostic, type Diagnostic } from '../diagnostics';
-import { NAMESPACE_NAME_LABEL } from '../manifest/roles';
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { NAMESPACE_NAME_LABEL } from '../../manifest/roles';
 import {
   MONITORED_KINDS,
   SERVER_KINDS,
   type ServerSelector,
-} from '../manifest/summarizeMonitoring';
-import { wantedValues, type ObjectSummary } from '../manifest/summary';
-import type { SelectorRequirement } from '../model';
-import type { IndexedObject } from './objectIndex';
-import { touchesKey } from './overlays';
-import { describeEntry, relatedTo, storedName } from './places';
-import { costOf, Distance, isMet, mayBeMet, some, type Search } from './search';
+} from '../../manifest/summarizeMonitoring';
+import { wantedValues, type ObjectSummary } from '../../manifest/summary';
+import type { SelectorRequirement } from '../../model';
+import type { IndexedObject } from '../objectIndex';
+import { touchesKey } from '../../kustomize/overlays';
+import { describeEntry, relatedTo, storedName } from '../places';
+import { costOf, Distance, isMet, mayBeMet, some, type Search } from '../search';
 
 /** Why one server does not select the object. */
 interface Miss {

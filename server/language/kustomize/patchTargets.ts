@@ -5,9 +5,9 @@ import { resourceOfKind } from '../manifest/kubeObject';
 import { patchTargetsOf } from '../manifest/summary';
 import type { SelectorRequirement } from '../model';
 import { findTypo } from '../selectors/typos';
-import type { IndexedObject } from './objectIndex';
-import { describeEntry, relatedTo } from './places';
-import { mayBeMet, type Search } from './search';
+import type { IndexedObject } from '../across/objectIndex';
+import { describeEntry, relatedTo } from '../across/places';
+import { mayBeMet, type Search } from '../across/search';
 
 /** What the kustomization builds, each with the labels that it has when `wanted` is tested. */
 export function patchableObjects(

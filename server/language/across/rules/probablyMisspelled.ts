@@ -1,25 +1,25 @@
 /** Looks up the labels of any selector in the workspace, also those of queries and kubectl commands. */
-import { cellText } from '../../common/text/escape';
-import { labelSelectorOf } from '../../kube/selectors';
-import { contains } from '../../common/sourceText/span';
-import { ADVICE } from '../advice';
-import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../diagnostics';
-import { ruleOf } from '../rules';
-import { CONTROLLER_LABEL } from '../manifest/roles';
+import { cellText } from '../../../common/text/escape';
+import { labelSelectorOf } from '../../../kube/selectors';
+import { contains } from '../../../common/sourceText/span';
+import { ADVICE } from '../../advice';
+import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../../diagnostics';
+import { ruleOf } from '../../rules';
+import { CONTROLLER_LABEL } from '../../manifest/roles';
 import {
   isLostLabel,
   isTarget,
   TARGETS,
   type ObjectSummary,
   type Target,
-} from '../manifest/summary';
-import type { SelectorInfo, SelectorRequirement } from '../model';
-import { findTypo } from '../selectors/typos';
-import type { IndexedPath } from './checkAcross';
-import type { IndexedObject } from './objectIndex';
-import { relatedTo } from './places';
-import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from './search';
-import type { DocumentAnalysis, WorkspaceVerdicts } from '../documentAnalysis';
+} from '../../manifest/summary';
+import type { SelectorInfo, SelectorRequirement } from '../../model';
+import { findTypo } from '../../selectors/typos';
+import type { IndexedPath } from '../checkAcross';
+import type { IndexedObject } from '../objectIndex';
+import { relatedTo } from '../places';
+import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../search';
+import type { DocumentAnalysis, WorkspaceVerdicts } from '../../documentAnalysis';
 
 /** Comparing two spellings takes as long as so many comparisons of labels. */
 const SPELLING_COST = 20;
