@@ -3,6 +3,7 @@ import { MAX_LEVEL_ENTRIES } from '../../server/protocol/explorer';
 import { MAX_ROUNDS } from '../../server/cli/args/compare';
 import { MAX_PODS } from '../../server/cli/args/demo';
 import { MAX_TEXT_BYTES } from '../../server/cli/readText';
+import { MAX_KEPT_LISTS } from '../../server/cli/serve/clientLog';
 import { MAX_FILE_BYTES } from '../../server/common/smallFile';
 import { FREE_BYTES, MAX_RATIO } from '../../server/common/unpackLimit';
 import { API_SERVER_PING_MS, ETCD_PING_MS } from '../../server/store/watchHangs';
@@ -103,6 +104,7 @@ const OF_COMMANDS: readonly Row[] = [
     '`serve`: a reply',
     `${serve.MAX_WARNINGS} warnings. After ${binarySize(serve.MAX_HELD_BYTES)}, an error breaks the connection, and only our own output has the warnings`,
   ],
+  ['`serve`: costs after a command', `the last ${count(MAX_KEPT_LISTS)} lists`],
   ['`compare`', `${MAX_ROUNDS} rounds`],
   ['`demo`', `${count(MAX_PODS)} Pods`],
   [

@@ -3,6 +3,10 @@ import { utf8 } from '../../../../server/common/bytes';
 import { decodeObject } from '../../../../server/kube/decode/object';
 import { metadataFields } from '../../../../server/kube/fields/selectableFields';
 import { builtInColumns } from '../../../../server/kube/columns/builtInColumns';
+import { POD_MEMBERS } from '../../../../server/kube/columns/podColumns';
+import { toPrintable } from '../../../../server/kube/print/printable';
+import { partialShape, shapeOf, type Shape } from '../../../../server/kube/kinds/shapes';
+import { storedPods } from '../../../support/storedPods';
 
 const NOW = Date.parse('2026-03-01T12:00:00Z');
 
@@ -28,9 +32,20 @@ interface Containers {
   readonly deletionTimestamp?: string;
 }
 
+/** Drops what is not read of a Pod in protobuf. */
+function readPart(value: object, shape: Shape): object {
+  if (Array.isArray(value)) return value.map((each: object) => readPart(each, shape));
+  const members = Object.entries(value).flatMap(([name, inner]: [string, object]) => {
+    const type = shape.fields.find((field) => field.name === name)?.type;
+    if (type === undefined) return [];
+    return [[name, typeof type === 'string' ? inner : readPart(inner, shapeOf(type))] as const];
+  });
+  return Object.fromEntries(members);
+}
+
 /** A pod with the sidecar `log`, the init container `seed` and two others. */
 function podCells({ init = [], main = [], conditions = [], ...metadata }: Containers) {
-  return cellsOf('pods', {
+  const pod = {
     metadata: { name: 'x', ...metadata },
     spec: {
       initContainers: [{ name: 'log', restartPolicy: 'Always' }, { name: 'seed' }],
@@ -42,7 +57,9 @@ function podCells({ init = [], main = [], conditions = [], ...metadata }: Contai
       initContainerStatuses: init,
       containerStatuses: main,
     },
-  });
+  };
+  const shape = partialShape(shapeOf({ message: 'core.v1.Pod' }), POD_MEMBERS);
+  return cellsOf('pods', readPart(pod, shape));
 }
 
 describe('a pod', () => {
@@ -91,6 +108,15 @@ describe('a pod', () => {
     ],
   ] as const)('%j is %s %s', (containers, READY, STATUS) => {
     expect(podCells(containers)).toMatchObject({ READY, STATUS });
+  });
+
+  it('has the same cells in protobuf and in JSON', () => {
+    const { cells } = builtInColumns({ group: '', resource: 'pods' })!;
+    for (const [key, bytes] of storedPods(50)) {
+      const pod = decodeObject(bytes, metadataFields(true));
+      const { value } = toPrintable(pod, { key: utf8(key), modRevision: 1n });
+      expect(cells(pod, NOW)).toEqual(Object.values(cellsOf('pods', value)));
+    }
   });
 
   it('counts the restarts of sidecars and containers, and shows the time of the last', () => {
