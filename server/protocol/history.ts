@@ -3,7 +3,7 @@ import { cellText } from '../common/text/escape';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 
 export const DEFAULT_CHANGES = 20;
-/** A live etcd is never asked to replay more revisions than this. */
+/** No watch starts further back than this, or goes on once etcd has replayed more. */
 export const MAX_REPLAYED = 50_000;
 const MAX_NAMED_FIELDS = 4;
 
@@ -65,7 +65,7 @@ export function fieldsText({ fields, unknown }: Change): string {
 }
 
 export const replayQuestion = (revisions: number): string =>
-  `Search further back? etcd must read ${thousands(revisions)} revisions of all keys, which delays its writes.`;
+  `Search further back? etcd must read ${thousands(revisions)} revisions of all keys, which can block its writes for seconds.`;
 
 /** Whether the rest can be searched once the user agrees. */
 export const mayReplay = ({ revisions }: Unsearched): boolean => revisions <= MAX_REPLAYED;

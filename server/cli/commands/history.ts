@@ -7,6 +7,7 @@ import { bytesText } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { mapInTurns } from '../../common/turns';
 import { isPrefix } from '../../lists/request';
+import { TargetError } from '../../lists/targets/errors';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -33,7 +34,13 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
   const { signal, notes, rows } = context;
   return withSession(plan, context, async ({ source }) => {
     if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
-    const list = await source.prepare(request, { signal, notice: noticePrinter(context) });
+    const list = await source
+      .prepare(request, { signal, notice: noticePrinter(context) })
+      .catch((error: unknown) => {
+        if (error instanceof TargetError && error.kind === 'unknownResource')
+          note(context, 'if a definition was deleted, give a prefix: /registry/GROUP/PLURAL/');
+        throw error;
+      });
     const isOneKey = keysOf(list).rangeEnd === undefined;
     if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace))
       throw usageError('-l and -n cannot be used with one key: end a prefix with a slash');

@@ -15,6 +15,8 @@ import { keepNewest, type FoundWrites, type Search, type Write } from './search'
 export const UNASKED = { always: 500, ifSmall: 5000, smallBytes: 500_000_000 } as const;
 /** etcd drops a progress request until the watch has caught up. */
 const PROGRESS_INTERVAL_MS = 50;
+/** After it has sent this many revisions, etcd takes the lock again and rereads all later ones. */
+const BATCH_REVISIONS = 1000;
 
 export async function searchLive(etcd: EtcdReader, search: Search): Promise<FoundWrites> {
   const { keys, limit, signal } = search;
@@ -49,8 +51,13 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
     if (reason !== undefined)
       return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
     // Each watch replays up to the latest revision, so the steps overlap.
-    search.cost.replayedRevisions += revisions;
-    writes = writes.concat(await replay(etcd, search, { after, upTo, version: status.version }));
+    const { found, replayed } = await replay(etcd, search, { after, upTo, latest }, status.version);
+    search.cost.replayedRevisions += replayed;
+    if (found === undefined) {
+      const unsearched: Unsearched = { upTo: String(upTo), revisions: replayed, reason: 'tooMany' };
+      return { writes, oldest, latest, unsearched };
+    }
+    writes = writes.concat(found);
     upTo = after;
   }
 
@@ -70,12 +77,13 @@ async function whyNotReplay(
   return (await ask?.(revisions)) ? undefined : 'notConfirmed';
 }
 
-/** The writes between two revisions, newest first. */
+/** The writes between two revisions, newest first. Gives up if etcd must reread too much. */
 async function replay(
   etcd: EtcdReader,
   search: Search,
-  { after, upTo, version }: { after: number; upTo: number; version: string },
-): Promise<Write[]> {
+  { after, upTo, latest }: { after: number; upTo: number; latest: number },
+  version: string,
+): Promise<{ found?: Write[]; replayed: number }> {
   const { keys, signal, cost } = search;
   const [start, end] = keyBounds(keys);
   // Older releases report progress too early. Among all keys, an event marks the end instead.
@@ -86,22 +94,29 @@ async function replay(
   cost.requests++;
   const timer = setInterval(() => hasProgress && watch.requestProgress(), PROGRESS_INTERVAL_MS);
   const writes: Write[] = [];
+  const batch = new Set<number>();
+  let replayed = latest - after;
   try {
     for await (const { events, revision, partial } of watch) {
       for (const event of events) {
         cost.bytes += storedBytes(event.kv) + (event.prevKv ? storedBytes(event.prevKv) : 0);
         const write = toWrite(event);
+        batch.add(write.revision);
         if (write.revision <= upTo && write.key >= start && write.key < end)
           keepNewest(writes, write, search);
       }
       search.onProgress?.(cost);
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
       if (reached > upTo || (reached === upTo && !partial)) break;
+      if (partial) continue;
+      if (batch.size >= BATCH_REVISIONS) replayed += latest - reached;
+      if (replayed > MAX_REPLAYED) return { replayed };
+      batch.clear();
     }
   } finally {
     clearInterval(timer);
   }
-  return writes.reverse();
+  return { found: writes.reverse(), replayed };
 }
 
 const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({

@@ -56,3 +56,22 @@ it('requires a snapshot above the limit, except for an existing key or recent ch
   expect(kept.stderr).toContain('an earlier object of this name. Save a snapshot');
   expect(await history('/busy/')).toMatchObject({ code: 0, found: 20, replayed: 500 });
 });
+
+it('counts what etcd rereads for a busy key, and stops at the limit', async () => {
+  const history = await start(30_000);
+  const stopped = await history('/busy/', '--deleted', '--yes');
+  expect(stopped.unsearched).toEqual({
+    upTo: '25005',
+    revisions: 30_004 + 29_000,
+    reason: 'tooMany',
+  });
+  expect(stopped).toMatchObject({ code: 1, replayed: 500 + 15_000 + 59_004 });
+});
+
+it('advises a prefix for a resource without a definition', async () => {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const { code, stderr } = await runCommand(['history', 'lamps', '--endpoints', etcd.endpoint]);
+  expect(code).toBe(2);
+  expect(stderr).toContain('give a prefix: /registry/GROUP/PLURAL/');
+});
