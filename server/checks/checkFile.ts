@@ -6,27 +6,19 @@ import { dirname } from 'node:path';
 import { isRenderedFrom } from '../helm/find';
 import type { CheckedTemplate } from '../helm/model';
 import { withRendered } from '../helm/withRendered';
-import type { Builds } from '../language/kustomize/builds';
-import {
-  isVersionWarning,
-  withChecksAcross,
-  type IndexedPath,
-} from '../language/across/checkAcross';
-import { compareWithWorkspace, typosOf } from '../language/across/rules/probablyMisspelled';
+import { awaitsBuild, type Builds } from '../language/kustomize/builds';
+import { isVersionWarning, type IndexedPath } from '../language/across/checkAcross';
+import { compareWithWorkspace } from '../language/across/rules/probablyMisspelled';
 import {
   dependsOnKustomize,
   withoutFilledIn,
   type KustomizeContext,
 } from '../language/kustomize/kustomizeContext';
-import {
-  sortByPosition,
-  totalCount,
-  type Diagnostic,
-  type LimitedDiagnostics,
-} from '../language/diagnostics';
+import { totalCount, type Diagnostic, type LimitedDiagnostics } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { inTemplate, withCluster, type ClusterFindings } from './cluster/withCluster';
 import { withoutIgnored } from '../language/ignoreComments';
+import { runRules } from '../language/across/runRules';
 
 export interface Known {
   /** The index must hold the file's summary. */
@@ -78,12 +70,11 @@ function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis 
   const own = new Set(alone.diagnostics);
   const isProven = (found: Diagnostic): boolean =>
     own.has(found) ||
-    found.related?.every(({ path }) => dirname(path) === dirname(place.path)) === true;
-  const across = withChecksAcross(alone, place).diagnostics;
-  const found = readSoFar === undefined ? across : across.filter(isProven);
-  const typos = typosOf(alone.selectors, inWorkspace, found);
-  const diagnostics = typos.length === 0 ? found : sortByPosition([...found, ...typos]);
-  return { ...alone, diagnostics, inWorkspace };
+    (!awaitsBuild(found, place) &&
+      found.related?.every(({ path }) => dirname(path) === dirname(place.path)) === true);
+  const checked = runRules({ ...alone, inWorkspace }, place);
+  if (readSoFar === undefined) return checked;
+  return { ...checked, diagnostics: checked.diagnostics.filter(isProven) };
 }
 
 function withBuilds(analysis: DocumentAnalysis, known: Known): DocumentAnalysis {

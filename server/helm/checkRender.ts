@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { lineStart, LineIndex } from '../common/sourceText/lines';
 import { contains } from '../common/sourceText/span';
-import { findSelected, withChecksAcross } from '../language/across/checkAcross';
+import { findSelected } from '../language/across/checkAcross';
 import { nameStem, ObjectIndex } from '../language/across/objectIndex';
 import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
 import { isError } from '../language/diagnostics';
@@ -28,6 +28,7 @@ import type { Origins } from './origins';
 import { blockOf, type Output } from './output';
 import { selectorLines } from './selectorLines';
 import { placeOfEntry } from '../language/across/places';
+import { runRules } from '../language/across/runRules';
 
 export interface Render {
   readonly chart: string;
@@ -73,7 +74,7 @@ export class RenderChecker {
   check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
     const place = { index: this.index, path: this.pathOf(output) };
     const summary = this.index.summaryOf(place.path);
-    const across = withChecksAcross({ ...alone, ...(summary && { summary }) }, place);
+    const across = runRules({ ...alone, ...(summary && { summary }) }, place);
     const found = [...across.diagnostics];
     const switches = this.render.switchesFor([place.path]);
     const selectors = alone.selectors
@@ -112,7 +113,7 @@ export class RenderChecker {
   }
 
   private isCertain({ code, related }: Diagnostic, owner: ObjectSummary | undefined): boolean {
-    const target = ruleOf(code).misses;
+    const target = code === 'probably-misspelled' ? 'pods' : ruleOf(code).misses;
     const near = related?.[0] && this.objectAt(related[0]);
     if (target === undefined || near === undefined || near === owner) return true;
     if (this.render.isLeftOut(target)) return false;

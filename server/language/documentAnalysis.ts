@@ -10,7 +10,7 @@ export interface DocumentAnalysis {
   readonly selectors: readonly SelectorInfo[];
   /** Number of selectors checked, including those over the limit of `selectors`. */
   readonly selectorCount: number;
-  /** For `withChecksAcross`, whose diagnostics are not among these. */
+  /** For `runRules`, whose diagnostics are not among these. */
   readonly summary?: FileSummary;
   /** Set if Kustomize may change the file's labels or selectors: the folders whose builds show how. */
   readonly buildFolders?: readonly string[];

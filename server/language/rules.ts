@@ -14,6 +14,10 @@ export interface Rule {
    * is never reported as unused. A comment for one rule of `knownLabels` silences them all.
    */
   readonly needs?: 'files' | 'cluster' | 'knownLabels';
+  /** It needs the objects as they are applied together. Under Kustomize, only a build can show it. */
+  readonly needsBuild?: true;
+  /** The fields that it reads, and whose patches we do not follow. Such a patch silences it. */
+  readonly reads?: RegExp;
   /** An object of this resource that we cannot see may disprove it. */
   readonly misses?: 'pods' | 'services' | 'namespaces';
   /** It says why its selector matches nothing, so no other rule has to. */
@@ -25,6 +29,8 @@ export interface Rule {
   /** How an editor draws the marked text. */
   readonly tag?: 'unnecessary' | 'deprecated';
 }
+
+const PORT_FIELDS = /^(?:ports?|clusterIP|endpoints)$/;
 
 export const DIAGNOSTICS = {
   syntax: { severity: 'error', about: 'YAML or JSON that cannot be parsed', isUnread: true },
@@ -110,17 +116,20 @@ export const DIAGNOSTICS = {
     needs: 'files',
     misses: 'pods',
     explainsNoMatch: true,
+    reads: /^namespace(?:Selector)?$/,
   },
   'selects-no-node': {
     severity: 'information',
     about: 'a node selector that misses the Nodes by a typo, or by "" against "true"',
     needs: 'cluster',
     explainsNoMatch: true,
+    reads: /^(?:labels|nodeSelector|affinity)$/,
   },
   'no-prometheus': {
     severity: 'warning',
     about: 'a monitor or rule that no Prometheus selects',
     needs: 'cluster',
+    reads: /^(?:labels|namespace|(?!node)\w+Selector)$/,
   },
   'selects-no-service': {
     severity: 'warning',
@@ -128,6 +137,7 @@ export const DIAGNOSTICS = {
     needs: 'files',
     misses: 'services',
     explainsNoMatch: true,
+    reads: /^namespace(?:Selector)?$/,
   },
   'selects-no-namespace': {
     severity: 'warning',
@@ -140,37 +150,48 @@ export const DIAGNOSTICS = {
     severity: 'warning',
     about: 'two PodDisruptionBudgets that select the same Pods',
     needs: 'files',
+    needsBuild: true,
   },
   'budget-selects-job': {
     severity: 'warning',
     about: 'a PodDisruptionBudget that also selects the Pods of a Job, CronJob or DaemonSet',
     needs: 'files',
+    needsBuild: true,
+    reads: /^(?:minAvailable|maxUnavailable)$/,
   },
   'selects-other-workload': {
     severity: 'warning',
     about: "a Service that selects another Service's workload instead of its own",
     needs: 'files',
     misses: 'pods',
+    needsBuild: true,
   },
   'selects-extra-pods': {
     severity: 'warning',
     about: 'a Service that also sends traffic to a Job, a CronJob or a workload without its port',
     needs: 'files',
+    needsBuild: true,
+    reads: PORT_FIELDS,
   },
   'lists-extra-pods': {
     severity: 'information',
     about: 'a Service that also selects Pods without its port, but is headless or names the port',
     needs: 'files',
+    needsBuild: true,
+    reads: PORT_FIELDS,
   },
   'overlapping-workloads': {
     severity: 'information',
     about: "a workload whose selector also matches another workload's Pods",
     needs: 'files',
+    needsBuild: true,
   },
   'autoscaler-counts-others': {
     severity: 'warning',
     about: 'an autoscaler that shares Pods with another workload or autoscaler',
     needs: 'files',
+    needsBuild: true,
+    reads: /^(?:scaleTargetRef|metrics)$/,
   },
   'separate-peers': {
     severity: 'warning',
@@ -187,10 +208,13 @@ export const DIAGNOSTICS = {
     severity: 'warning',
     about: 'a ServiceMonitor that reaches the same Pods through two Services',
     needs: 'files',
+    needsBuild: true,
+    reads: PORT_FIELDS,
   },
   'scaffold-selector': {
     severity: 'information',
     about: 'a Service or monitor that selects only control-plane=controller-manager',
+    needsBuild: true,
   },
   'version-in-claim': {
     severity: 'warning',

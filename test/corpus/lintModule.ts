@@ -2,12 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { placedDiagnostics, type PlacedDiagnostic } from '../../server/cli/lint/report';
-import { withChecksAcross } from '../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../server/language/across/objectIndex';
 import { openDocument } from '../../server/language/openDocument';
 import { splitYamlDocuments } from '../../server/language/yaml/splitDocuments';
 import { yamlFilesOf } from './moduleFiles';
 import { EMPTY_ANALYSIS } from '../../server/language/documentAnalysis';
+import { runRules } from '../../server/language/across/runRules';
+import { Builds } from '../../server/language/kustomize/builds';
 
 export interface ModuleFigures {
   readonly files: number;
@@ -36,8 +37,9 @@ export function lintModule(folder: string): ModuleFigures {
     return { name, path, text, analysis };
   });
   const start = performance.now();
+  const builds = new Builds(index);
   const reports = analyzed.flatMap(({ name, path, text, analysis }) => {
-    const { diagnostics } = withChecksAcross(analysis, { index, path });
+    const diagnostics = builds.apply(runRules(analysis, { index, path }).diagnostics, path);
     return placedDiagnostics({ name, text, diagnostics }, 'hint');
   });
   milliseconds += performance.now() - start;

@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { applyEdits } from '../../server/common/sourceText/mappedText';
-import { withChecksAcross } from '../../server/language/across/checkAcross';
 import { ADVICE } from '../../server/language/advice';
 import type { Diagnostic } from '../../server/language/diagnostics';
 import { openDocument } from '../../server/language/openDocument';
@@ -14,6 +13,7 @@ import { findHelm, newestHelm } from '../helm/helm.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { InstalledApp, REPLICAS, soon, type Manifests } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
+import { runRules } from '../../server/language/across/runRules';
 
 const helm = findHelm(newestHelm);
 const isMissing =
@@ -59,7 +59,7 @@ function partsOf(text: string | undefined, pattern: RegExp): string[] {
 /** `lint` shows no hints, and applies no quick fixes. */
 function inEditor(text: string, code: string): Diagnostic[] {
   const alone = openDocument({ uri: '/a.yaml', languageId: '', text })!.analyze();
-  return withChecksAcross(alone).diagnostics.filter((each) => each.code === code);
+  return runRules(alone).diagnostics.filter((each) => each.code === code);
 }
 
 /** The section of the manual that a message or a quick fix names. */

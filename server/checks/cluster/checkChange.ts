@@ -1,5 +1,4 @@
 /** What the selectors of a cluster lose when an object gets other labels, or is deleted. */
-import { withChecksAcross } from '../../language/across/checkAcross';
 import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
 import { describeEntry, relatedTo, titleOf } from '../../language/across/places';
 import { isMet, some, take } from '../../language/across/search';
@@ -10,6 +9,7 @@ import type { DiagnosticCode } from '../../language/rules';
 import { selects, type AppliedIndex, type OwnedSelection } from './appliedIndex';
 import { textOf } from './checkImmutable';
 import { toolNote } from './toolLabels';
+import { runRules } from '../../language/across/runRules';
 
 /** Maximum number of a selector's other matches that are compared with the lost one. */
 const MAX_COMPARED = 20;
@@ -60,7 +60,7 @@ function wasFault(
   index.set('twin', { objects: [{ ...twin, isIdleHook: false }], editedKeys: [] });
   index.set('others', { objects, editedKeys: [] });
   index.set('owner', summary);
-  const found = withChecksAcross({ ...EMPTY_ANALYSIS, summary }, { index, path: 'owner' });
+  const found = runRules({ ...EMPTY_ANALYSIS, summary }, { index, path: 'owner' });
   return found.diagnostics.some(({ code, related }) =>
     UNWANTED[code]?.some((at) => related?.[at]?.path === 'twin'),
   );

@@ -1,6 +1,5 @@
 /** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. Start here. */
 import { groupBy } from '../../common/groupBy';
-import { withChecksAcross } from '../../language/across/checkAcross';
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { titleOf } from '../../language/across/places';
 import { Distance, Search, some, unlessTooMany } from '../../language/across/search';
@@ -24,6 +23,7 @@ import { MONITOR_READERS, RARE_WORKLOADS } from './storedKinds';
 import { isMiss, startOf, type ClusterFindings } from './withCluster';
 import { ALL, type StoredObjects } from './storedObjects';
 import { withToolNote } from './toolLabels';
+import { runRules } from '../../language/across/runRules';
 
 /** What to report on: some files, or the stored objects of a namespace or of `ALL`. */
 export type Subject = { readonly paths: readonly string[] } | { readonly namespace: string };
@@ -211,9 +211,7 @@ export class ClusterView {
     const summary = index.summaryOf(path);
     if (summary === undefined) return [];
     return [...new Set(entries.map(({ folder }) => folder))]
-      .flatMap((folder) =>
-        withChecksAcross({ ...EMPTY_ANALYSIS, summary }, { index, path, folder }),
-      )
+      .flatMap((folder) => runRules({ ...EMPTY_ANALYSIS, summary }, { index, path, folder }))
       .flatMap(({ diagnostics }) => diagnostics)
       .map((each) => withToolNote(each, entries, this.applied))
       .map((each) => this.unlessRenamed(each, entries));

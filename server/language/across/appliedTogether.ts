@@ -2,10 +2,11 @@
 import { isJob } from '../manifest/roles';
 import { DELETION, type ObjectSelection } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
-import { touchesKey, type Changes } from '../kustomize/overlays';
+import { touchesKey } from '../kustomize/overlays';
 import { Distance, isSameObject, some, type Search } from './search';
+import { fileOf } from './places';
 
-/** Whether one `kubectl apply` puts them all into one namespace, with these labels. */
+/** Whether one `kubectl apply` puts them all into one namespace. Under Kustomize, whether a build may. */
 export function areAppliedTogether(
   search: Search,
   entries: readonly [IndexedObject, IndexedObject, IndexedObject],
@@ -15,10 +16,7 @@ export function areAppliedTogether(
   const { overlays } = search.index;
   const [first] = entries;
   const keys = selections.flatMap(({ requirements }) => requirements.map(({ key }) => key));
-  const mayPatch = (changes: Changes): boolean =>
-    ['*', DELETION, ...keys].some((key) => changes.keys.has(key)) ||
-    changes.patches.some(({ kind }) => kind === first.object.kind);
-  if (mayPatch(overlays.anywhere)) return false;
+  if ([DELETION, ...keys].some((key) => touchesKey(overlays.anywhere, key))) return false;
   const above = entries.map(({ path }) => overlays.above(path));
   if (above.every(({ size }) => size === 0)) {
     return (
@@ -27,47 +25,35 @@ export function areAppliedTogether(
       !hasCopy(search, entries)
     );
   }
-  const all = [...new Set(above.flatMap((each) => [...each]))];
-  const isShared = (each: string): boolean => above.every((set) => set.has(each));
-  return all.filter(isShared).some((root) => {
-    search.count(all.length * (1 + keys.length));
-    const used = all.filter((each) => overlays.above(each).has(root));
-    const isMoved = used.some((each) => isShared(each) && overlays.changesBy(each).setsNamespace);
-    const isUnchanged = used.every((each) => {
-      const changes = overlays.changesBy(each);
-      if (mayPatch(changes)) return false;
-      const narrows = above[0]?.has(each) && changes.labels.some((it) => it.isInSelectors);
-      const separates = (changes.setsNamespace && !isMoved) || narrows;
-      return isShared(each) || !(separates || keys.some((key) => touchesKey(changes, key)));
-    });
-    return isUnchanged && (isOneNamespace || isMoved);
-  });
+  const shared = overlays.shared(first.path, entries[1].path);
+  search.count(shared.length);
+  const mayMeet = isOneNamespace || entries.some(({ path }) => overlays.isMoved(path));
+  return mayMeet && shared.some((each) => above[2]?.has(each));
 }
 
 function haveOneNamespace(entries: readonly IndexedObject[]): boolean {
   return new Set(entries.map(({ object }) => object.namespace)).size <= 1;
 }
 
-/** Like `areAppliedTogether` for a selector and two workloads, which must not be alternatives or patched. */
+/** Like `areAppliedTogether` for a selector and two workloads, which must not be alternatives. */
 export function runSideBySide(
   search: Search,
   entries: readonly [owner: IndexedObject, first: IndexedObject, second: IndexedObject],
   selection: ObjectSelection,
 ): boolean {
   const [, { object: first, path }, { object: second, path: other }] = entries;
-  // In one file, a Job may have the name of the workload that it serves.
-  const isHelper = path === other && isJob(first.kind) !== isJob(second.kind);
+  // In one file or build, a Job may have the name of the workload that it serves.
+  const isTogether = path === other || search.index.overlays.above(path).size > 0;
+  const isHelper = isTogether && isJob(first.kind) !== isJob(second.kind);
   const isReplacement = first.name === second.name && !isHelper;
   const areAlternatives = isReplacement || (first.isConditional && second.isConditional);
   // A rendered chart often names the release's namespace in only some objects.
-  const isOneFile = entries.every((each) => each.path === path);
+  const isOneFile = entries.every((each) => fileOf(each) === fileOf(entries[0]));
   const placed = entries.filter(
     ({ object }) => !isOneFile || object.namespace !== undefined || object.isNamespaceTemplated,
   );
   return (
-    !areAlternatives &&
-    areAppliedTogether(search, entries, [selection], haveOneNamespace(placed)) &&
-    !entries.some((each) => search.index.overlays.buildsOf(each.path).mayChangeAnything)
+    !areAlternatives && areAppliedTogether(search, entries, [selection], haveOneNamespace(placed))
   );
 }
 

@@ -80,9 +80,10 @@ export class ObjectIndex {
 
   /** Call it when a file is saved: patches are read from disk. Returns whether this is one. */
   touchPatch(path: string): boolean {
-    const isPatch = this.knownOverlays?.editFiles.has(path) === true;
-    if (isPatch) this.version++;
-    return isPatch;
+    if (this.knownOverlays?.editFiles.has(path) !== true) return false;
+    this.knownOverlays = new Overlays(this.files);
+    this.version++;
+    return true;
   }
 
   summaryOf(path: string): FileSummary | undefined {

@@ -26,17 +26,21 @@ export function storedName(object: DocumentObject): StoredName | undefined {
   return { resource: stored.resource, kind, namespace, name, ...pod };
 }
 
+/** The file that holds the object. The index of a build has all objects under one path. */
+export const fileOf = ({ path, object }: IndexedObject): string => object.writtenIn ?? path;
+
 /** Such as `Deployment web (../base/web.yaml:12)`, as seen from the file at `from`. */
 export function describeEntry(entry: IndexedObject, from: string): string {
   if (storedName(entry.object)) return titleOf(entry.object);
   const { line } = entry.object.position;
-  const path = entry.object.writtenIn ?? entry.path;
+  const path = fileOf(entry);
   const file = path === from ? 'line ' : `${relative(dirname(from), path)}:`;
   return `${titleInMessage(entry.object)} (${file}${line})`;
 }
 
 /** Where the object's labels are. The message is its title. */
-export function placeOfEntry({ path, object }: IndexedObject): RelatedPlace {
+export function placeOfEntry(entry: IndexedObject): RelatedPlace {
+  const [path, { object }] = [fileOf(entry), entry];
   const { position: start, span } = object;
   const end = { line: start.line, column: start.column + span.end - span.start };
   const stored = storedName(object);

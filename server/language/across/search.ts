@@ -130,7 +130,7 @@ export class Search {
       matchNames.names.some((name) => name === object.namespace || TEMPLATED_NAME.test(name)) ||
       TEMPLATED_NAME.test(object.namespace) ||
       index.overlays.isMoved(path) ||
-      index.overlays.buildsOf(this.path).mayChangeAnything ||
+      [this.path, path].some((at) => index.overlays.maySilence('selects-no-service', at)) ||
       (!object.stored && index.get('moves').size > 0)
     );
   }

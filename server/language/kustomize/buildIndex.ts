@@ -4,18 +4,23 @@ import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
 import { mismatchMessage } from '../manifest/checkTemplateLabels';
 import type { ObjectSelection } from '../manifest/summary';
 import type { FinalObject, PlacedStep } from './builtObject';
-import { checkSelection } from '../across/rules/selectsNoPod';
 import { ObjectIndex, type IndexedObject } from '../across/objectIndex';
 import { atSelector, placeOfEntry, relatedTo } from '../across/places';
 import { Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../across/search';
+import { runRulesOn } from '../across/runRules';
+import { ruleOf } from '../rules';
 
-/** A step that writes the label `key`, with which a selector misses. */
-export interface Break extends PlacedStep {
-  readonly key: string;
+export interface BuiltFinding {
   readonly owner: FinalObject;
   readonly selection: ObjectSelection;
-  /** What the usual rule reports for the selector. */
   readonly found: Diagnostic;
+  /** The objects at its related places. */
+  readonly others: readonly FinalObject[];
+}
+
+/** A step that causes a finding by writing the label `key`. */
+export interface Break extends PlacedStep, BuiltFinding {
+  readonly key: string;
 }
 
 export class BuildIndex {
@@ -23,7 +28,7 @@ export class BuildIndex {
 
   /** Messages name the files of the objects as seen from `path`. */
   constructor(
-    private readonly objects: readonly FinalObject[],
+    readonly objects: readonly FinalObject[],
     path: string,
   ) {
     this.search = new Search(new ObjectIndex(), path);
@@ -34,36 +39,54 @@ export class BuildIndex {
     return unlessTooMany(() => some(this.search.matches(selection, Distance.file))) === true;
   }
 
-  breaks(): Break[] {
-    return this.search.index.entriesOf(this.search.path).flatMap((entry, i) =>
-      entry.object.selections.flatMap((selection) => {
-        const [owner, found] = [this.objects[i], findMiss(this.search, entry, selection)];
-        return (owner && found && this.blame(owner, selection, found)) ?? [];
-      }),
+  /** Runs the rules on the selectors of all objects, or of those of one file. */
+  findings(file?: string): BuiltFinding[] {
+    return this.search.index.entriesOf(this.search.path).flatMap((entry, i) => {
+      const owner = this.objects[i];
+      if (owner === undefined || (file ?? owner.source.path) !== owner.source.path) return [];
+      return entry.object.selections.flatMap((selection) =>
+        checkSelector(this.search, entry, selection)
+          .map((found) => ({ owner, selection, found, others: this.namedBy(found, owner) }))
+          .filter(
+            ({ found, others }) =>
+              !needsBuild(found) || ![owner, ...others].some((it) => it.isUnsure),
+          ),
+      );
+    });
+  }
+
+  private namedBy({ related = [] }: Diagnostic, owner: FinalObject): FinalObject[] {
+    const all = [owner, ...this.objects];
+    return related.flatMap(
+      ({ start }) => all.find(({ object }) => object.position === start) ?? [],
     );
   }
 
-  /** The last step that changed a label in which the selector and its near miss differ. */
-  private blame(
-    owner: FinalObject,
-    selection: ObjectSelection,
-    found: Diagnostic,
-  ): Break | undefined {
-    const missed = [owner, ...this.objects].find(
-      ({ object }) => object.position === found.related?.[0]?.start,
-    );
-    // A policy has a warning of its own about a label for the Pods of another namespace.
-    const own = selection.namesNamespace ? undefined : owner.selectors.get(selection.anchor);
-    const [last] = selection.requirements
-      .filter((each) => missed && !mayBeMet(each, missed.object))
-      .flatMap(({ key }) =>
-        [missed?.labels, own]
-          .flatMap((it) => it?.get(key)?.changedBy ?? [])
-          .map((it) => ({ ...it, key })),
-      )
-      .sort((a, b) => b.order - a.order);
-    return last && { ...last, owner, selection, found };
+  breaks(): Break[] {
+    return this.findings().flatMap((it) => blame(it) ?? []);
   }
+}
+
+export const needsBuild = ({ code }: Diagnostic): boolean => ruleOf(code).needsBuild === true;
+
+/** The last step that changed a label by which the selector misses an object, or newly selects one. */
+function blame(finding: BuiltFinding): Break | undefined {
+  const { owner, selection, found, others } = finding;
+  const written = owner.source.object.selections.find(({ anchor }) => anchor === selection.anchor);
+  // A policy has a warning of its own about a label for the Pods of another namespace.
+  const own = selection.namesNamespace ? undefined : owner.selectors.get(selection.anchor);
+  const steps = others
+    .filter(({ object }) => object.role === selection.target)
+    .flatMap(({ object, source, labels }) => {
+      const unmet = needsBuild(found)
+        ? (written?.requirements ?? []).filter((each) => !isMet(each, source.object))
+        : selection.requirements.filter((each) => !mayBeMet(each, object));
+      return unmet.flatMap(({ key }) =>
+        [labels, own].flatMap((it) => it?.get(key)?.changedBy ?? []).map((it) => ({ ...it, key })),
+      );
+    });
+  const [last] = steps.sort((a, b) => b.order - a.order);
+  return last && { ...last, ...finding };
 }
 
 /** A label that a kustomization or patch writes, and the selectors that select an object with it. */
@@ -99,18 +122,20 @@ export function usesOfLabel(
   );
 }
 
-/** The rule for this selector. A workload's own selector must match its template. */
-export function findMiss(
+/** Adds what the analysis of a file's text would find: a workload's selector must match its template. */
+export function checkSelector(
   search: Search,
   owner: IndexedObject,
   selection: ObjectSelection,
-): Diagnostic | undefined {
+): Diagnostic[] {
   const { purpose, requirements, anchor } = selection;
   const { object } = owner;
-  if (purpose === 'namespaceName') return undefined;
-  if (purpose !== 'workload')
-    return unlessTooMany(() => checkSelection(search, owner, selection)[0]);
-  if (object.isFragment || requirements.every((each) => mayBeMet(each, object))) return undefined;
+  if (
+    purpose !== 'workload' ||
+    object.isFragment ||
+    requirements.every((it) => mayBeMet(it, object))
+  )
+    return runRulesOn(search, owner, selection) ?? [];
   const found = diagnostic('template-labels', mismatchMessage(object.labels), anchor);
-  return { ...found, related: [relatedTo(owner)] };
+  return [{ ...found, related: [relatedTo(owner)] }];
 }

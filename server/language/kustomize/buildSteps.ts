@@ -9,6 +9,7 @@ import {
   type FieldPath,
   type PatchTarget,
 } from './patchEdits';
+import { ruleOf, type DiagnosticCode } from '../rules';
 
 export const Reach = { none: 0, maybe: 1, certain: 2 } as const;
 
@@ -49,6 +50,17 @@ export const OWN_LABELS = ['metadata', 'labels'];
 
 export function overlaps(a: FieldPath, b: FieldPath): boolean {
   return a.slice(0, b.length).every((step, i) => step === b[i] || step === '*' || b[i] === '*');
+}
+
+/** A path that ends in one of these replaces all the fields below it. */
+const PARENT_FIELD =
+  /^(?:metadata|spec|template|jobTemplate|containers|initContainers|\w+Probe|httpGet|tcpSocket|grpc)$/;
+
+/** Whether the edit may change a field that the rule `reads`. */
+export function silences({ path }: FieldEdit, code: DiagnosticCode): boolean {
+  const last = path.findLast((step) => !/^(?:\d+|[*-])$/.test(step));
+  if (last === undefined || PARENT_FIELD.test(last)) return true;
+  return path.some((step) => ruleOf(code).reads?.test(step));
 }
 
 /** Backtracking over other patterns could take very long. */

@@ -11,21 +11,24 @@ import {
   type RelatedPlace,
 } from '../diagnostics';
 import { mayChangeLabels, UNKNOWN_EDIT } from './patchEdits';
-import { TARGETS, UNREAD_FILE } from '../manifest/summary';
-import { BuildIndex, findMiss, usesOfLabel, type Break, type LabelUses } from './buildIndex';
-import { ownSteps } from './buildSteps';
+import { DELETION, TARGETS, UNREAD_FILE } from '../manifest/summary';
 import {
-  afterSteps,
-  finalObject,
-  unbuilt,
-  type BuiltObject,
-  type FinalObject,
-} from './builtObject';
-import { editReader } from './kustomizeContext';
+  BuildIndex,
+  checkSelector,
+  needsBuild,
+  usesOfLabel,
+  type Break,
+  type LabelUses,
+} from './buildIndex';
+import { ownSteps } from './buildSteps';
+import { afterSteps, finalObjects, unbuilt, type BuiltObject } from './builtObject';
+import { editReader } from './editReader';
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 import { MAX_OVERLAYS, touchesKey } from './overlays';
 import { atSelector, describeEntry, relatedTo } from '../across/places';
 import { Search } from '../across/search';
+import { shiftDiagnostic } from '../manifest/manifestFile';
+import type { IndexedPath } from '../across/checkAcross';
 
 /** A larger build is not checked. Counts only the objects of the index. */
 export const MAX_BUILT_OBJECTS = 2_000;
@@ -38,20 +41,28 @@ const LOCAL_FILE = /^(?:\w:)?[^:]*\.(?:ya?ml|json)$/i;
 /** Stands for remote resources, charts, and whatever else we cannot see. */
 const UNREAD = UNREAD_FILE.objects.map((object) => unbuilt({ path: '', folder: '', object }));
 
-/** What a build does to a selector. */
-const Outcome = { unknown: 0, matched: 1, deleted: 2 } as const;
+/** What a build does to a selector. `reported` means a finding in a kustomization or patch. */
+type Outcome = 'reported' | 'unmatched' | 'unknown' | 'matched' | 'deleted';
+
+const WORST_FIRST = ['reported', 'unmatched', 'unknown', undefined, 'matched', 'deleted'] as const;
 
 interface CheckedBuild {
   /** By the file that wrote the label. */
   readonly marks: ReadonlyMap<string, readonly Diagnostic[]>;
   /** By the anchor of a selector, and by the position of a deleted object. */
-  readonly outcomes: ReadonlyMap<object | undefined, number>;
+  readonly outcomes: ReadonlyMap<object | undefined, Outcome>;
+}
+
+/** Whether the files only suggest this finding, and their builds decide. */
+export function awaitsBuild(found: Diagnostic, { index, path }: IndexedPath): boolean {
+  return needsBuild(found) && index.overlays.above(path).size > 0;
 }
 
 /** Checks each build once for each version of the index. */
 export class Builds {
   private readonly bases = new Map<string, readonly BuiltObject[]>();
   private readonly checked = new Map<string, CheckedBuild>();
+  private readonly indexes = new Map<string, BuildIndex>();
   private read = editReader();
   private version = -1;
   private order = 0;
@@ -70,12 +81,49 @@ export class Builds {
 
   /** Adds the selectors that the file's labels break, and leaves out the warnings that no build has. */
   apply(diagnostics: readonly Diagnostic[], path: string): Diagnostic[] {
-    const kept = diagnostics.filter((found) => !this.disproves(found, path));
+    const suggested = diagnostics.filter((it) => awaitsBuild(it, { index: this.index, path }));
+    const kept = diagnostics.filter((it) => !suggested.includes(it) && !this.disproves(it, path));
     const marks = this.mayWriteLabels(path) ? this.marksIn(path) : [];
     // A patch with both a selector and Pod labels has that error already.
     const isNew = (mark: Diagnostic): boolean =>
       !isError(mark) || kept.every(({ code }) => code !== mark.code);
-    return marks.length > 0 ? sortByPosition([...kept, ...marks.filter(isNew)]) : kept;
+    return sortByPosition([...kept, ...this.confirmed(suggested, path), ...marks.filter(isNew)]);
+  }
+
+  /** For each of these selectors, the findings of the first build that has any. */
+  private confirmed(suggested: readonly Diagnostic[], path: string): Diagnostic[] {
+    if (suggested.length === 0) return [];
+    this.refresh();
+    const open = new Set(suggested.map(({ span }) => span.start));
+    const findIn = (build: BuildIndex): Diagnostic[] =>
+      build
+        .findings(path)
+        .map(({ found, owner }) => shiftDiagnostic(found, owner.object.offset))
+        .filter((it) => needsBuild(it) && open.has(it.span.start));
+    const all = new Map<string, Diagnostic>();
+    for (const top of this.index.overlays.topsOf(path)) {
+      if (open.size === 0) break;
+      const build = cached(
+        this.indexes,
+        top,
+        () => new BuildIndex(finalObjects(this.objectsOf(top)), top),
+      );
+      const built = findIn(build);
+      const same = built.flatMap((it) => suggested.find((each) => isSameFinding(each, it)) ?? []);
+      for (const it of same.length === built.length
+        ? same
+        : findIn(new BuildIndex(build.objects, path))) {
+        all.set(`${it.code} ${it.span.start}`, it);
+        open.delete(it.span.start);
+      }
+    }
+    return [...all.values()];
+  }
+
+  /** The worst that a build does to the selector with this anchor. Undefined if the files show it. */
+  outcomeOf(path: string, anchor: Span): Outcome | undefined {
+    const all = this.buildsOf(path).map(({ outcomes }) => outcomes.get(anchor));
+    return WORST_FIRST.find((it) => all.includes(it));
   }
 
   /** One diagnostic of each code for each label in a kustomization or patch that breaks selectors. */
@@ -94,12 +142,13 @@ export class Builds {
     const anchorsAt = ({ object: { selections, offset } }: IndexedObject): Span[] =>
       selections.flatMap(({ anchor }) => (offset + anchor.start === start ? anchor : []));
     const [anchor] = isError(found) ? [] : this.index.entriesOf(path).flatMap(anchorsAt);
-    const outcomes = (anchor ? this.buildsOf(path) : []).map(
-      ({ outcomes }) => outcomes.get(anchor) ?? outcomes.get(found.related?.[0]?.start),
-    );
+    const builds = anchor ? this.buildsOf(path) : [];
     const isMiss = Object.values(TARGETS).some(({ code }) => code === found.code);
-    const needed = isMiss ? Outcome.matched : Outcome.deleted;
-    return outcomes.length > 0 && outcomes.every((it = Outcome.unknown) => it >= needed);
+    const isGone = ({ outcomes }: CheckedBuild): boolean =>
+      outcomes.get(anchor) === 'matched'
+        ? isMiss
+        : [anchor, found.related?.[0]?.start].some((at) => outcomes.get(at) === 'deleted');
+    return builds.length > 0 && builds.every(isGone);
   }
 
   /** The label at an offset of a kustomization or patch, and the selectors that use it in any build. */
@@ -119,6 +168,7 @@ export class Builds {
     this.read = editReader(this.openTexts);
     this.bases.clear();
     this.checked.clear();
+    this.indexes.clear();
   }
 
   private buildsOf(path: string): CheckedBuild[] {
@@ -158,7 +208,7 @@ export class Builds {
 
   private check(top: string): CheckedBuild {
     const all = this.objectsOf(top);
-    const outcomes = new Map<object, number>();
+    const outcomes = new Map<object, Outcome>();
     const marks = new Map<string, Diagnostic[]>();
     if (keepsAllMatches(all)) return { outcomes, marks };
     const objects = finalObjects(all);
@@ -167,15 +217,16 @@ export class Builds {
     // A build may have several copies of an object.
     for (const [{ object }, copies] of groupBy(all, (it) => it.source)) {
       const places = [object.position, ...object.selections.map(({ anchor }) => anchor)];
-      if (copies.every((it) => it.isDeleted))
-        for (const at of places) outcomes.set(at, Outcome.deleted);
+      const outcome = copies.every((it) => it.isDeleted) ? 'deleted' : 'unknown';
+      for (const at of places) outcomes.set(at, outcome);
     }
     for (const [anchor, copies] of groupBy(selections, (it) => it.anchor))
-      if (copies.every((it) => build.hasMatch(it))) outcomes.set(anchor, Outcome.matched);
+      outcomes.set(anchor, copies.every((it) => build.hasMatch(it)) ? 'matched' : 'unmatched');
     for (const [file, breaks] of groupBy(build.breaks(), (it) => it.file)) {
       // A message names other files by their paths from the marked one.
       const seen = dirname(file) === dirname(top) ? breaks : new BuildIndex(objects, file).breaks();
       const own = seen.filter((it) => it.file === file && this.isNew(it));
+      for (const it of own) if (it.step.span) outcomes.set(it.selection.anchor, 'reported');
       marks.set(
         file,
         own.flatMap((it) => markOf(it, top)),
@@ -185,15 +236,21 @@ export class Builds {
   }
 
   /** False if Flux or Argo CD may repair the selector, or if it is marked in its own file. */
-  private isNew({ owner: { source }, selection, key }: Break): boolean {
+  private isNew({ owner: { source }, selection, key, found }: Break): boolean {
     if (touchesKey(this.index.overlays.anywhere, key)) return false;
     const written = source.object.selections.find(({ anchor }) => anchor === selection.anchor);
     if (written === undefined) return true;
+    const search = new Search(this.index, source.path);
+    if (needsBuild(found))
+      return (
+        !touchesKey(search.index.overlays.anywhere, DELETION) &&
+        !checkSelector(search, source, written).some(needsBuild)
+      );
     // The build may repair the other keys of a workload.
     const requirements = written.requirements.filter(
       (it) => written.purpose !== 'workload' || it.key === key,
     );
-    return !findMiss(new Search(this.index, source.path), source, { ...written, requirements });
+    return checkSelector(search, source, { ...written, requirements }).every(needsBuild);
   }
 }
 
@@ -224,8 +281,9 @@ function keepsAllMatches(all: readonly BuiltObject[]): boolean {
 
 const LABELLED_PODS = /^(?:Pod|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job)$/;
 
-function finalObjects(all: readonly BuiltObject[]): FinalObject[] {
-  return all.filter(({ isDeleted }) => !isDeleted).map(finalObject);
+function isSameFinding(a: Diagnostic, b: Diagnostic): boolean {
+  const hasSameObjects = (a.related ?? []).every(({ start }, i) => start === b.related?.[i]?.start);
+  return a.code === b.code && a.span.start === b.span.start && hasSameObjects;
 }
 
 function distinct(places: readonly RelatedPlace[]): RelatedPlace[] {
@@ -236,7 +294,8 @@ function markOf({ file, step, owner, selection, found }: Break, top: string): Di
   const folder = relative(dirname(file), dirname(top));
   const build = folder === '' ? 'this build' : `the build of ${folder}`;
   const entry = atSelector(owner.source, selection);
-  const advice = `With this label, the selector of ${describeEntry(entry, file)} does not match in ${build}.`;
+  const effect = needsBuild(found) ? 'matches other objects' : 'does not match';
+  const advice = `With this label, the selector of ${describeEntry(entry, file)} ${effect} in ${build}.`;
   const related = [relatedTo(entry, 'Selector')];
   return step.span
     ? [{ ...diagnostic(found.code, found.message, step.span), advice, related }]

@@ -4,8 +4,9 @@ import { mayChangeLabels, splitApiVersion } from './patchEdits';
 import type { FieldEdit, FieldPath, PatchTarget } from './patchEdits';
 import type { AddedLabel } from './kustomization';
 import { templatePath } from '../manifest/roles';
-import type { ObjectSelection } from '../manifest/summary';
+import type { ObjectSummary, ObjectSelection } from '../manifest/summary';
 import {
+  silences,
   firstId,
   ID_FIELDS,
   overlaps,
@@ -17,6 +18,7 @@ import {
 } from './buildSteps';
 import type { ObjectId, Renaming } from './buildSteps';
 import type { IndexedObject } from '../across/objectIndex';
+import type { DiagnosticCode } from '../rules';
 
 export interface PlacedStep<T = FieldEdit | AddedLabel> {
   readonly step: T;
@@ -150,9 +152,35 @@ export interface FinalObject {
   readonly labels: BuiltLabels | undefined;
   /** By the anchor of each selector. */
   readonly selectors: ReadonlyMap<Span, BuiltLabels>;
+  /** A patch may have changed its name or namespace. */
+  readonly isUnsure: boolean;
 }
 
-export function finalObject(built: BuiltObject): FinalObject {
+export function finalObjects(all: readonly BuiltObject[]): FinalObject[] {
+  const kept = all.filter(({ isDeleted }) => !isDeleted);
+  return kept.map((it) => finalObject(it, kept));
+}
+
+function isSilenced({ steps }: BuiltObject, code: DiagnosticCode): boolean {
+  return steps.some(({ step }) => 'path' in step && silences(step, code));
+}
+
+/** Kustomize renames the target of an autoscaler along with the workload. */
+function finalTarget(scaler: BuiltObject, all: readonly BuiltObject[]): ObjectSummary['scales'] {
+  const { scales } = scaler.source.object;
+  if (!scales || scaler.id.isUnsure || isSilenced(scaler, 'autoscaler-counts-others'))
+    return undefined;
+  const targets = all.filter(
+    ({ id }) =>
+      id.kind[0] === scales.kind &&
+      id.name.includes(scales.name) &&
+      id.namespace.at(-1) === scaler.id.namespace.at(-1),
+  );
+  const name = targets.length === 1 ? targets[0]?.id.name.at(-1) : undefined;
+  return name === undefined ? undefined : { ...scales, name };
+}
+
+function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObject {
   const { source, id } = built;
   const { kind, labels: written, name, role } = source.object;
   const namespace = id.namespace.length > 1 ? id.namespace.at(-1) : source.object.namespace;
@@ -181,8 +209,26 @@ export function finalObject(built: BuiltObject): FinalObject {
       it.namesNamespace === true ||
       it.hasNamespaceSelector === true ||
       it.namespace !== source.object.namespace;
+    // Kustomize fills an empty `matchLabels`, which the summary does not tell from a missing one.
+    const mayBeFilled =
+      labels.size + expressions.length === 0 &&
+      built.steps.some(({ step }) => 'key' in step && step.isInSelectors);
+    const isEmptied = labels.size > 0 && requirements.length + expressions.length === 0;
+    const isComplete =
+      it.isComplete &&
+      !mayBeFilled &&
+      !isEmptied &&
+      [...labels.values()].every(({ text }) => text !== null);
+    const budgetBasis =
+      it.budgetBasis && !isSilenced(built, 'budget-selects-job') ? it.budgetBasis : undefined;
     return [
-      { ...it, requirements: [...requirements, ...expressions], ...(!staysPut && { namespace }) },
+      {
+        ...it,
+        isComplete,
+        budgetBasis,
+        requirements: [...requirements, ...expressions],
+        ...(!staysPut && { namespace }),
+      },
     ];
   });
   const labels = labelsAfter(built, `${templatePath(kind)}metadata.labels`.split('.'), written);
@@ -196,9 +242,11 @@ export function finalObject(built: BuiltObject): FinalObject {
     labels: labels ? textsOf(labels) : written,
     unknownKeys,
     selections,
+    podPorts: isSilenced(built, 'selects-extra-pods') ? undefined : source.object.podPorts,
+    scales: finalTarget(built, all),
     writtenIn: source.path,
   };
-  return { source, object, labels, selectors };
+  return { source, object, labels, selectors, isUnsure: id.isUnsure };
 }
 
 /** A kustomization may write the whole selector of a workload. */

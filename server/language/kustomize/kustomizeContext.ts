@@ -1,13 +1,12 @@
 /** Finds the kustomizations that build a file, and leaves out the diagnostics that they make wrong. */
-import { realpathSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
-import { dirname, join, parse, sep } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { decodeText } from '../../common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '../../common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from '../across/checkAcross';
 import type { ObjectIndex } from '../across/objectIndex';
-import { Overlays, touchesKey, type Changes, type ReadEdits } from './overlays';
+import { Overlays, touchesKey, type Changes } from './overlays';
 import { Reach } from './buildSteps';
 import { findRepair } from './repairs';
 import { foldersAbove } from './repository';
@@ -16,11 +15,10 @@ import { summarizeFile } from '../manifest/summarizeFile';
 import type { FileSummary } from '../manifest/summary';
 import { withoutCodes, type DiagnosticCode, type Omission, severityOf } from '../diagnostics';
 import type { LabelDiagnostic } from '../manifest/diagnosticCollector';
-import { parseEdits, UNKNOWN_EDIT, type EditFile, type FieldEdit } from './patchEdits';
-import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
 import { isKustomization } from '../manifest/kubeObject';
 import type { DocumentAnalysis } from '../documentAnalysis';
 import { cached } from '../cached';
+import { editReader, type ReadEdits } from './editReader';
 
 /** Levels that are searched below each folder above the file. */
 const MAX_DEPTH = 4;
@@ -63,11 +61,12 @@ export function withoutFilledIn<T extends Analysis>(
   read: ReadEdits = editReader(),
 ): T & Analysis {
   const { labels, mayChangeAnything } = overlays.buildsOf(path);
-  const mayFillSelector = mayChangeAnything || touchesKey(overlays.anywhere, 'namespaceSelector');
-  const isFilledIn = (omission: Omission): boolean =>
+  const mayFillSelector = touchesKey(overlays.anywhere, 'namespaceSelector');
+  const isFilledIn = (omission: Omission, code: DiagnosticCode): boolean =>
     (omission.isNamespace === true && overlays.isMoved(path)) ||
-    (omission.hasNamespaceSelector === true && mayFillSelector) ||
-    (omission.patchedKeys !== undefined && mayChangeAnything) ||
+    (omission.hasNamespaceSelector === true &&
+      (mayFillSelector || overlays.maySilence(code, path))) ||
+    (omission.patchedKeys !== undefined && overlays.maySilence(code, path)) ||
     labels.some(({ key }) => omission.patchedKeys?.includes(key)) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
   const isPatch = overlays.isPatch(path);
@@ -75,7 +74,7 @@ export function withoutFilledIn<T extends Analysis>(
     const { code, omission, faults } = found;
     if (omission && isPatch) return [];
     if (!faults || !isRepairable(code, path))
-      return omission && isFilledIn(omission) ? [] : [found];
+      return omission && isFilledIn(omission, code) ? [] : [found];
     // The base of a patch may have the labels that the patch lacks.
     const own = faults.filter(({ mismatch: it }) => !isPatch || !it || it.label !== undefined);
     const repair = Math.min(...own.map((fault) => findRepair(fault, path, overlays, read)));
@@ -93,31 +92,6 @@ export function withoutFilledIn<T extends Analysis>(
   );
   const buildFolders = overlays.buildsThatRelabel(path, read);
   return { ...analysis, diagnostics, omitted, ...(buildFolders.length > 0 && { buildFolders }) };
-}
-
-/** Parses each patch once. Like Kustomize, it reads none outside the kustomization's folder. */
-export function editReader(openTexts?: ReadonlyMap<string, string>): ReadEdits {
-  const known = new WeakMap<EditFile, readonly FieldEdit[]>();
-  const read: ReadEdits = ({ file, target }, kustomization) => {
-    const bytes = isInside(file, dirname(kustomization))
-      ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
-      : undefined;
-    const text = bytes && (openTexts?.get(file) ?? decodeText(bytes));
-    if (text === undefined || text.length > MAX_HANDWRITTEN_LENGTH)
-      return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
-    return parseEdits(text, target);
-  };
-  return (patch, kustomization) => cached(known, patch, () => read(patch, kustomization));
-}
-
-/** Tests the written path first, since Windows connects to the host of a path like `//host/share`. */
-function isInside(file: string, folder: string): boolean {
-  const { native } = realpathSync;
-  try {
-    return file.startsWith(join(folder, sep)) && native(file).startsWith(join(native(folder), sep));
-  } catch {
-    return false;
-  }
 }
 
 function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolean {

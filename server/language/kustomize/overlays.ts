@@ -2,14 +2,14 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { allEdits, type AddedLabel, type Kustomization } from './kustomization';
-import { mayChangeLabels, type EditFile, type FieldEdit } from './patchEdits';
+import { UNKNOWN_EDIT, mayChangeLabels, type FieldEdit } from './patchEdits';
 import type { FileSummary } from '../manifest/summary';
 import { cached } from '../cached';
+import { editReader, type ReadEdits } from './editReader';
+import { firstId, Reach, selects, silences } from './buildSteps';
+import type { DiagnosticCode } from '../rules';
 
 type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
-
-/** Returns the edits of a file that a kustomization names. */
-export type ReadEdits = (patch: EditFile, kustomization: string) => readonly FieldEdit[];
 
 /** Maximum kustomizations to follow from one file. */
 export const MAX_OVERLAYS = 500;
@@ -29,6 +29,8 @@ export class Overlays {
   private readonly knownNamespaces = new Map<string, readonly string[]>();
   private readonly knownRelabels = new Map<string, boolean>();
   private readonly knownMoved = new Map<string, boolean>();
+  private readonly knownSilenced = new Map<string, boolean>();
+  private readonly read = editReader();
 
   /** What Flux and Argo CD may change in any file. */
   readonly anywhere: Changes;
@@ -110,6 +112,25 @@ export class Overlays {
     };
   }
 
+  /** Whether a build may patch a field that the rule reads, in a kind of object that the file has. */
+  maySilence(code: DiagnosticCode, path: string): boolean {
+    const kinds = new Set(this.files.get(path)?.summary.objects.map(({ kind }) => kind) ?? ['']);
+    const reaches = ({ target }: FieldEdit): boolean =>
+      [...kinds].some((kind) => selects(target, firstId({ kind }, undefined)) !== Reach.none);
+    return cached(this.knownSilenced, [code, path, ...kinds].join(), () => {
+      const builders = [...this.builders(path)];
+      const edits = builders.flatMap((at) => this.editsOf(at, this.read));
+      return (
+        builders.length >= MAX_OVERLAYS || edits.some((it) => silences(it, code) && reaches(it))
+      );
+    });
+  }
+
+  private editsOf(at: string, read: ReadEdits): FieldEdit[] {
+    if (this.at(at) === undefined) return [UNKNOWN_EDIT];
+    return allEdits(this.at(at)).flatMap((it) => ('file' in it ? read(it, at) : it));
+  }
+
   /** The builds that use a file: the kustomizations that no other one includes. */
   topsOf(path: string): string[] {
     return [...this.builders(path)].filter(
@@ -119,11 +140,7 @@ export class Overlays {
 
   /** The folders of the builds in which a patch, transformer or replacement may change labels or selectors. */
   buildsThatRelabel(path: string, read: ReadEdits): string[] {
-    const relabels = (at: string): boolean =>
-      this.at(at) === undefined ||
-      allEdits(this.at(at)).some((it) =>
-        ('file' in it ? read(it, at) : [it]).some(mayChangeLabels),
-      );
+    const relabels = (at: string): boolean => this.editsOf(at, read).some(mayChangeLabels);
     const objects = this.files.get(path)?.summary.objects ?? [];
     // A label that replaces another in selectors too can make workloads alike, and no selector miss.
     const replaces = ({ key, value, isInSelectors }: AddedLabel): boolean =>

@@ -17,7 +17,8 @@ import {
   type ObjectId,
   type Step,
 } from './buildSteps';
-import { MAX_OVERLAYS, type Overlays, type ReadEdits } from './overlays';
+import { MAX_OVERLAYS, type Overlays } from './overlays';
+import type { ReadEdits } from './editReader';
 
 /** The object on its way through a build. */
 interface Built extends ObjectId {

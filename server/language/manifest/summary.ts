@@ -137,10 +137,11 @@ export interface DocumentObject {
   /** The names of a Service's ports, or of those that a ServiceMonitor scrapes. */
   readonly ports?: readonly string[];
   /** The ports that a workload declares, or a Service or ServiceMonitor uses. Absent if unknown. */
-  readonly podPorts?: readonly Port[];
+  readonly podPorts?: readonly Port[] | undefined;
   readonly isHeadless?: boolean;
   /** The workload that an autoscaler scales, and whether a metric is an average over its Pods. */
-  readonly scales?: { readonly kind: string; readonly name: string; readonly isAverage: boolean };
+  readonly scales?:
+    { readonly kind: string; readonly name: string; readonly isAverage: boolean } | undefined;
   readonly isNode?: boolean;
   /** What a Node must match to run its Pods. */
   readonly requiredNodes?: readonly SelectorInfo[];

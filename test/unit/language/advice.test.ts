@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { withChecksAcross } from '../../../server/language/across/checkAcross';
 import type { Diagnostic } from '../../../server/language/diagnostics';
 import { openDocument } from '../../../server/language/openDocument';
 import { ruleOf, type DiagnosticCode } from '../../../server/language/rules';
 import { examples } from '../../support/ruleExamples';
 import { INSTRUCTION, untestedAdvice } from '../../support/untestedAdvice';
+import { runRules } from '../../../server/language/across/runRules';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
@@ -17,7 +17,7 @@ const filesIn = (folder: string, name: RegExp): string[] =>
     .map((each) => readFileSync(join(ROOT, folder, each), 'utf8'));
 
 const check = (text: string): readonly Diagnostic[] =>
-  withChecksAcross(openDocument({ uri: '/a.yaml', languageId: '', text })!.analyze()).diagnostics;
+  runRules(openDocument({ uri: '/a.yaml', languageId: '', text })!.analyze()).diagnostics;
 
 it('has no instruction and no fix of its own in a rule that compares objects', () => {
   const lines = [

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { withChecksAcross } from '../../../server/language/across/checkAcross';
 import { ignoreAction, withoutIgnored } from '../../../server/language/ignoreComments';
 import { openDocument } from '../../../server/language/openDocument';
 import { applyEdits } from '../../../server/common/sourceText/mappedText';
+import { runRules } from '../../../server/language/across/runRules';
 
 const service = (comment: string): string => `apiVersion: v1
 kind: Service
@@ -16,7 +16,7 @@ metadata: {name: db, labels: {app: db}}
 `;
 
 const analyzed = (text: string, uri = 'a.yaml') =>
-  withChecksAcross(openDocument({ uri, languageId: '', text })!.analyze()).diagnostics;
+  runRules(openDocument({ uri, languageId: '', text })!.analyze()).diagnostics;
 
 const shown = (text: string, uri?: string): [string, string][] =>
   withoutIgnored(text, analyzed(text, uri)).map(({ code, message }) => [code, message]);

@@ -1,19 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { withChecksAcross } from '../../../server/language/across/checkAcross';
 import { openDocument } from '../../../server/language/openDocument';
 import { BUILT_IN_TABLE, CUSTOM_TABLE } from '../../../server/language/manifest/selectorFields';
 import { annotated } from '../../manifests/annotate';
 import { smallestManifest } from '../../manifests/places';
 import { yamlFilesOf } from '../../corpus/moduleFiles';
+import { runRules } from '../../../server/language/across/runRules';
 
 const folder = join(import.meta.dirname, '../../manifests');
 const files = yamlFilesOf(folder);
 
 function analysed(name: string) {
   const text = readFileSync(join(folder, name), 'utf8');
-  const analysis = withChecksAcross(openDocument({ uri: name, languageId: '', text })!.analyze());
+  const analysis = runRules(openDocument({ uri: name, languageId: '', text })!.analyze());
   return { text, analysis };
 }
 

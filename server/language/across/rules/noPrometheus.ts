@@ -61,7 +61,7 @@ const TOOL_LABEL = /^(?:app\.kubernetes\.io\/(?:instance|managed-by)$|argocd\.|\
 function findMiss(search: Search, owner: IndexedObject, server: IndexedObject): Miss | undefined {
   const { kind, ownLabels: labels = new Map<string, string>(), stored } = owner.object;
   const selectors = server.object.monitoring?.selects?.get(kind);
-  if (selectors === undefined || search.index.overlays.buildsOf(server.path).mayChangeAnything)
+  if (selectors === undefined || search.index.overlays.maySilence('no-prometheus', server.path))
     return undefined;
   if (selectors.labels === 'missing') return { server, unmet: undefined, isOutside: false };
   const wanted = selectors.labels === 'unknown' ? [] : selectors.labels;

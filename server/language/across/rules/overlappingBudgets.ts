@@ -1,13 +1,13 @@
 /**
- * Reports two budgets that select the same Pods, and a budget that miscounts its Pods.
+ * Reports two budgets that select the same Pods.
  *
  * Upstream: `EvictionREST.Create` (`k8s.io/kubernetes/pkg/registry/core/pod/storage`).
  */
 import { diagnostic, type Diagnostic } from '../../diagnostics';
-import { areAppliedTogether, runSideBySide } from '../appliedTogether';
+import { areAppliedTogether } from '../appliedTogether';
 import type { IndexedObject } from '../objectIndex';
-import { describeEntry, relatedTo } from '../places';
-import { Distance, take, type Search, isFullyWritten, hasKnownLabels } from '../search';
+import { fileOf, describeEntry, relatedTo } from '../places';
+import { Distance, take, type Search, hasKnownLabels } from '../search';
 import type { ObjectSelection } from '../../manifest/summary';
 
 /** The nearest workloads of a budget, and the nearest budgets of each of them, that are compared. */
@@ -26,7 +26,7 @@ export function checkBudget(
     take(search.matches(selection, reach), MAX_WORKLOADS),
   );
   for (const pods of new Set(workloads)) {
-    if (pods.object.isFragment || pods.object.unknownKeys === undefined) continue;
+    if (!hasKnownLabels(pods.object, selection) || pods.object.unknownKeys === undefined) continue;
     if (!areAppliedTogether(search, [budget, budget, pods], [selection])) continue;
     const other = [Distance.folder, Distance.kustomization]
       .flatMap((reach) =>
@@ -36,6 +36,7 @@ export function checkBudget(
         ([entry, its]) =>
           isSecond(budget, entry) &&
           isCertain(entry, its) &&
+          hasKnownLabels(pods.object, its) &&
           areAppliedTogether(search, [budget, entry, pods], [selection, its]),
       );
     if (other === undefined) continue;
@@ -51,42 +52,9 @@ function isCertain({ object }: IndexedObject, { isComplete }: ObjectSelection): 
 }
 
 /** Budgets of one name replace each other. Within a file, only the later one is reported. */
-function isSecond({ path, object }: IndexedObject, other: IndexedObject): boolean {
-  const isLater = other.path === path && other.object.position.line > object.position.line;
+function isSecond(budget: IndexedObject, other: IndexedObject): boolean {
+  const { object } = budget;
+  const isLater =
+    fileOf(other) === fileOf(budget) && other.object.position.line > object.position.line;
   return other.object.name !== object.name && !isLater;
-}
-
-/** These kinds have no `scale` subresource. */
-const UNSCALABLE = /^(?:Job|CronJob|DaemonSet)$/;
-
-/**
- * A budget that selects nothing else may be meant to protect a Job.
- *
- * Upstream: `getExpectedScale` and `countHealthyPods` (`k8s.io/kubernetes/pkg/controller/disruption`).
- */
-export function checkScale(
-  search: Search,
-  budget: IndexedObject,
-  selection: ObjectSelection,
-): Diagnostic[] {
-  // A selector may use a label that controllers add, such as `job-name` with DoesNotExist.
-  if (selection.budgetBasis === undefined || !isFullyWritten(selection)) return [];
-  const matches = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS);
-  const workloads = matches.filter(({ object }) => hasKnownLabels(object, selection));
-  const scaled = workloads.filter(({ object }) => !UNSCALABLE.test(object.kind));
-  for (const job of workloads.filter((each) => !scaled.includes(each))) {
-    // Only ready Pods count as available.
-    if (selection.budgetBasis === 'count' && job.object.isIdleHook) continue;
-    const pods = scaled.find((each) => runSideBySide(search, [budget, each, job], selection));
-    if (pods === undefined) continue;
-    const own = describeEntry(pods, budget.path);
-    const effect =
-      selection.budgetBasis === 'scale'
-        ? `While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${own}.`
-        : `While ready, they count towards minAvailable, so a drain may leave ${own} with fewer Pods than that, or none.`;
-    const message = `This budget also selects the Pods of ${describeEntry(job, budget.path)}. ${effect}`;
-    const related = [relatedTo(job)];
-    return [{ ...diagnostic('budget-selects-job', message, selection.anchor), related }];
-  }
-  return [];
 }

@@ -27,8 +27,9 @@ export function checkOverlap(
   const describe = (entry: IndexedObject): string => describeEntry(entry, workload.path);
   const [scaler, ...more] = findAutoscalers(search, workload, selection);
   for (const second of more) {
-    // Two files may be alternatives.
-    const areBothUsed = scaler && (scaler.path === second.path || second.object.stored);
+    // Two files may be alternatives, unless a build has both.
+    const isBuilt = search.index.overlays.above(second.path).size > 0;
+    const areBothUsed = scaler && (scaler.path === second.path || isBuilt || second.object.stored);
     if (!areBothUsed || !runSideBySide(search, [workload, scaler, second], selection)) continue;
     const message = `${describe(scaler)} and ${describe(second)} have these Pods as their target. While both exist, they stop with AmbiguousSelector.`;
     return [diagnostic('autoscaler-counts-others', message, selection.anchor)];

@@ -40,10 +40,10 @@ export function checkMonitorNamespaces(
       (search.distance(each) < Distance.far &&
         nameStem(each.object.name ?? '') === nameStem(monitor.object.name ?? '\n')),
   );
-  if (meant === undefined || overlays.buildsOf(monitor.path).mayChangeAnything) return [];
+  const { kind, code } = TARGETS[target];
+  if (!meant || [monitor, meant].some(({ path }) => overlays.maySilence(code, path))) return [];
   // After a near miss in a watched namespace, this match is probably of another environment.
   if (checkSelection(search, monitor, selection).length > 0) return [];
-  const { kind, code } = TARGETS[target];
   const message = `This ${monitor.object.kind} selects no ${kind}: ${describeEntry(meant, monitor.path)} has its labels, but is in namespace ${namespacesOf(meant).join(' or ')}, which matchNames leaves out.`;
   const found = diagnostic(code, message, matchNames.span);
   return search.unlessMoved({ ...found, related: [relatedTo(meant)] }, meant, true);

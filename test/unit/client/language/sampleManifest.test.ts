@@ -1,8 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { openSampleManifest } from '../../../../client/language/sampleManifest';
 import { applyEdits } from '../../../../server/common/sourceText/mappedText';
-import { indexAlone, withChecksAcross } from '../../../../server/language/across/checkAcross';
+import { indexAlone } from '../../../../server/language/across/checkAcross';
 import { ManifestFile } from '../../../../server/language/manifest/manifestFile';
+import { runRules } from '../../../../server/language/across/runRules';
 
 const shown = vi.hoisted(() => [] as string[]);
 vi.mock('vscode', () => ({
@@ -12,7 +13,7 @@ vi.mock('vscode', () => ({
 
 function check(text: string) {
   const analysis = new ManifestFile(text).analyze();
-  return withChecksAcross(analysis, indexAlone(analysis.summary, '/')).diagnostics;
+  return runRules(analysis, indexAlone(analysis.summary, '/')).diagnostics;
 }
 
 it('opens a manifest with one mark, which its quick fix removes', async () => {

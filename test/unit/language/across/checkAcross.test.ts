@@ -2,7 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { withoutFilledIn } from '../../../../server/language/kustomize/kustomizeContext';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import { Overlays } from '../../../../server/language/kustomize/overlays';
@@ -12,6 +11,8 @@ import { summarizeFile } from '../../../../server/language/manifest/summarizeFil
 import { openDocument } from '../../../../server/language/openDocument';
 import { applyEdits } from '../../../../server/common/sourceText/mappedText';
 import { someOf } from '../../../support/testSize';
+import { runRules } from '../../../../server/language/across/runRules';
+import { Builds } from '../../../../server/language/kustomize/builds';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -22,8 +23,11 @@ function check(files: Files, index = new ObjectIndex()): (Diagnostic & { file: s
     index.set(path, analysis.summary);
     return { file, path, analysis };
   });
+  const builds = new Builds(index);
   return analyzed.flatMap(({ file, path, analysis }) =>
-    withChecksAcross(analysis, { index, path }).diagnostics.map((each) => ({ ...each, file })),
+    builds
+      .apply(runRules(analysis, { index, path }).diagnostics, path)
+      .map((each) => ({ ...each, file })),
   );
 }
 

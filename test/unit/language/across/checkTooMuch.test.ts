@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import type { Diagnostic } from '../../../../server/language/diagnostics';
 import { openDocument } from '../../../../server/language/openDocument';
+import { runRules } from '../../../../server/language/across/runRules';
+import { Builds } from '../../../../server/language/kustomize/builds';
 
 type Files = string | Readonly<Record<string, string>>;
 
@@ -17,8 +18,9 @@ function check(files: Files): Diagnostic[] {
       return { path, analysis };
     },
   );
-  return analyzed.flatMap(
-    ({ path, analysis }) => withChecksAcross(analysis, { index, path }).diagnostics,
+  const builds = new Builds(index);
+  return analyzed.flatMap(({ path, analysis }) =>
+    builds.apply(runRules(analysis, { index, path }).diagnostics, path),
   );
 }
 

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkFile } from '../../../../server/checks/checkFile';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import { openDocument } from '../../../../server/language/openDocument';
 import { check } from './support';
+import { runRules } from '../../../../server/language/across/runRules';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -215,6 +215,6 @@ it('counts a Prometheus and a Node that were read from a cluster at any distance
   const path = resolve('/repo/a.yaml');
   index.set(path, own.summary);
   index.set(resolve('/tower/a'), { ...far, objects: far.objects.map((it) => ({ ...it, stored })) });
-  const { diagnostics } = withChecksAcross(own, { index, path });
+  const { diagnostics } = runRules(own, { index, path });
   expect(diagnostics.map(({ code }) => code)).toEqual(['no-prometheus', 'selects-no-node']);
 });

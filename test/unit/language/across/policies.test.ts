@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { applyEdits } from '../../../../server/common/sourceText/mappedText';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import type { Diagnostic } from '../../../../server/language/diagnostics';
 import { openDocument } from '../../../../server/language/openDocument';
+import { runRules } from '../../../../server/language/across/runRules';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -16,9 +16,7 @@ function check(files: Files): Diagnostic[] {
     index.set(path, analysis.summary);
     return { path, analysis };
   });
-  return analyzed.flatMap(
-    ({ path, analysis }) => withChecksAcross(analysis, { index, path }).diagnostics,
-  );
+  return analyzed.flatMap(({ path, analysis }) => runRules(analysis, { index, path }).diagnostics);
 }
 
 const codes = (files: Files): string[] => check(files).map(({ code }) => code);

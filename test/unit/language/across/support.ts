@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ObjectIndex } from '../../../../server/language/across/objectIndex';
 import type { Diagnostic } from '../../../../server/language/diagnostics';
 import { openDocument } from '../../../../server/language/openDocument';
+import { runRules } from '../../../../server/language/across/runRules';
+import { Builds } from '../../../../server/language/kustomize/builds';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -23,8 +24,9 @@ export function check(
     index.set(path, summary && { ...summary, objects });
     return { path, analysis };
   });
-  return analyzed.flatMap(
-    ({ path, analysis }) => withChecksAcross(analysis, { index, path }).diagnostics,
+  const builds = new Builds(index);
+  return analyzed.flatMap(({ path, analysis }) =>
+    builds.apply(runRules(analysis, { index, path }).diagnostics, path),
   );
 }
 

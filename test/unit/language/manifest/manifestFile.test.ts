@@ -3,10 +3,10 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as analyse from '../../../../server/language/manifest/prefilter';
 import * as parse from '../../../../server/language/yaml/parseYaml';
 import { COST_OF_DOCUMENT } from '../../../../server/language/manifest/limits';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import { ManifestFile } from '../../../../server/language/manifest/manifestFile';
 import { bySize, runs } from '../../../support/testSize';
 import { analyseYaml, found, marks } from './support';
+import { runRules } from '../../../../server/language/across/runRules';
 
 vi.mock('../../../../server/language/yaml/parseYaml', { spy: true });
 
@@ -153,11 +153,11 @@ describe('ManifestFile', () => {
 
   it('compares Services with Pods across its documents', () => {
     const file = new ManifestFile(`${service}---\n${pod('a', '{app: api}')}`);
-    expect(withChecksAcross(file.analyze()).diagnostics.map(({ code }) => code)).toEqual([
+    expect(runRules(file.analyze()).diagnostics.map(({ code }) => code)).toEqual([
       'selects-no-pod',
     ]);
     file.update(`${service}---\n${pod('a', '{app: web}')}`);
-    expect(withChecksAcross(file.analyze()).diagnostics).toEqual([]);
+    expect(runRules(file.analyze()).diagnostics).toEqual([]);
   });
 });
 

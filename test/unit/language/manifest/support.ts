@@ -1,14 +1,14 @@
 import { expect } from 'vitest';
-import { withChecksAcross } from '../../../../server/language/across/checkAcross';
 import type { Diagnostic, DiagnosticCode } from '../../../../server/language/diagnostics';
 import type { SelectorInfo } from '../../../../server/language/model';
 import { applyEdits } from '../../../../server/common/sourceText/mappedText';
 import type { ManifestOptions } from '../../../../server/language/manifest/prefilter';
 import { ManifestFile } from '../../../../server/language/manifest/manifestFile';
 import type { DocumentAnalysis } from '../../../../server/language/documentAnalysis';
+import { runRules } from '../../../../server/language/across/runRules';
 
 export function analyseYaml(text: string, options?: ManifestOptions): DocumentAnalysis {
-  return withChecksAcross(new ManifestFile(text, options).analyze());
+  return runRules(new ManifestFile(text, options).analyze());
 }
 
 /** Each diagnostic as its code, the text that it covers and its message. */

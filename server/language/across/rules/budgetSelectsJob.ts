@@ -1,0 +1,43 @@
+/** Reports a budget that miscounts its Pods. */
+import { diagnostic, type Diagnostic } from '../../diagnostics';
+import { runSideBySide } from '../appliedTogether';
+import type { IndexedObject } from '../objectIndex';
+import { describeEntry, relatedTo } from '../places';
+import { Distance, take, type Search, isFullyWritten, hasKnownLabels } from '../search';
+import type { ObjectSelection } from '../../manifest/summary';
+import { MAX_WORKLOADS } from './overlappingBudgets';
+
+/** These kinds have no `scale` subresource. */
+const UNSCALABLE = /^(?:Job|CronJob|DaemonSet)$/;
+
+/**
+ * A budget that selects nothing else may be meant to protect a Job.
+ *
+ * Upstream: `getExpectedScale` and `countHealthyPods` (`k8s.io/kubernetes/pkg/controller/disruption`).
+ */
+export function checkScale(
+  search: Search,
+  budget: IndexedObject,
+  selection: ObjectSelection,
+): Diagnostic[] {
+  // A selector may use a label that controllers add, such as `job-name` with DoesNotExist.
+  if (selection.budgetBasis === undefined || !isFullyWritten(selection)) return [];
+  const matches = take(search.matches(selection, Distance.kustomization), MAX_WORKLOADS);
+  const workloads = matches.filter(({ object }) => hasKnownLabels(object, selection));
+  const scaled = workloads.filter(({ object }) => !UNSCALABLE.test(object.kind));
+  for (const job of workloads.filter((each) => !scaled.includes(each))) {
+    // Only ready Pods count as available.
+    if (selection.budgetBasis === 'count' && job.object.isIdleHook) continue;
+    const pods = scaled.find((each) => runSideBySide(search, [budget, each, job], selection));
+    if (pods === undefined) continue;
+    const own = describeEntry(pods, budget.path);
+    const effect =
+      selection.budgetBasis === 'scale'
+        ? `While one of them exists, the budget fails to sync and allows no disruption, so a drain cannot evict ${own}.`
+        : `While ready, they count towards minAvailable, so a drain may leave ${own} with fewer Pods than that, or none.`;
+    const message = `This budget also selects the Pods of ${describeEntry(job, budget.path)}. ${effect}`;
+    const related = [relatedTo(job)];
+    return [{ ...diagnostic('budget-selects-job', message, selection.anchor), related }];
+  }
+  return [];
+}
