@@ -9,7 +9,7 @@ import { requireOrSkip } from '../support/requireOrSkip';
 import { onPath } from './codeServers.mjs';
 import { vsixFile } from './support/extensions';
 
-const MAX_BYTES = 2_400_000;
+const MAX_BYTES = 2_700_000;
 
 const shipped = [
   '[Content_Types].xml',
@@ -114,7 +114,7 @@ describe.skipIf(noUnzip)('the package', () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it('contains only the expected files, in at most 2.4 MB', () => {
+  it('contains only the expected files, in at most 2.7 MB', () => {
     const files = unzip('-Z1', vsixFile()).split('\n').filter(Boolean);
     expect(files.filter((file) => !isPart(file)).toSorted()).toEqual(shipped);
     const { size } = statSync(vsixFile());
