@@ -1,47 +1,16 @@
 /** The text and example of each rule, for docs/checks.md. */
 import { SEVERITIES, severityOf } from '../../server/language/diagnostics';
 import { DIAGNOSTICS, type DiagnosticCode } from '../../server/language/rules';
-import { ruleMarkdown } from '../../server/language/ruleTexts';
+import { ruleMarkdown } from '../../server/language/ruleMarkdown';
 
-/** The unchanged lines that start an object: its kind, its name and namespace, and `spec:`. */
-const HEAD =
-  /^ kind: (\w+)\n(?: metadata: \{name: ([^,}]+|"[^"]+")(?:, namespace: (\w+))?\}\n)? spec:\n((?:[-+! ] {2}.*(?:\n|$))+)/gm;
+/** A message names a section in words, since a terminal has no links. */
+const SECTION = /"([^"]+)" in the manual \(docs\/([\w-]+\.md)\)/g;
 
-/** An unchanged object that has only a name, labels and at most one line of `spec`. */
-const LABELLED =
-  /^ kind: (\w+)\n metadata: \{name: (\w+|"[^"]+")(?:, namespace: (\w+))?(?:, labels: (\{.*\}))?\}$(?:\n spec: \{(.*)\}$|(?!\n spec))/gm;
-
-/** The rest of an unchanged workload. Its selector repeats its Pods' labels. */
-const WORKLOAD =
-  /^( # \w+ \w+)\n(?: selector: \{matchLabels: (\{.*\})\}\n template: \{metadata: \{labels: \2\}\}| template: \{metadata: \{labels: (\{.*\})\}\})$/gm;
-
-const title = (kind: string, name?: string, namespace?: string): string =>
-  ` # ${kind}${name ? ` ${name}` : ''}${namespace ? ` in ${namespace}` : ''}`;
-
-/** Replaces what each object needs to be valid YAML with a comment that names it. */
-function shorten(example: string): string {
-  return example
-    .replaceAll(', spec: {containers: []}', '')
-    .replace(/^ # pods\.etcdlist\n/, '')
-    .replace(
-      HEAD,
-      (_all, kind: string, name?: string, namespace?: string, spec: string = '') =>
-        `${title(kind, name, namespace)}\n${spec.replace(/^(.) {2}/gm, '$1')}`,
-    )
-    .replace(
-      LABELLED,
-      (_all, kind: string, name: string, namespace?: string, labels?: string, spec?: string) =>
-        title(kind, name, namespace) +
-        (labels ? ` has ${labels}` : '') +
-        (spec ? `\n ${spec.replace('}, ', '}\n ')}` : ''),
-    )
-    .replace(WORKLOAD, '$1 makes Pods with $2$3')
-    .replace(/^ ---\n(?= # )/gm, '')
-    .replace(/^( # [\w/.]+\.yaml)\n # /gm, '$1: ');
-}
+const link = (_all: string, title: string, page: string): string =>
+  `[${title}](${page}#${title.toLowerCase().replaceAll(' ', '-')})`;
 
 function section(code: DiagnosticCode): string {
-  return `## ${code}\n\n${ruleMarkdown(code, shorten)}`;
+  return `## ${code}\n\n${ruleMarkdown(code).replace(SECTION, link)}`;
 }
 
 /** The most severe rules come first. */

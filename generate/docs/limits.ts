@@ -30,7 +30,7 @@ import {
   MANIFEST_LIMITS,
 } from '../../server/language/manifest/limits';
 import { CLUSTER_LIMITS } from '../../server/checks/cluster/clusterReader';
-import { MAX_ALTERNATIVES } from '../../server/checks/project/globs';
+import { EXCLUDE_LIMITS, VALUES_LIMITS } from '../../server/checks/project/projectFile';
 import { MAX_PROJECT_BYTES } from '../../server/checks/project/yamlField';
 import { MAX_BUILT_OBJECTS } from '../../server/language/kustomize/builds';
 import { MAX_LEXEMES } from '../../server/language/yaml/parseYaml';
@@ -101,9 +101,14 @@ const OF_FILES: readonly Row[] = [
     'one list of a cluster',
     `${CLUSTER_LIMITS.restarts} restarts after 410 Gone, ${CLUSTER_LIMITS.emptyPages} empty pages`,
   ],
+  ['`.etcd-list.yaml`', `${binarySize(MAX_PROJECT_BYTES)}, no aliases`],
   [
-    '`.etcd-list.yaml`',
-    `${binarySize(MAX_PROJECT_BYTES)}, ${MAX_ALTERNATIVES} alternatives in a pattern, no aliases`,
+    'its `exclude`',
+    `${EXCLUDE_LIMITS.patterns} patterns, counting each alternative; in one pattern, ${EXCLUDE_LIMITS.length} characters, ${EXCLUDE_LIMITS.brackets} \`[\` and ${EXCLUDE_LIMITS.alternatives} alternatives`,
+  ],
+  [
+    'its `values` for one chart',
+    `${VALUES_LIMITS.files} files, ${VALUES_LIMITS.mebibytes} MiB in all`,
   ],
 ];
 

@@ -1,7 +1,6 @@
 /** The JSON schema of `.etcd-list.yaml`, for completion. */
-import { SEVERITIES } from '../../server/language/diagnostics';
+import { LEVEL_NAMES } from '../../server/language/diagnostics';
 import { DIAGNOSTICS } from '../../server/language/rules';
-import { SEVERITY_SETTINGS } from '../../server/protocol/settings';
 import { sentence } from './markdown';
 
 // An empty key counts as a missing one.
@@ -20,7 +19,7 @@ const texts = (description: string) => ({
 
 const severities = Object.entries(DIAGNOSTICS).map(([code, { severity, about }]) => [
   code,
-  { enum: SEVERITY_SETTINGS, default: severity, description: sentence(about) },
+  { enum: [...LEVEL_NAMES, 'off'], default: severity, description: sentence(about) },
 ]);
 
 const chart = keys('How Helm renders this chart, if Helm is turned on.', {
@@ -36,7 +35,7 @@ export const projectSchema = () => ({
     severity: keys('Severity by code, or off.', Object.fromEntries(severities) as object),
     exclude: texts('Globs of files and folders that get no findings.'),
     failOn: {
-      enum: SEVERITIES,
+      enum: LEVEL_NAMES,
       default: 'error',
       description: 'Lowest severity that makes etcd-list lint exit with 1.',
     },

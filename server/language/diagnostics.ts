@@ -139,6 +139,12 @@ export interface LimitedDiagnostics {
 /** The most severe comes first. */
 export const SEVERITIES = ['error', 'warning', 'information', 'hint'] as const;
 
+/** What users may write: the closing line calls `information` a remark. */
+export const LEVEL_NAMES = ['error', 'warning', 'remark', 'information', 'hint'] as const;
+
+export const levelNamed = <T>(name: T | 'remark'): T | 'information' =>
+  name === 'remark' ? 'information' : name;
+
 /** The fields that decide the severity of a diagnostic. */
 export type Classified = Pick<Diagnostic, 'code' | 'doubtedCode' | 'severity'>;
 

@@ -1,4 +1,4 @@
-/** Comments that silence diagnostics of the next line: `# etcd-list-ignore CODE`, or a template's comment. */
+/** Comments that silence diagnostics of their line or the next: `# etcd-list-ignore CODE`, or a template's comment. */
 import { nearest } from '../common/nearest';
 import type { Span } from '../kube/selectors';
 import {
@@ -13,7 +13,10 @@ import { DIAGNOSTICS, isDiagnosticCode, ruleOf, type Rule } from './rules';
 import { lineAt, linesBetween, skipBlanks } from '../common/sourceText/lines';
 
 const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
-const COMMENT = /^[ \t]*(?:#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*(.*)$/;
+/** Also matches quoted texts, to pass over a comment's mark in them. */
+const COMMENT =
+  /(?<![^\s[{,:])(?:"(?:[^"\\]|\\.)*"|'[^']*')|((?<!\S)#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*/g;
+const NO_CONTENT = /^\s*(?:#(?!##)|$)/;
 
 const needsOf = (code: string): Rule['needs'] =>
   isDiagnosticCode(code) ? ruleOf(code).needs : undefined;
@@ -21,7 +24,9 @@ const needsOf = (code: string): Rule['needs'] =>
 interface IgnoredCode {
   readonly code: string;
   readonly span: Span;
-  /** The line below the comments. */
+  /** The offset of the comment's text. */
+  readonly comment: number;
+  /** The line that ends with the comment, or else the one below the comments. */
   readonly line: Span;
 }
 
@@ -38,16 +43,16 @@ export function withoutIgnored(
   if (!MARK.test(text)) return diagnostics;
   const ignored = [...ignoredCodes(text)];
   const { silenced, used } = matchCodes(ignored, diagnostics);
-  const unused = ignored.filter((each) => !used.has(each));
   const isPartial = !isComplete || diagnostics.some(({ code }) => code === 'not-checked');
   const mayMatch = ({ code, line }: IgnoredCode): boolean =>
     needsOf(code) === 'knownLabels' ||
     (needsOf(code) !== undefined && line.start <= text.length) ||
     (isPartial && isDiagnosticCode(code));
-  return [
-    ...diagnostics.filter((found) => !silenced.has(found)),
-    ...unused.flatMap((each) => (mayMatch(each) ? [] : [unusedCode(each)])),
-  ];
+  const hints = ignored
+    .filter((each) => !used.has(each) && !mayMatch(each))
+    .filter(({ comment }, at, unused) => comment !== unused[at - 1]?.comment)
+    .map(unusedCode);
+  return [...diagnostics.filter((found) => !silenced.has(found)), ...hints];
 }
 
 /** Takes linear time after sorting, because the lines of `ignored` start and end in order. */
@@ -82,17 +87,23 @@ function matchCodes(
 
 function* ignoredCodes(text: string): Generator<IgnoredCode> {
   let waiting: Omit<IgnoredCode, 'line'>[][] = [];
-  let lastEnd = -1;
+  let command = { start: 0, end: -1 };
   for (const { start, end } of linesBetween(text, 0, text.length)) {
     const written = text.slice(start, end);
-    const codes = COMMENT.exec(written)?.[1];
-    if (codes !== undefined) waiting.push(codesIn(codes, end - codes.length));
-    else if (waiting.length > 0 && !/^[ \t]*(?:#(?!##)|$)/.test(written)) {
-      if (end > lastEnd) lastEnd = commandEnd(text, end);
-      const line = { start, end: lastEnd };
-      for (const each of waiting.flat()) yield { ...each, line };
-      waiting = [];
+    const mark = MARK.test(written)
+      ? [...written.matchAll(COMMENT)].find((it) => it[1])
+      : undefined;
+    const before = written.slice(0, mark?.index);
+    const hasContent = !NO_CONTENT.test(before);
+    // A line that is commented out takes its comment with it.
+    if (mark && (hasContent || before.trim() === '')) {
+      const at = mark.index + mark[0].length;
+      waiting.push(codesIn(written.slice(at), start + at));
     }
+    if (!hasContent) continue;
+    if (end > command.end) command = { start, end: commandEnd(text, end) };
+    for (const each of waiting.flat()) yield { ...each, line: command };
+    waiting = [];
   }
   const line = { start: text.length + 1, end: text.length + 1 };
   for (const each of waiting.flat()) yield { ...each, line };
@@ -103,9 +114,10 @@ function codesIn(written: string, at: number): Omit<IgnoredCode, 'line'>[] {
   const [codes = ''] = written.split(/#|\*\//, 1);
   const found = [...codes.matchAll(/[^\s,]+/g)].map(({ 0: code, index }) => ({
     code,
+    comment: at,
     span: { start: at + index, end: at + index + code.length },
   }));
-  return found.length > 0 ? found : [{ code: '', span: { start: at - 1, end: at } }];
+  return found.length > 0 ? found : [{ code: '', comment: at, span: { start: at - 1, end: at } }];
 }
 
 /** A trailing backslash continues the command. */
@@ -117,16 +129,18 @@ function commandEnd(text: string, end: number): number {
   return last;
 }
 
-function unusedCode({ code, span }: IgnoredCode): Diagnostic {
+function unusedCode({ code, span, line }: IgnoredCode): Diagnostic {
   if (isDiagnosticCode(code)) {
-    return diagnostic('no-effect', `Remove this: the next line has no "${code}".`, span);
+    const place = line.start < span.start ? 'this line' : 'the next line';
+    return diagnostic('no-effect', `Remove this: ${place} has no "${code}".`, span);
   }
   const similar = nearest(code, Object.keys(DIAGNOSTICS), 1);
   const fixes = changeFixes(similar, (text) => [{ span, text }]);
+  const form = similar.length > 0 ? '' : ' Write "# etcd-list-ignore CODE # reason".';
   const message =
     code === ''
       ? 'Add the code of a diagnostic, such as selects-no-pod.'
-      : `"${code.slice(0, 60)}" is not the code of a diagnostic.`;
+      : `"${code.slice(0, 60)}" is not the code of a diagnostic.${form}`;
   return diagnostic('no-effect', message, span, fixes);
 }
 

@@ -189,7 +189,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'selects-nothing': {
     effect:
-      'Nothing in the connected cluster matches now, which may be fine. Only VS Code shows it.',
+      'Nothing in the connected cluster matches now, which may be fine. A Service gets it as a remark. For other selectors, only VS Code shows it.',
   },
   'probably-misspelled': {
     effect: 'The selector matches nothing, and Kubernetes reports no error.',
@@ -479,9 +479,4 @@ export function describeRule(code: DiagnosticCode): string {
   const { severity, about } = DIAGNOSTICS[code];
   const level = severity === 'information' ? 'remark' : severity;
   return `${level.replace(/^./, (first) => first.toUpperCase())}: ${about}. ${RULE_TEXTS[code].effect}`;
-}
-
-export function ruleMarkdown(code: DiagnosticCode, show = (yaml: string): string => yaml): string {
-  const { example } = RULE_TEXTS[code];
-  return describeRule(code) + (example ? `\n\n\`\`\`diff\n${show(example)}\n\`\`\`` : '');
 }

@@ -179,6 +179,7 @@ describe('package.json', () => {
       '*.etcdlist.yaml',
       '*.etcdlist.yml',
       '.etcd-list.yaml',
+      '.etcd-list.yml',
     ]);
   });
 

@@ -1,19 +1,16 @@
 /** Matches paths against untrusted globs. A regular expression could take for ever on many stars. */
 import { Matcher } from '@isaacs/nonrecursive-glob-match';
-import { expand } from 'brace-expansion';
 
 /** Takes the names of a relative path. A glob that matches a folder matches all that is in it. */
-export type Glob = (names: readonly string[]) => boolean;
+export type Glob = (names: readonly string[], isFolder: boolean) => boolean;
 
-/** Maximum number of alternatives that the braces of one pattern may make. */
-export const MAX_ALTERNATIVES = 32;
-
-/** Undefined if the pattern has too many alternatives. */
-export function parseGlob(pattern: string): Glob | undefined {
-  const alternatives = expand(pattern, { max: MAX_ALTERNATIVES + 1 });
-  if (alternatives.length > MAX_ALTERNATIVES) return undefined;
-  const parsed = alternatives.map(parseParts);
-  return (names) => parsed.some((parts) => matches(parts, names));
+/** Takes a pattern whose braces are expanded. With a slash at its end, it matches only folders. */
+export function parseGlob(pattern: string): Glob {
+  const parts = parseParts(pattern);
+  // Here, `**` stands for at least one folder.
+  if (/(?:^|\/)\*\*\/$/.test(pattern)) parts.push(...parseParts('./*'));
+  const needsFolder = pattern.endsWith('/');
+  return (names, isFolder) => matches(parts, needsFolder && !isFolder ? names.slice(0, -1) : names);
 }
 
 type Part = Matcher | '**';

@@ -1,22 +1,36 @@
 /** Reads `.etcd-list.yaml`. The file is untrusted, so it can name nothing outside its folder. */
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve, win32 } from 'node:path';
+import { expand } from 'brace-expansion';
 import { mayRead } from '../../helm/find';
 import type { Release } from '../../helm/model';
 import { namespaceProblem, releaseNameProblem } from '../../helm/release';
 import {
-  SEVERITIES,
+  LEVEL_NAMES,
+  levelNamed,
   type Diagnostic,
   type DiagnosticLevel,
   type Severities,
 } from '../../language/diagnostics';
 import { DIAGNOSTICS } from '../../language/rules';
-import { MAX_ALTERNATIVES, parseGlob, type Glob } from './globs';
+import { parseGlob, type Glob } from './globs';
 import { YamlField } from './yamlField';
 
-export const PROJECT_FILE = '.etcd-list.yaml';
+/** The first that exists in a folder is read. */
+export const PROJECT_FILES = ['.etcd-list.yaml', '.etcd-list.yml'];
 
-export const isProjectFile = (path: string): boolean => basename(path) === PROJECT_FILE;
+export const isProjectFile = (path: string): boolean => PROJECT_FILES.includes(basename(path));
+
+/** The matcher reads the rest of a pattern again at each `[`. Each alternative counts as a pattern. */
+export const EXCLUDE_LIMITS = {
+  length: 256,
+  brackets: 16,
+  alternatives: 32,
+  patterns: 2000,
+} as const;
+
+/** For one chart, whose values are all in memory at once. */
+export const VALUES_LIMITS = { files: 32, mebibytes: 4 } as const;
 
 export interface ChartSetup {
   /** Absolute paths. */
@@ -46,13 +60,16 @@ export function parseProjectFile(path: string, text: string): ProjectFile {
     'charts',
   ]);
   const codes = fields.get('severity')?.fields(Object.keys(DIAGNOSTICS), 'code') ?? [];
-  const levels = [...codes].map(([code, level]) => [code, level.oneOf([...SEVERITIES, 'off'])]);
+  const levels = [...codes].map(([code, level]) => [
+    code,
+    levelNamed(level.oneOf([...LEVEL_NAMES, 'off'])),
+  ]);
   const charts = fields.get('charts')?.entries() ?? [];
   return {
     folder,
     severities: Object.fromEntries(levels.filter(([, level]) => level)) as Severities,
-    exclude: (fields.get('exclude')?.items() ?? []).flatMap((item) => readGlob(item) ?? []),
-    failOn: fields.get('failOn')?.oneOf(SEVERITIES),
+    exclude: readGlobs(fields.get('exclude')?.items() ?? []),
+    failOn: levelNamed(fields.get('failOn')?.oneOf(LEVEL_NAMES)),
     charts: new Map(charts.flatMap(([key, value]) => readChart(folder, key, value))),
     problems,
   };
@@ -63,15 +80,25 @@ export function projectProblems(path: string, text: string): readonly Diagnostic
   return isProjectFile(path) ? parseProjectFile(path, text).problems : undefined;
 }
 
-function readGlob(field: YamlField): Glob | undefined {
-  const pattern = field.text(patternProblem);
-  if (pattern === undefined) return undefined;
-  const glob = parseGlob(pattern);
-  if (glob === undefined) field.report(`Use at most ${MAX_ALTERNATIVES} alternatives in braces.`);
-  return glob;
+function readGlobs(items: readonly YamlField[]): Glob[] {
+  const { alternatives, patterns } = EXCLUDE_LIMITS;
+  const all: string[] = [];
+  for (const item of items) {
+    const expanded = expand(item.text(patternProblem) ?? '', { max: alternatives + 1 });
+    if (expanded.length <= alternatives) all.push(...expanded);
+    else item.report(`Use at most ${alternatives} alternatives in braces.`);
+    if (all.length > patterns) {
+      item.report(`Use at most ${patterns} patterns. Each alternative in braces counts as one.`);
+      return [];
+    }
+  }
+  return all.map(parseGlob);
 }
 
 function patternProblem(pattern: string): string | undefined {
+  const { length, brackets } = EXCLUDE_LIMITS;
+  if (pattern.length > length || pattern.split('[').length - 1 > brackets)
+    return `Use at most ${length} characters and ${brackets} "[" in a pattern.`;
   if (pattern.startsWith('!')) return 'A pattern cannot start with "!": name only what to exclude.';
   return pathProblem(pattern);
 }
@@ -79,20 +106,29 @@ function patternProblem(pattern: string): string | undefined {
 function pathProblem(path: string): string | undefined {
   // The rules of Windows cover those of the other systems.
   if (win32.parse(path).root !== '' || path.split(/[\\/]/).includes('..'))
-    return `Use a path inside the folder of ${PROJECT_FILE}, without ".." or a leading "/".`;
+    return 'Use a path inside the folder of this file, without ".." or a leading "/".';
   return path.includes('\\') ? 'Separate folders with "/", also on Windows.' : undefined;
 }
 
 function readChart(folder: string, key: YamlField, value: YamlField): [string, ChartSetup][] {
   const fields = value.fields(['values', 'release', 'namespace']);
-  const files = fields.get('values')?.items() ?? [];
-  const values = files.flatMap((item) => readPath(folder, item) ?? []);
+  const values = readValues(folder, fields.get('values'));
   const release = {
     name: fields.get('release')?.text(releaseNameProblem),
     namespace: fields.get('namespace')?.text(namespaceProblem),
   };
   const chartFile = readPath(folder, key, 'Chart.yaml');
   return chartFile === undefined ? [] : [[dirname(chartFile), { values, release }]];
+}
+
+function readValues(folder: string, field: YamlField | undefined): string[] {
+  const { files, mebibytes } = VALUES_LIMITS;
+  const items = field?.items() ?? [];
+  const paths = items.slice(0, files).flatMap((item) => readPath(folder, item) ?? []);
+  const bytes = paths.reduce((sum, path) => sum + statSync(path).size, 0);
+  if (items.length <= files && bytes <= mebibytes * 2 ** 20) return paths;
+  field?.report(`Use at most ${files} values files for a chart, with ${mebibytes} MiB in all.`);
+  return [];
 }
 
 /** The absolute path of the file that the field names, or of the file `inside` that folder. */
@@ -103,7 +139,7 @@ function readPath(folder: string, field: YamlField, inside = ''): string | undef
   if (mayRead(folder, path) && statSync(path, { throwIfNoEntry: false })?.isFile()) return path;
   // One message for both, so that it does not tell which files exist elsewhere.
   field.report(
-    `${join(written, inside)} is not a file, or a link leads out of the folder of ${PROJECT_FILE}. Paths start at that folder.`,
+    `${join(written, inside)} is not a file, or a link leads out of the folder of this file. Paths start at that folder.`,
   );
   return undefined;
 }

@@ -8,7 +8,7 @@ import { mayRead } from '../../helm/find';
 import {
   isProjectFile,
   parseProjectFile,
-  PROJECT_FILE,
+  PROJECT_FILES,
   type ChartSetup,
   type ProjectFile,
 } from './projectFile';
@@ -17,6 +17,8 @@ import { MAX_PROJECT_BYTES } from './yamlField';
 export interface ProjectSearch {
   /** Absolute paths. A repository below one of them, such as a submodule, can be excluded. */
   readonly checked: readonly string[];
+  /** Absolute paths of files and folders that count as absent. */
+  readonly skipped?: ReadonlySet<string> | undefined;
   /** The search ends at a folder that it may not enter. */
   readonly mayEnter?: ((folder: string) => boolean) | undefined;
   /** Called once for each file. `text` is undefined if it cannot be read. */
@@ -34,8 +36,15 @@ export class ProjectFiles {
 
   /** Takes the absolute path of a file. */
   of(path: string): Found {
+    if (this.isSkipped(path)) return 'excluded';
     const found = this.inFolder(dirname(path));
-    return excludes(found, path) && !isProjectFile(path) ? 'excluded' : found;
+    return excludes(found, path, false) && !isProjectFile(path) ? 'excluded' : found;
+  }
+
+  isSkipped(path: string): boolean {
+    const { skipped } = this.search;
+    if (skipped === undefined || dirname(path) === path) return false;
+    return skipped.has(path) || this.isSkipped(dirname(path));
   }
 
   chart(folder: string): ChartSetup | undefined {
@@ -56,13 +65,15 @@ export class ProjectFiles {
     const isRoot = parent === folder || statsOf(join(folder, '.git')) !== undefined;
     const isNested = isRoot && parent !== folder && checked.some((each) => isBelow(each, parent));
     const outer = !isRoot || isNested ? this.inFolder(parent) : undefined;
-    if (excludes(outer, folder)) return 'excluded';
-    return this.read(join(folder, PROJECT_FILE)) ?? (isRoot ? undefined : outer);
+    if (excludes(outer, folder, true)) return 'excluded';
+    for (const path of PROJECT_FILES.map((name) => join(folder, name))) {
+      const stats = statsOf(path);
+      if (stats !== undefined) return this.read(path, stats);
+    }
+    return isRoot ? undefined : outer;
   }
 
-  private read(path: string): ProjectFile | undefined {
-    const stats = statsOf(path);
-    if (stats === undefined) return undefined;
+  private read(path: string, stats: Stats): ProjectFile {
     const bytes = mayRead(dirname(path), path) ? readAtOnce(path, MAX_PROJECT_BYTES) : undefined;
     const isEmpty = stats.isFile() && stats.size === 0;
     const text = isEmpty ? '' : bytes && decodeText(bytes);
@@ -72,10 +83,10 @@ export class ProjectFiles {
   }
 }
 
-function excludes(found: Found, path: string): boolean {
+function excludes(found: Found, path: string, isFolder: boolean): boolean {
   if (typeof found !== 'object') return found === 'excluded';
   const names = relative(found.folder, path).split(sep);
-  return found.exclude.some((glob) => glob(names));
+  return found.exclude.some((glob) => glob(names, isFolder));
 }
 
 function statsOf(path: string): Stats | undefined {

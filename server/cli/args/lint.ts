@@ -1,5 +1,10 @@
 /** The arguments of `lint`. */
-import { type DiagnosticCode, type DiagnosticLevel, SEVERITIES } from '../../language/diagnostics';
+import {
+  type DiagnosticCode,
+  type DiagnosticLevel,
+  LEVEL_NAMES,
+  levelNamed,
+} from '../../language/diagnostics';
 import { DIAGNOSTICS } from '../../language/rules';
 import { releaseNameProblem } from '../../helm/release';
 import type { Environment } from '../context';
@@ -22,7 +27,8 @@ import { outputFlag, parseNamespace } from './sharedFlags';
 
 const CODES = Object.keys(DIAGNOSTICS) as DiagnosticCode[];
 
-const parseLevel = (flag: string, raw: string): DiagnosticLevel => oneOf(flag, raw, SEVERITIES);
+const parseLevel = (flag: string, raw: string): DiagnosticLevel =>
+  levelNamed(oneOf(flag, raw, LEVEL_NAMES));
 
 function parseRelease(flag: string, raw: string): string {
   const problem = releaseNameProblem(raw);
@@ -34,7 +40,7 @@ const LINT_FLAGS = {
   output: outputFlag(['text', 'json', 'sarif']),
   severity: parsed(
     '--severity <least>',
-    `Lowest severity to show: ${SEVERITIES.join('|')} (default: "information")`,
+    'Lowest severity to show: error|warning|remark|hint (default: "remark")',
     parseLevel,
   ),
   failOn: parsed(
@@ -43,6 +49,7 @@ const LINT_FLAGS = {
     parseLevel,
   ),
   ignore: repeated('--ignore <code>', 'Leave out diagnostics with this code; repeatable'),
+  skipGitIgnored: toggle('--skip-git-ignored', 'In folders, skip the files that Git ignores'),
   explain: parsed('--explain <code>', 'Print what a code means, with an example', (flag, raw) =>
     oneOf(flag, raw, CODES),
   ),

@@ -1,7 +1,6 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
-import { PROJECT_FILE } from '../../checks/project/projectFile';
 import type { DiagnosticCode } from '../../language/rules';
-import { describeRule, RULE_TEXTS } from '../../language/ruleTexts';
+import { ruleMarkdown } from '../../language/ruleMarkdown';
 import type { LintPlan } from '../args/lint';
 import { warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
@@ -32,7 +31,7 @@ export async function runLint(
   const failing = files.find(failsRun);
   const lines = hiddenLines(files, plan.helm);
   if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0)
-    lines.push(`The check fails, because ${PROJECT_FILE} has failOn: ${failing.failOn}.`);
+    lines.push(`The check fails, because the project file has failOn: ${failing.failOn}.`);
   if (report.cluster) lines.push(...uncheckedLines(report.cluster), costText(report.cluster));
   lines.push(lintSummary(report));
   for (const line of lines) context.notes.line(line);
@@ -41,11 +40,6 @@ export async function runLint(
 }
 
 async function explainRule(code: DiagnosticCode, { rows }: Context): Promise<ExitCode> {
-  const { example } = RULE_TEXTS[code];
-  const legend = /^!/m.test(example ?? '')
-    ? 'The line that causes it (!):'
-    : 'The wrong line (-) and the right one (+):';
-  const diff = example === undefined ? [] : [legend, example];
-  await rows.write(`${[code, describeRule(code), ...diff].join('\n\n')}\n`);
+  await rows.write(`${code}\n\n${ruleMarkdown(code, (text) => text)}\n`);
   return ExitCode.done;
 }

@@ -39,7 +39,7 @@ import { lintText } from './text';
 
 /** Lints one file after another, so that each text is freed before the next is read. */
 export async function lintFiles(plan: LintPlan, context: Context): Promise<LintReport> {
-  const setups = projectFilesOf(plan.paths, context);
+  const setups = await projectFilesOf(plan, context);
   const helm = plan.helm
     ? await (await import('./charts')).lintCharts(plan, context, setups)
     : undefined;

@@ -14,9 +14,12 @@ import { usageError } from '../exit';
 import { placedDiagnostics } from './report';
 
 /** Its methods throw a usage error. */
-export function projectFilesOf(paths: readonly string[], context: Context): ProjectFiles {
+export async function projectFilesOf(plan: LintPlan, context: Context): Promise<ProjectFiles> {
+  const checked = plan.paths.map((path) => resolve(path));
+  const git = plan.skipGitIgnored ? await import('./gitIgnored') : undefined;
   return new ProjectFiles({
-    checked: paths.map((path) => resolve(path)),
+    checked,
+    skipped: await git?.gitIgnored(checked, context),
     mayEnter: context.confinement?.mayEnter,
     onRead: (path, text, { problems }) => {
       const name = context.confinement ? path : relative('', path);

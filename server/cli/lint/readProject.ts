@@ -41,6 +41,10 @@ export async function readProject(
   const analyses = new Map<string, DocumentAnalysis>();
   for await (const file of findFiles(paths)) {
     context.signal.throwIfAborted();
+    if (setups.isSkipped(resolve(file.path))) continue;
+    // The search yields an error only for a folder, which a pattern such as `data/` may exclude.
+    if (file instanceof UnreadableFileError && setups.inFolder(resolve(file.path)) === 'excluded')
+      continue;
     files.push(file);
     // A wrong project file ends the run before any output. Excluded files still count for others.
     setups.of(resolve(file.path));

@@ -1,8 +1,6 @@
 /** `lint` with `--fail-on` and `.etcd-list.yaml`. */
-import { readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { projectSchema } from '../../../generate/docs/projectSchema';
 import { runApp } from '../../../server/cli/app';
 import type { PlacedDiagnostic } from '../../../server/cli/lint/report';
@@ -46,6 +44,10 @@ describe('the exit code', () => {
     [['--ignore=selects-no-pod'], 'severity: {selects-no-pod: error}', 0],
     [['--fail-on=warning'], 'severity: {selects-no-pod: information}', 0],
     [['--fail-on=hint'], 'severity: {selects-no-pod: off}', 0],
+    [['--fail-on=warning'], 'severity: {selects-no-pod: remark}', 0],
+    [['--fail-on=remark'], 'severity: {selects-no-pod: information}', 1],
+    [[], 'failOn: remark\nseverity: {selects-no-pod: remark}', 1],
+    [[], 'failOn: remark\nseverity: {selects-no-pod: hint}', 0],
     [['--fail-on=warnings'], '', 2],
   ])('of a warning with %j and the file %j is %i', async (flags, text, code) => {
     expect((await lint({ ...MISSED, [FILE]: text }, flags)).code).toBe(code);
@@ -53,7 +55,7 @@ describe('the exit code', () => {
 
   it('is explained if only the file makes the check fail', async () => {
     const { stderr } = await lint({ ...MISSED, [FILE]: 'failOn: warning' });
-    expect(stderr).toContain('The check fails, because .etcd-list.yaml has failOn: warning.');
+    expect(stderr).toContain('The check fails, because the project file has failOn: warning.');
   });
 
   it('comes with the hints that cause it', async () => {
@@ -77,6 +79,12 @@ describe('the search', () => {
     expect((await lint({ [FILE]: OFF, 'a/b/c.yaml': INVALID }, [], 'a/b/c.yaml')).found).toEqual(
       [],
     );
+  });
+
+  it('reads .etcd-list.yml only if there is no .etcd-list.yaml', async () => {
+    const files = { '.etcd-list.yml': 'severity: {label-value: remark}', 'a.yaml': INVALID };
+    expect((await lint(files)).found).toEqual(['a.yaml information label-value']);
+    expect((await lint({ ...files, [FILE]: OFF })).found).toEqual([]);
   });
 
   it('takes only the nearest file', async () => {
@@ -111,6 +119,12 @@ describe('exclude', () => {
     ['**/[b-d].y?ml', ['x/gen/b.yaml']],
     ['*.yml', ['.ci/a.yml']],
     ['ge', []],
+    ['gen/*/', []],
+    ['gen/**/', []],
+    ['a.yaml/', []],
+    ['x/*/', ['x/gen/b.yaml']],
+    ['x/**/', ['x/gen/b.yaml']],
+    ['{a.yaml/,b.yaml}', ['x/gen/b.yaml']],
   ])('%s leaves out %j', async (pattern, excluded) => {
     const files = Object.fromEntries(names.map((name) => [name, INVALID]));
     const { found } = await lint({ ...files, [FILE]: `exclude: ['${pattern}']` });
@@ -140,13 +154,13 @@ describe('exclude', () => {
 
   it('ends on a pattern with many stars', async () => {
     const name = `${'a'.repeat(100)}.yaml`;
-    const text = `exclude: ['${'*a'.repeat(40)}b', '${'**/'.repeat(200)}b']`;
+    const text = `exclude: ['${'*a'.repeat(40)}b', '${'**/'.repeat(80)}b']`;
     expect((await lint({ [name]: INVALID, [FILE]: text })).found).toHaveLength(1);
   });
 });
 
 describe('a wrong file', () => {
-  const OUTSIDE = 'Use a path inside the folder of .etcd-list.yaml';
+  const OUTSIDE = 'Use a path inside the folder of this file';
 
   it.each([
     ['failon: warning', '1:1: Unknown key "failon": change it to failOn.'],
@@ -157,7 +171,7 @@ describe('a wrong file', () => {
     ],
     [
       'severity: {syntax: warn}',
-      'Unknown level "warn": use error, warning, information, hint, off.',
+      'Unknown level "warn": use error, warning, remark, information, hint, off.',
     ],
     ['severity: {__proto__: off}', 'Unknown code "__proto__"'],
     ['severity: [syntax]', '1:11: Expected keys with values'],
@@ -170,6 +184,10 @@ describe('a wrong file', () => {
     ['exclude:\n  - *.yaml', 'Put a text that starts with "*" in quotes.'],
     ['exclude: ["!a"]', 'A pattern cannot start with "!"'],
     ['exclude: ["{1..999999999}"]', 'Use at most 32 alternatives in braces.'],
+    [`exclude: ["${'['.repeat(17)}"]`, 'at most 256 characters and 16 "["'],
+    [`exclude: ["${'{'.repeat(3000)}"]`, 'at most 256 characters'],
+    [`exclude: [${'"{1..32}",'.repeat(63)}]`, 'at most 2000 patterns'],
+    [`charts: {chart: {values: [${'a.yaml,'.repeat(1500)}]}}`, 'at most 32 values files'],
     ['exclude: [../a]', OUTSIDE],
     ['exclude: [/a]', OUTSIDE],
     [String.raw`exclude: [a\b]`, 'Separate folders with "/"'],
@@ -188,6 +206,12 @@ describe('a wrong file', () => {
     const result = await lint({ [FILE]: text, 'a.yaml': INVALID, 'chart/Chart.yaml': '' });
     expect(result).toMatchObject({ code: 2, stdout: '' });
     expect(result.stderr).toContain(message);
+  });
+
+  it('is one whose values files are too large together', async () => {
+    const text = 'charts: {.: {values: [big, big, big, big, big]}}';
+    const { stderr } = await lint({ [FILE]: text, 'Chart.yaml': '', big: '#'.repeat(2 ** 20) });
+    expect(stderr).toContain('4 MiB in all');
   });
 
   it('gets a line for each mistake', async () => {
@@ -223,13 +247,4 @@ it('accepts each key and code of the schema', async () => {
 it('refuses --release without --helm, and a name that Helm refuses', async () => {
   expect((await lint({}, ['--release=web'])).stderr).toContain('--release needs --helm');
   expect((await lint({}, ['--helm', '--release=Web'])).stderr).toContain('--release is invalid');
-});
-
-it('has a hook for pre-commit that finds a fault across files', async () => {
-  const hooks = readFileSync(join(import.meta.dirname, '../../../.pre-commit-hooks.yaml'), 'utf8');
-  const [hook] = parse(hooks) as [{ entry: string; pass_filenames: boolean }];
-  expect(hook.pass_filenames).toBe(false);
-  const root = folderWith({ ...MISSED, [FILE]: 'failOn: warning' });
-  const [, ...argv] = hook.entry.split(' ').map((word) => (word === '.' ? root : word));
-  expect((await runCommand(argv)).code).toBe(1);
 });

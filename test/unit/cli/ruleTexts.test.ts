@@ -1,5 +1,7 @@
 /** The texts of the rules. `test/helm` checks the examples of charts. */
 import { expect, it } from 'vitest';
+import { ruleMarkdown } from '../../../server/language/ruleMarkdown';
+import type { DiagnosticCode } from '../../../server/language/rules';
 import { runCommand } from '../../cli/inProcess';
 import { checkExample, examples } from '../../support/ruleExamples';
 
@@ -8,11 +10,23 @@ it.each(examples.filter(({ isChart }) => !isChart))(
   ({ code, example }) => checkExample(code, example),
 );
 
+it.each(examples.filter(({ example }) => !/^ # /m.test(example)))(
+  'shows YAML in which "lint -" finds $code, and no other error',
+  async ({ code }) => {
+    const input = /```yaml\n(.*?)```/s.exec(ruleMarkdown(code as DiagnosticCode))![1]!;
+    expect(input).toMatch(/^apiVersion: /);
+    const { stdout } = await runCommand(['lint', '-ojson', '--severity=hint', '-'], { input });
+    const { findings } = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };
+    const relevant = findings.filter((each) => each.code === code || each.severity === 'error');
+    expect(new Set(relevant.map((each) => each.code))).toEqual(new Set([code]));
+  },
+);
+
 it('prints the text of a rule for --explain', async () => {
   const { stdout, code } = await runCommand(['lint', '--explain', 'selects-no-pod']);
   expect(code).toBe(0);
   expect(stdout).toMatch(/^selects-no-pod\n\nWarning: .*A Service has no endpoints/s);
-  expect(stdout).toContain('\n!  selector: {app: shop}\n');
+  expect(stdout).toContain('\n  selector: {app: shop} # the cause\n');
 });
 
 it('names the right code for a misspelled one', async () => {

@@ -46,6 +46,41 @@ describe('an etcd-list-ignore comment', () => {
     expect(shown(`${service('')}# etcd-list-ignore selects-no-pod\n`)).toHaveLength(2);
   });
 
+  const after = (line: string, comment: string) => shown(service('').replace(line, line + comment));
+
+  it.each([
+    ' # etcd-list-ignore selects-no-pod',
+    " # it's fine # etcd-list-ignore selects-no-pod # they're made later\r",
+  ])('silences only the line that ends with %j', (comment) => {
+    expect(after('{app: web}', comment)).toEqual([]);
+    expect(after('spec:', comment).map(([code]) => code)).toEqual(['selects-no-pod']);
+  });
+
+  it('silences the whole command that it ends', () => {
+    const text = "kubectl get pods -l 'a=1,a=2' \\\n  -A # etcd-list-ignore contradiction\n";
+    expect(shown(text, 'a.etcdlist')).toEqual([]);
+  });
+
+  it.each([
+    'a: "b # etcd-list-ignore x"',
+    "a: ['b # etcd-list-ignore x']",
+    'a: b#etcd-list-ignore x',
+    '# a: b # etcd-list-ignore x',
+  ])('is not found in %s', (text) => {
+    expect(withoutIgnored(text, [])).toEqual([]);
+  });
+
+  it.each([
+    [' selects-no-pod since an operator makes them', 'Write "# etcd-list-ignore CODE # reason".'],
+    ['-file all of it', '"-file" is not the code'],
+    [' deprecated syntax', 'this line has no "deprecated"'],
+  ])('gets one hint if it goes on with %j', (rest, message) => {
+    const found = after('{app: web}', ` # etcd-list-ignore${rest}`);
+    expect(found.filter(([code]) => code === 'no-effect')).toEqual([
+      ['no-effect', expect.stringContaining(message)],
+    ]);
+  });
+
   it('applies to a multi-line command in a query file', () => {
     const text = "# etcd-list-ignore contradiction\nkubectl get pods -A \\\n  -l 'a=1,a=2'\n";
     expect(shown(text, 'a.etcdlist')).toEqual([]);
