@@ -15,7 +15,7 @@ import { lineAt, linesBetween, skipBlanks } from '../common/sourceText/lines';
 const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
 /** Also matches quoted texts, to pass over a comment's mark in them. */
 const COMMENT =
-  /(?<![^\s[{,:])(?:"(?:[^"\\]|\\.)*"|'[^']*')|((?<!\S)#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*/g;
+  /(?<![^\s[{,:])(?:"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*')|((?<!\S)#|\{\{(?:- )?\/\*)[ \t]*etcd-list-ignore\b[ \t]*/g;
 const NO_CONTENT = /^\s*(?:#(?!##)|$)/;
 
 const needsOf = (code: string): Rule['needs'] =>

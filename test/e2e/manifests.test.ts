@@ -107,6 +107,22 @@ describeVSCode(
       await code.screenshot('value');
     });
 
+    it('opens the text of a rule rendered, and follows its link', async () => {
+      const code = workbench();
+      await code.openFile('value.yaml');
+      const hover = await code.hoverOver('nginx!', /label-value/);
+      await hover.locator('a', { hasText: 'label-value' }).click();
+      const rule = await code.panelFrame();
+      await rule.locator('pre', { hasText: 'apiVersion: v1' }).waitFor();
+      await rule.getByRole('link', { name: 'turn one off' }).click();
+      await retry('the guide', async (brief) => {
+        const guide = await code.panelFrame(/selectors/);
+        await guide.getByRole('heading', { name: 'Ignore a finding' }).waitFor(brief);
+        return true;
+      });
+      await code.palette('View: Close All Editors');
+    });
+
     it('picks up a changed CRD in a file that is not open', async () => {
       const code = workbench();
       await code.openFile('job.yaml');

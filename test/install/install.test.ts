@@ -38,6 +38,14 @@ it('npm pack makes a small package with only the command line', () => {
   expect(files.filter((file) => /\.(ts|map)$/.test(file))).toEqual([]);
 });
 
+it('npm pack prints only the name of the file, as pre-commit 3 expects', () => {
+  const output = execFileSync('npm', ['pack', '--dry-run', '--loglevel=warn'], {
+    cwd: clone,
+    encoding: 'utf8',
+  });
+  expect(output).toBe(`etcd-list-explorer-${version}.tgz\n`);
+});
+
 it('the package has a description, and every file that its README links to', () => {
   const read = (file: string): string => runs('tar', '-xzOf', tarball, `package/${file}`);
   expect(read('package.json')).toMatch(/"description": "Check the label selectors .* LIST costs/);
