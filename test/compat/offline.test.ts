@@ -107,6 +107,11 @@ describe('lint', () => {
     expect(Object.fromEntries(severities)).toEqual(contract.findings);
   });
 
+  it("takes the hook's flag, and both names of a remark", async () => {
+    const given = ['--skip-git-ignored', '--severity=information', '--fail-on=remark'];
+    expect((await run(['lint', ...given, 'findings.etcdlist'])).code).toBe(exitCodes.failed);
+  });
+
   it('reads .etcd-list.yaml', async () => {
     const result = await run(['lint', '-o', 'json', 'project']);
     expect(result.code).toBe(exitCodes.failed);
