@@ -1,4 +1,5 @@
 import { commands, workspace } from 'vscode';
+import { coverageText } from '../../server/common/text/coverageText';
 import { cellText } from '../../server/common/text/escape';
 import { counted } from '../../server/common/text/numbers';
 import { asSentence } from '../../server/common/text/sentences';
@@ -10,9 +11,8 @@ export async function checkWorkspace(lsp: Pick<LspClient, 'request'>): Promise<v
   const checked = await lsp.request('etcdList/checkWorkspace', null);
   if (checked.errors + checked.warnings > 0)
     await commands.executeCommand('workbench.panel.markers.view.focus');
-  void showInformation(
-    cellText([foundText(checked), ...gapTexts(checked)].map(asSentence).join(' ')),
-  );
+  const texts = [foundText(checked), coverageText(checked.coverage), ...gapTexts(checked)];
+  void showInformation(cellText(texts.filter(Boolean).map(asSentence).join(' ')));
 }
 
 function foundText({ files, charts, errors, warnings }: CheckedWorkspace): string {

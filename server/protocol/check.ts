@@ -1,4 +1,5 @@
 /** What the language server finds in a query while it is typed. */
+import type { Coverage } from '../common/text/coverageText';
 import { queryMembers, type queryFilters } from './model';
 import { flag, oneOf, record, text, whole, type TypeOf } from './schema';
 
@@ -77,6 +78,7 @@ export interface CheckedWorkspace {
   readonly charts: number;
   readonly errors: number;
   readonly warnings: number;
+  readonly coverage: Coverage;
   /** `failure` is null if the settings turn Helm off. */
   readonly failedCharts: readonly { readonly path: string; readonly failure: string | null }[];
   /** Files and folders that were checked in part, or not at all. */
@@ -102,6 +104,6 @@ export interface CheckedCluster {
   /** The objects that have selectors. */
   readonly objects: number;
   readonly problems: readonly StoredProblem[];
-  /** What was not checked, and what the reads cost. */
+  /** The states of the selectors, what was not checked, and what the reads cost. */
   readonly notes: readonly string[];
 }

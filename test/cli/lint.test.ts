@@ -80,7 +80,7 @@ describe('output formats', () => {
     const { code, stdout, stderr } = await lint(['tree']);
     expect(code).toBe(1);
     expectGolden('lint.txt', stdout);
-    expect(stderr).toBe('2 files, 1 selector: 1 error, 1 warning\n');
+    expect(stderr).toBe('2 files, 1 selector: 1 error, 1 warning. Selectors: 1 with a finding\n');
   });
 
   it('prints JSON and SARIF as one document each', async () => {

@@ -51,7 +51,7 @@ export const flags = {
     --field-selector=metadata.name!=none --limit=100 --to-the-end
     --ways=pages,stream,naive,adaptive --repeat=2 -y --yes -o json --output=json --receipt=json`),
   lint: words(
-    '-o json --output=json --severity=hint --ignore=more-findings --ignore=probably-misspelled --fail-on=error',
+    '-o json --output=json --severity=hint --ignore=more-findings --ignore=probably-misspelled --fail-on=error --verbose',
   ),
   metrics: words(`
     --since=older-scrape.txt --interval=5m -o json --output=json --sort=time --by-server --top=20
@@ -251,6 +251,7 @@ export const lint: Shape = {
     { ...each('string', 'file code severity message'), start: place, end: place, fixes: 'array' },
   ],
   ...each('array', 'untold unread'),
+  coverage: each('number', 'matched withFinding unmatched formOnly notChecked'),
   hidden: { selectors: 'number', commands: 'array' },
 };
 

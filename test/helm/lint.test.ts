@@ -76,7 +76,7 @@ describeHelm('lint --helm', (helm) => {
     const { found, stderr, code } = await lint({});
     expect([found, code]).toEqual([[], 0]);
     expect(stderr.replace(/^--ignore .*\n/, '')).toBe(
-      '1 chart, 4 files, 2 selectors: 0 errors, 0 warnings\n',
+      '1 chart, 4 files, 2 selectors: 0 errors, 0 warnings. Selectors: 2 matched\n',
     );
   });
 
@@ -458,7 +458,8 @@ describeHelm('lint --helm', (helm) => {
   ])('notes the call, label or selector that stays off in %j', async (text, line) => {
     const outer = '{{ define "outer" }}{{ include "svc" . }}{{ end }}';
     const files = { ...CALLED, 'templates/_outer.tpl': outer, 'templates/off.yaml': text };
-    const { found, hidden } = await lint(files);
+    const { found, hidden, stderr } = await lint(files);
+    expect(stderr).toContain(', 1 not checked');
     expect([found, hidden.selectors]).toEqual([[`off.yaml:${line} not-checked`], 1]);
   });
 

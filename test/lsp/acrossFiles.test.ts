@@ -531,12 +531,16 @@ describe('the check of the workspace', () => {
     const code = await editor({ 'pod.yaml': pod('carts'), 'service.yaml': SERVICE });
     await code.client.notify('etcdList/settings', { 'diagnostics.closedFiles': false });
     const found = { files: 2, charts: 0, errors: 0, warnings: 1, failedCharts: [], skipped: [] };
-    expect(await check(code)).toEqual(found);
+    expect(await check(code)).toMatchObject({ ...found, coverage: { withFinding: 1, matched: 0 } });
     expect(code.published.get(code.uriOf('service.yaml'))).toMatchObject([
       { code: 'selects-no-pod' },
     ]);
     await code.save('pod.yaml', pod('cart'));
-    expect(await check(code)).toEqual({ ...found, warnings: 0 });
+    expect(await check(code)).toMatchObject({
+      ...found,
+      warnings: 0,
+      coverage: { withFinding: 0, matched: 1 },
+    });
     expect(code.published.get(code.uriOf('service.yaml'))).toEqual([]);
   });
 

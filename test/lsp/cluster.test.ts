@@ -374,6 +374,7 @@ describe('"Check selectors in cluster"', () => {
       objects: 3,
       problems: [{ level: 'warning', code: 'selects-no-pod' }],
       notes: [
+        'Selectors: 2 matched, 1 with a finding',
         'Not checked, since you may not list them: networkpolicies.networking.k8s.io (cluster-wide)',
         expect.stringContaining(`from prod in ${lists.length} lists`),
       ],

@@ -1,16 +1,23 @@
 /** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. Start here. */
 import { groupBy } from '../../common/groupBy';
+import { labelSelectorOf } from '../../kube/selectors';
 import type { IndexedObject } from '../../language/across/objectIndex';
 import { titleOf } from '../../language/across/places';
 import { Distance, Search, some, unlessTooMany } from '../../language/across/search';
 import { cached } from '../../language/cached';
-import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
+import {
+  diagnostic,
+  sortByPosition,
+  type Diagnostic,
+  type Severities,
+} from '../../language/diagnostics';
 import { EMPTY_ANALYSIS } from '../../language/documentAnalysis';
 import { shiftDiagnostic } from '../../language/manifest/manifestFile';
 import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { ruleOf, type DiagnosticCode } from '../../language/rules';
 import { canonicalRequirement } from '../../language/selectors/contradictions';
+import { coverSelectors, type CoveredSelector } from '../coverage';
 import type { AppliedFiles } from './appliedFiles';
 import { AppliedIndex, namespacesOf, type OwnedSelection } from './appliedIndex';
 import { changedKeys, findBroken, reportBroken } from './checkChange';
@@ -20,7 +27,13 @@ import { findOrphans, notePartialRender, reportOrphan } from './checkRemoved';
 import { checkUnreadKind } from './checkUnreadKind';
 import type { ClusterReader } from './clusterReader';
 import { MONITOR_READERS, RARE_WORKLOADS } from './storedKinds';
-import { isMiss, startOf, type ClusterFindings } from './withCluster';
+import {
+  isMiss,
+  selectionsOf,
+  startOf,
+  type ClusterFindings,
+  type ClusterOutcome,
+} from './withCluster';
 import { ALL, type StoredObjects } from './storedObjects';
 import { withToolNote } from './toolLabels';
 import { runRules } from '../../language/across/runRules';
@@ -64,14 +77,10 @@ export class ClusterView {
     this.applied = new AppliedIndex(stored.objects, files);
   }
 
-  /** Leaves out stored objects that an operator owns: nobody edits those. */
   entriesOf(subject: Subject): IndexedObject[] {
     const { index, stored } = this.applied;
     if ('paths' in subject) return subject.paths.flatMap((path) => index.entriesOf(path));
-    return stored.filter(
-      ({ object }) =>
-        !object.stored?.controller && [ALL, object.namespace].includes(subject.namespace),
-    );
+    return stored.filter(({ object }) => [ALL, object.namespace].includes(subject.namespace));
   }
 
   /** Whether a selector of another namespace may lose a match. */
@@ -92,7 +101,47 @@ export class ClusterView {
       ...entries.flatMap((entry) => this.checkChange(entry)),
       ...entries.flatMap(({ object }) => object.stored?.findings ?? []),
     ];
-    return sortByPosition(found.map((each) => ({ ...each, cluster: this.stored.cluster })));
+    // Nobody edits the selectors of an object that an operator owns.
+    const isOwned = entries.some(
+      ({ object }) => object.stored?.resource && object.stored.controller,
+    );
+    const kept = found.filter(({ code }) => !isOwned || code === 'no-prometheus');
+    const all = [...kept, ...this.emptyServices(path, kept)];
+    return sortByPosition(all.map((each) => ({ ...each, cluster: this.stored.cluster })));
+  }
+
+  /** A remark for each Service that matches nothing, unless a finding says why. */
+  private emptyServices(path: string, found: readonly Diagnostic[]): Diagnostic[] {
+    const explained = new Set(found.map(startOf));
+    return selectionsOf(this.applied.index.entriesOf(path))
+      .filter(({ selection, start }) => selection.purpose === 'service' && !explained.has(start))
+      .filter(({ selection }) => this.outcomeOf(path, selection) === 'unmatched')
+      .map(({ object, selection: { requirements, anchor } }) => {
+        const message = `This Service selects no Pod: no Pod or workload in its namespace has ${labelSelectorOf(requirements).toString()}.`;
+        const remark = diagnostic('selects-nothing', message, anchor);
+        return { ...shiftDiagnostic(remark, object.offset), severity: 'information' };
+      });
+  }
+
+  private outcomeOf(path: string, selection: ObjectSelection): ClusterOutcome {
+    if (this.applied.hasMatch(selection)) return 'matched';
+    return this.isDecided(path, selection) ? 'unmatched' : 'unread';
+  }
+
+  /** The states of a stored object's selectors. `reported` are those of its findings that are not ignored. */
+  cover(
+    { path, folder, object }: IndexedObject,
+    reported: readonly Diagnostic[],
+    severities: Severities,
+  ): CoveredSelector[] {
+    const analysis = { ...EMPTY_ANALYSIS, selectors: object.stored?.selectors ?? [] };
+    const place = { index: this.applied.index, path, folder };
+    return coverSelectors(
+      analysis,
+      { place, cluster: this.findingsOf(path) },
+      reported,
+      severities,
+    );
   }
 
   /** For `checkFile`. */
@@ -110,7 +159,7 @@ export class ClusterView {
         );
         const [first] = isMatched ? [] : applied.matches(selection);
         const renamed = first && isRenamed(first.object) ? titleOf(first.object) : undefined;
-        return { start, isMatched, renamed };
+        return { start, isMatched, renamed, outcome: this.outcomeOf(path, selection) };
       },
     );
     return { diagnostics: this.check(path), selectors, repeated: this.repeatedRules(path) };
@@ -264,19 +313,6 @@ function isProof({ purpose }: ObjectSelection, match: ObjectSummary): boolean {
   // A workload needs its own Pods.
   if (purpose === 'workload' || (runsNoPod && purpose === 'service')) return false;
   return match.unknownKeys !== undefined;
-}
-
-/** Each with the offset of its anchor in the file. */
-function selectionsOf(
-  entries: readonly IndexedObject[],
-): { object: ObjectSummary; selection: ObjectSelection; start: number }[] {
-  return entries.flatMap(({ object }) =>
-    object.selections.map((selection) => ({
-      object,
-      selection,
-      start: object.offset + selection.anchor.start,
-    })),
-  );
 }
 
 function selectorOf({ selections }: ObjectSummary): string {

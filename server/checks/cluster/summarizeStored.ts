@@ -19,7 +19,7 @@ const NOWHERE = { offset: 0, position: { line: 1, column: 1 } };
 export function summarizeStored(whole: JsonObject, resource: string): ObjectSummary | undefined {
   if (resource === 'pods') return summarizePod(whole);
   const text = compactJson(slimObject(whole));
-  const { summaries, diagnostics } = analyzeYamlDocument(text, text, {});
+  const { summaries, diagnostics, selectors } = analyzeYamlDocument(text, text, {});
   const [summary] = summaries;
   if (summary === undefined) return undefined;
   // Advice on how to write a selector is for files. The API server has accepted this one.
@@ -29,7 +29,7 @@ export function summarizeStored(whole: JsonObject, resource: string): ObjectSumm
   const tool = toolOf(whole);
   const kept = keptByApply(whole, tool);
   const isSuspended = valueAt(whole, 'spec', 'suspend') === true;
-  const stored = { ...storedFacts(whole, resource), findings, tool, kept, isSuspended };
+  const stored = { ...storedFacts(whole, resource), findings, selectors, tool, kept, isSuspended };
   return { ...summary, ...NOWHERE, stored, ...(hasEnded(whole) && { isIdleHook: true }) };
 }
 

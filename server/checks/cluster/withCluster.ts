@@ -1,6 +1,8 @@
 /** Joins what a cluster shows with what the files show. */
 import type { CheckedTemplate } from '../../helm/model';
+import type { IndexedObject } from '../../language/across/objectIndex';
 import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
+import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { ruleOf, type DiagnosticCode } from '../../language/rules';
 
 export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span).start;
@@ -11,10 +13,27 @@ export const isMiss = ({ code }: Diagnostic): boolean =>
 const isSame = (a: Diagnostic, b: Diagnostic): boolean =>
   a.code === b.code && startOf(a) === startOf(b);
 
+/** Each with the offset of its anchor in the file. */
+export function selectionsOf(
+  entries: readonly IndexedObject[],
+): { object: ObjectSummary; selection: ObjectSelection; start: number }[] {
+  return entries.flatMap(({ object }) =>
+    object.selections.map((selection) => ({
+      object,
+      selection,
+      start: object.offset + selection.anchor.start,
+    })),
+  );
+}
+
+export type ClusterOutcome = 'matched' | 'unmatched' | 'unread';
+
 interface ComparedSelector {
   /** The offset of its anchor. */
   readonly start: number;
+  /** Whether a match disproves a warning. For `outcome`, any match counts. */
   readonly isMatched: boolean;
+  readonly outcome: ClusterOutcome;
   /** The title of a stored match that the files seem to rename. It does not count as a match. */
   readonly renamed?: string | undefined;
 }
@@ -57,6 +76,10 @@ export function withCluster(
     if (unmatched?.renamed === undefined) return found;
     return { ...found, advice: `Once the stored ${unmatched.renamed} is deleted:` };
   });
-  const isNew = (found: Diagnostic): boolean => !kept.some((each) => isSame(each, found));
+  const missed = new Set(kept.filter(isMiss).map(startOf));
+  const isNew = (found: Diagnostic): boolean =>
+    found.code === 'selects-nothing'
+      ? !missed.has(startOf(found))
+      : !kept.some((each) => isSame(each, found));
   return sortByPosition([...kept, ...diagnostics.filter(isNew)]);
 }

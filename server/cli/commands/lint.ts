@@ -10,7 +10,7 @@ import { lintJson } from '../lint/json';
 import { lintFiles } from '../lint/lintFiles';
 import { failsRun, totalCounts } from '../lint/report';
 import { sarif } from '../lint/sarif';
-import { chartFailures, hiddenLines, lintSummary } from '../lint/text';
+import { chartFailures, gapLines, hiddenLines, lintSummary } from '../lint/text';
 
 export async function runLint(
   plan: LintPlan,
@@ -25,11 +25,11 @@ export async function runLint(
   if (plan.paths.length > 0 && files.length + unread.length + excluded === 0) {
     throw failure('no .yaml, .yml, .json or .etcdlist files found');
   }
-  if (plan.output === 'json') await context.rows.write(lintJson(report));
+  if (plan.output === 'json') await context.rows.write(lintJson(report, plan.verbose));
   if (plan.output === 'sarif') await context.rows.write(sarif(report, version));
   for (const { text } of chartFailures(report)) warn(context, text);
   const failing = files.find(failsRun);
-  const lines = hiddenLines(files, plan.helm);
+  const lines = [...gapLines(files), ...hiddenLines(files, plan.helm)];
   if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0)
     lines.push(`The check fails, because the project file has failOn: ${failing.failOn}.`);
   if (report.cluster) lines.push(...uncheckedLines(report.cluster), costText(report.cluster));

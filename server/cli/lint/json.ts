@@ -1,10 +1,23 @@
 /** Prints diagnostics as one JSON document. */
-import { fileCount, selectorCount, totalCounts, totalHidden, type LintReport } from './report';
+import { safeJson } from '../../kube/print/json';
+import {
+  fileCount,
+  selectorCount,
+  totalCounts,
+  totalCoverage,
+  totalHidden,
+  type LintReport,
+} from './report';
 
-export function lintJson({ files, unread, excluded, charts, cluster }: LintReport): string {
+export function lintJson(
+  { files, unread, excluded, charts, cluster }: LintReport,
+  isVerbose: boolean,
+): string {
   const report = {
     files: fileCount(files),
     selectors: selectorCount(files),
+    coverage: totalCoverage(files),
+    gaps: isVerbose ? files.flatMap(({ gaps }) => gaps) : undefined,
     hidden: totalHidden(files),
     counts: totalCounts(files),
     findings: files.flatMap(({ diagnostics }) => diagnostics),
@@ -16,5 +29,5 @@ export function lintJson({ files, unread, excluded, charts, cluster }: LintRepor
     charts,
     cluster,
   };
-  return `${JSON.stringify(report, null, 2)}\n`;
+  return `${safeJson(report)}\n`;
 }

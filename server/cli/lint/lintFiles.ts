@@ -1,6 +1,7 @@
 /** Checks the files of a `lint` run, or else the objects of its cluster. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { checkFile, withComments } from '../../checks/checkFile';
+import { coverSelectors, type CoveredSelector } from '../../checks/coverage';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isBelow } from '../../common/localPath';
 import type { CheckedTemplate } from '../../helm/model';
@@ -11,6 +12,7 @@ import {
   withoutCodes,
   type Diagnostic,
   type DiagnosticCode,
+  type Severities,
 } from '../../language/diagnostics';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 import { codesOf } from '../../language/ignoreComments';
@@ -30,6 +32,7 @@ import {
   moreText,
   omittedCounts,
   placedDiagnostics,
+  placedGaps,
   type CheckedFile,
   type LintedFile,
   type LintReport,
@@ -132,13 +135,17 @@ async function lintStored(
 ): Promise<LintedFile[]> {
   const { cluster } = state;
   const linted: LintedFile[] = [];
-  for (const { path, object } of cluster?.view.entriesOf(cluster.subject) ?? []) {
+  if (cluster === undefined) return linted;
+  for (const entry of cluster.view.entriesOf(cluster.subject)) {
+    const { path, object } = entry;
     if (object.selections.length === 0 && object.role === 'namespaces') continue;
-    const diagnostics = cluster?.view.check(path).map((each) => ({ ...each, span: NOWHERE })) ?? [];
+    const diagnostics = cluster.view
+      .check(path)
+      .map((each) => ({ anchor: each.span, ...each, span: NOWHERE }));
     const file = { name: titleOf(object), object: storedName(object), text: '', omitted: {} };
-    const reported = await reportOn({ ...file, diagnostics }, STDIN, plan, context, state);
-    const hidden = { selectors: 0, commands: [] };
-    linted.push({ ...reported, selectors: object.selections.length, hidden, isFullyChecked: true });
+    const cover: Cover = (kept, severities) => cluster.view.cover(entry, kept, severities);
+    const reported = await reportOn({ ...file, diagnostics, cover }, STDIN, plan, context, state);
+    linted.push({ ...reported, hidden: { selectors: 0, commands: [] }, isFullyChecked: true });
   }
   return linted;
 }
@@ -156,23 +163,22 @@ async function lintFile(
   const rendered = templates.get(resolve(path));
   templates.delete(resolve(path));
   const analyze = (): DocumentAnalysis => analyzeAlone({ path, isNamed, text }, project);
-  const built = await checkFile(await interruptible(analyze, context.signal, text.length), {
+  const alone = await interruptible(analyze, context.signal, text.length);
+  const known = {
     place: { index: project.index, path: resolve(nameOf(path)) },
     kustomize: path === STDIN ? undefined : kustomize,
     builds: project.builds,
     rendered,
     cluster: cluster?.view.findingsOf(resolve(nameOf(path))),
-  });
+  };
+  const built = await checkFile(alone, known);
+  const cover: Cover = (kept, severities) => coverSelectors(built, known, kept, severities);
   const { omitted, selectorCount, summary, buildFolders } = built;
   const file = { name: nameOf(path), text: isText(text) ? text : '', omitted };
   const diagnostics = withComments(file.text, resolve(path), built);
   const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths);
   return {
-    ...(await reportOn({ ...file, diagnostics }, path, plan, context, state)),
-    selectors: Math.max(
-      selectorCount,
-      new Set(rendered?.selectors.map(({ anchor }) => anchor.start)).size,
-    ),
+    ...(await reportOn({ ...file, diagnostics, cover }, path, plan, context, state)),
     hidden:
       helm?.isRendered(resolve(path)) === true
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
@@ -181,14 +187,16 @@ async function lintFile(
   };
 }
 
+type Cover = (kept: readonly Diagnostic[], severities: Severities) => CoveredSelector[];
+
 /** Applies the flags, and the project file of `path`. Text is printed at once. */
 async function reportOn(
-  file: CheckedFile,
+  file: CheckedFile & { readonly cover: Cover },
   path: string,
   plan: LintPlan,
   context: Context,
   { setups, matched }: LintState,
-): Promise<Omit<LintedFile, 'selectors' | 'hidden' | 'isFullyChecked'>> {
+): Promise<Omit<LintedFile, 'hidden' | 'isFullyChecked'>> {
   const isIgnored = (code: DiagnosticCode): boolean => plan.ignore.includes(code);
   const { severities, failOn, least } = levelsFor(path, plan, setups);
   const kept = file.diagnostics.filter((found) => !codesOf(found).some(isIgnored));
@@ -200,10 +208,14 @@ async function reportOn(
   };
   for (const code of file.diagnostics.flatMap(codesOf)) if (isIgnored(code)) matched.add(code);
   const isPrinted = plan.output === 'text';
-  if (isPrinted) await context.rows.write(lintText(checked, least, context.rowStyle));
+  const columns = context.rows.isTTY ? (context.rows.columns ?? Infinity) : undefined;
+  const selectors = file.cover(kept, severities);
+  if (isPrinted) await context.rows.write(lintText(checked, least, context.rowStyle, columns));
   return {
     name: file.name,
     object: file.object,
+    selectors,
+    gaps: plan.verbose ? placedGaps(file, selectors) : [],
     failOn,
     counts: countBySeverity(checked),
     diagnostics: isPrinted ? [] : placedDiagnostics(checked, least),

@@ -2,8 +2,6 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
-import { isVersionWarning } from '../../language/across/checkAcross';
-import { unmetSelectors } from '../../language/across/rules/probablyMisspelled';
 import { Builds } from '../../language/kustomize/builds';
 import { ObjectIndex } from '../../language/across/objectIndex';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
@@ -23,7 +21,7 @@ export interface Project {
   readonly customResources: readonly KnownCustomResource[];
   readonly index: ObjectIndex;
   readonly builds: Builds;
-  /** By path, without most selectors: the analyses that need no definitions from other files. */
+  /** By path, the analyses that need no definitions from other files. */
   readonly analyses: Map<string, DocumentAnalysis>;
 }
 
@@ -60,7 +58,7 @@ export async function readProject(
     definitions.push(defined);
     if (analysis === undefined) continue;
     // The copy does not keep the file's text in memory.
-    const kept = structuredClone({ ...analysis.alone, selectors: unmetSelectors(analysis.alone) });
+    const kept = structuredClone(analysis.alone);
     index.set(resolve(file.path), kept.summary);
     const isKept = analysis.isFinal && kept.diagnostics.length <= MAX_KEPT_DIAGNOSTICS;
     if (isKept && !index.isLeftOut(resolve(file.path))) analyses.set(file.path, kept);
@@ -69,7 +67,7 @@ export async function readProject(
   return { files, customResources, index, builds: new Builds(index), analyses };
 }
 
-/** The analysis is final unless it asked for the definitions, or a later check needs its selectors. */
+/** The analysis is final unless it asked for the definitions. */
 function analyze(
   { path, isNamed }: FoundFile,
   text: string,
@@ -80,7 +78,6 @@ function analyze(
     return [];
   });
   const alone = document?.analyze() ?? EMPTY_ANALYSIS;
-  if (alone.diagnostics.some(isVersionWarning)) isFinal = false;
   return { alone, isFinal };
 }
 

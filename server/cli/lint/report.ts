@@ -17,6 +17,8 @@ import {
 import type { Uncertainty } from '../../checks/cluster/appliedFiles';
 import type { ReadCost } from '../../checks/cluster/clusterReader';
 import type { Unread } from '../../checks/cluster/storedObjects';
+import { countStates, type CoveredSelector } from '../../checks/coverage';
+import type { Coverage } from '../../common/text/coverageText';
 import { shownMessage } from '../../language/firstSentence';
 import { sum } from '../../common/sum';
 import { LineIndex, type LinePosition } from '../../common/sourceText/lines';
@@ -39,8 +41,9 @@ export interface CheckedFile {
 export interface LintedFile {
   readonly name: string;
   readonly object?: StoredName | undefined;
-  /** Number of selectors checked. */
-  readonly selectors: number;
+  readonly selectors: readonly CoveredSelector[];
+  /** With `--verbose`, those that match nothing here or were not checked. */
+  readonly gaps: readonly Gap[];
   /** `chart` is set for a template, and says whether Helm has rendered its chart. */
   readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
   /** False if it got `not-checked`, even if that is hidden or ignored. */
@@ -55,6 +58,24 @@ export interface LintedFile {
   readonly omitted: Counts;
   /** A sentence about the omitted diagnostics; empty if there are none. */
   readonly more: string;
+}
+
+type Gap = Omit<CoveredSelector, 'offset'> & Pick<PlacedDiagnostic, 'file' | 'object' | 'start'>;
+
+export function placedGaps(
+  { name, object, text }: CheckedFile,
+  selectors: readonly CoveredSelector[],
+): Gap[] {
+  const lines = new LineIndex(text);
+  return selectors
+    .filter(({ state }) => state === 'unmatched' || state === 'notChecked')
+    .sort((a, b) => a.offset - b.offset)
+    .map(({ offset, ...rest }) => ({
+      file: name,
+      ...(object && { object }),
+      start: lines.positionAt(object ? 0 : offset),
+      ...rest,
+    }));
 }
 
 /** Selectors that a template or an overlay may change, and the commands that check the result. */
@@ -199,12 +220,14 @@ function countEach(count: (severity: DiagnosticLevel) => number): Counts {
 export function totalHidden(files: readonly LintedFile[]): HiddenSelectors {
   const all = files.map(({ hidden }) => hidden);
   const commands = new Set(all.flatMap(({ commands }) => commands));
-  return { selectors: selectorCount(all), commands: [...commands] };
+  return { selectors: sum(all.map(({ selectors }) => selectors)), commands: [...commands] };
 }
 
-export function selectorCount(files: readonly Pick<LintedFile, 'selectors'>[]): number {
-  return files.reduce((sum, { selectors }) => sum + selectors, 0);
-}
+export const selectorCount = (files: readonly LintedFile[]): number =>
+  sum(files.map(({ selectors }) => selectors.length));
+
+export const totalCoverage = (files: readonly LintedFile[]): Coverage =>
+  countStates(files.flatMap(({ selectors }) => selectors));
 
 export const fileCount = (files: readonly LintedFile[]): number =>
   files.filter(({ object }) => object === undefined).length;

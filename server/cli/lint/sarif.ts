@@ -1,6 +1,7 @@
 /** Prints diagnostics as SARIF 2.1.0, for code reviews. */
 import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { safeJson } from '../../kube/print/json';
 import type { DiagnosticLevel } from '../../language/diagnostics';
 import { DIAGNOSTICS, type DiagnosticCode } from '../../language/rules';
 import { ruleMarkdown } from '../../language/ruleMarkdown';
@@ -57,7 +58,7 @@ export function sarif(report: LintReport, version: string): string {
       },
     ],
   };
-  return `${JSON.stringify(log, null, 2)}\n`;
+  return `${safeJson(log)}\n`;
 }
 
 function notification(level: 'error' | 'note', file: string, text: string) {

@@ -1,7 +1,10 @@
 /** Prints diagnostics as `file:line:column: message`, which editors and CI systems recognize. */
+import { WHY_NOT_CHECKED } from '../../checks/coverage';
+import { coverageText } from '../../common/text/coverageText';
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
 import { clipped } from '../../common/text/shorten';
+import { wrapText } from '../../common/text/wrapText';
 import { type Diagnostic, type DiagnosticLevel, levelOf } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ruleOf } from '../../language/rules';
@@ -14,25 +17,36 @@ import {
   selectorCount,
   shown,
   totalCounts,
+  totalCoverage,
   totalHidden,
   type CheckedFile,
   type LintedFile,
   type LintReport,
 } from './report';
 
-/** Prints each diagnostic, then its source line with carets below. */
-export function lintText(file: CheckedFile, least: DiagnosticLevel, style: Style): string {
+/** Prints each diagnostic, then its source line with carets below. `columns` is set for a terminal. */
+export function lintText(
+  file: CheckedFile,
+  least: DiagnosticLevel,
+  style: Style,
+  columns?: number,
+): string {
   if (file.diagnostics.length === 0) return moreLine(file, least, style);
   const lines = new LineIndex(file.text);
   const longLines = new Set<number>();
   const found = shown(file.diagnostics, least)
     .map((found) => {
       const { line, column } = lines.positionAt(found.span.start);
-      const place = style.bold(cellText(file.name) + (file.object ? ':' : `:${line}:${column}:`));
-      const severity = coloured(levelOf(found), style);
-      const message = cellText(clipped(shownMessage(found, file.text)));
-      const code = style.dim(`[${found.code}]`);
-      return `${place} ${severity}: ${message} ${code}\n${excerpt(lines, found, longLines)}`;
+      const place = cellText(file.name) + (file.object ? ':' : `:${line}:${column}:`);
+      const level = levelOf(found);
+      // A terminal also shows the closing lines, which name the cluster.
+      const worded = columns === undefined ? found : { ...found, cluster: '' };
+      const message = cellText(clipped(shownMessage(worded, file.text)));
+      const [head, code] = [`${place} ${level}:`, `[${found.code}]`];
+      // Colours come last, since they take no room.
+      const wrapped = wrapText(` ${message} ${code}`, head, '  ', columns ?? Infinity).join('\n');
+      const body = wrapped.slice(head.length, -code.length) + style.dim(code);
+      return `${style.bold(place)} ${coloured(level, style)}:${body}\n${excerpt(lines, found, longLines)}`;
     })
     .join('');
   return found + moreLine(file, least, style);
@@ -71,31 +85,35 @@ function coloured(severity: DiagnosticLevel, style: Style): string {
   return severity === 'warning' ? style.yellow(severity) : severity;
 }
 
-const MAX_COMMANDS = 5;
+export function gapLines(files: readonly LintedFile[]): string[] {
+  return files
+    .flatMap(({ gaps }) => gaps)
+    .map(({ file, object, start, selector, reason }) => {
+      const place = object ? file : `${file}:${start.line}:${start.column}`;
+      const text = reason
+        ? `not checked, since ${WHY_NOT_CHECKED[reason]}`
+        : `nothing here matches ${clipped(selector || 'this selector')}`;
+      return cellText(`${place}: ${text}`);
+    });
+}
 
-/** The lines on the selectors that templates or overlays hide. */
+const MAX_COMMANDS = 3;
+
+/** How to check what templates or overlays hide. A warning may be an error in the rendered manifests. */
 export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): string[] {
-  const { selectors, commands } = totalHidden(files);
-  if (selectors + commands.length === 0) return [];
-  const reason =
-    selectors === 0
-      ? 'Overlays may change labels'
-      : `Templates or overlays hide ${counted(selectors, 'selector')}`;
-  const more = commands.length - MAX_COMMANDS;
-  const charts = files.flatMap(({ hidden }) => (hidden.selectors > 0 && hidden.chart) || []);
-  const hasRemark = files.some(({ hidden, isFullyChecked }) => hidden.chart && !isFullyChecked);
-  const withoutCommand = charts.includes('rendered')
-    ? `  ${hasRemark ? 'fix what a not-checked remark names, or else ' : ''}add --values or --set`
-    : '  pipe them to etcd-list lint -';
-  return [
-    `${reason}. Check the rendered manifests:`,
-    ...commands.slice(0, MAX_COMMANDS).map((command) => `  ${command}`),
-    ...(commands.length === 0 ? [withoutCommand] : []),
-    ...(more > 0 ? [`  and ${counted(more, 'more command')}, which -o json lists`] : []),
-    ...(charts.length > 0 && !hasHelm
-      ? ['Or add --helm, which marks the lines of the templates.']
-      : []),
-  ];
+  const unchecked = files.filter(({ selectors }) => selectors.some(({ reason }) => reason));
+  const { commands } = totalHidden([
+    ...unchecked,
+    ...files.filter(({ counts }) => counts.warning > 0),
+  ]);
+  const lines = commands.slice(0, MAX_COMMANDS).map((command) => `  ${command}`);
+  const more = commands.length > MAX_COMMANDS ? ` (-o json lists all commands)` : '';
+  if (lines.length > 0) lines.unshift(`To check what templates or overlays hide${more}:`);
+  if (!hasHelm && unchecked.some(({ hidden }) => hidden.chart))
+    lines.push('Or add --helm, which marks the lines of the templates.');
+  if (unchecked.some(({ hidden }) => hidden.chart === 'rendered' && hidden.selectors > 0))
+    lines.push('To check what Helm did not render, add --values or --set.');
+  return lines;
 }
 
 export function chartFailures({ charts = [] }: LintReport): { chart: string; text: string }[] {
@@ -111,13 +129,12 @@ export function lintSummary(report: LintReport): string {
   const counts = totalCounts(files);
   const selectors = selectorCount(files);
   const unchecked = files.filter(({ isFullyChecked }) => !isFullyChecked).length;
-  const hidden = totalHidden(files).selectors;
+  const coverage = coverageText(totalCoverage(files));
   const found = [
     counted(counts.error, 'error'),
     counted(counts.warning, 'warning'),
     ...(counts.information > 0 ? [counted(counts.information, 'remark')] : []),
     ...(counts.hint > 0 ? [counted(counts.hint, 'hint')] : []),
-    ...(hidden > 0 ? [`${counted(hidden, 'selector')} not fully checked`] : []),
     ...(unchecked > 0 ? [`${counted(unchecked, 'file')} not fully checked`] : []),
     ...(failed > 0 ? [`${counted(failed, 'chart')} not checked`] : []),
     ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
@@ -126,5 +143,5 @@ export function lintSummary(report: LintReport): string {
   const noun = report.cluster && fileCount(files) === 0 ? 'stored object' : 'file';
   const where = report.cluster?.namespace ? ` in namespace ${report.cluster.namespace}` : '';
   const ofCharts = charts === undefined ? '' : `${counted(charts.length, 'chart')}, `;
-  return `${ofCharts}${counted(files.length, noun)}${where}, ${counted(selectors, 'selector')}: ${found.join(', ')}`;
+  return `${ofCharts}${counted(files.length, noun)}${where}, ${counted(selectors, 'selector')}: ${found.join(', ')}${coverage && `. ${coverage}`}`;
 }

@@ -264,7 +264,7 @@ export const TOOLS = {
       );
       return {
         findings: pickEach(findings, 'file start severity code message'),
-        ...pick(report, 'counts files selectors hidden unread cluster'),
+        ...pick(report, 'counts files selectors coverage hidden unread cluster'),
       };
     },
   }),

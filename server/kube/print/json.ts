@@ -32,6 +32,10 @@ export const indentedJson = (value: JsonValue, margin = ''): string =>
 
 export const compactJson = (value: JsonValue): string => jsonText(value, 'compact', 'given');
 
+/** For a report of our own that quotes untrusted text. */
+export const safeJson = (report: object): string =>
+  JSON.stringify(report, null, 2).replace(UNSAFE, escape);
+
 /** Call `open`, then `next` before each member or item, then `close`. */
 export class JsonWriter {
   readonly out = new TextBuffer();

@@ -103,6 +103,7 @@ export interface StoredFacts {
   readonly release?: { readonly name: string; readonly namespace: string };
   /** What the object shows without any other. */
   readonly findings?: readonly Diagnostic[];
+  readonly selectors?: readonly SelectorInfo[];
   /** The tool that applies it, and may add labels that no file has. */
   readonly tool?: 'Argo CD' | 'Flux' | undefined;
   readonly isSuspended?: boolean;

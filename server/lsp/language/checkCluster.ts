@@ -4,7 +4,9 @@ import { CLUSTER_LIMITS, type ClusterReader } from '../../checks/cluster/cluster
 import { costText, undecidedLines, unreadLines } from '../../checks/cluster/clusterText';
 import { readCluster, type ClusterView } from '../../checks/cluster/clusterView';
 import { ALL } from '../../checks/cluster/storedObjects';
+import { countStates, type CoveredSelector } from '../../checks/coverage';
 import { systemClock } from '../../common/clock';
+import { coverageText } from '../../common/text/coverageText';
 import { counted } from '../../common/text/numbers';
 import { Turns } from '../../common/turns';
 import { ObjectIndex } from '../../language/across/objectIndex';
@@ -56,13 +58,17 @@ async function checkStored(
   const notes = [...unreadLines(unread), ...undecidedLines(view.undecided(subject))];
   if (entries.length === 0 && notes.length > 0) throw badRequest(`${notes.join('. ')}.`);
   const problems: StoredProblem[] = [];
+  const selectors: CoveredSelector[] = [];
   const turns = new Turns(systemClock);
-  for (const { path, object } of entries) {
+  for (const entry of view.entriesOf(subject)) {
+    const { path, object } = entry;
     if (turns.due()) await turns.give();
     signal.throwIfAborted();
     const name = storedName(object);
     if (name) problems.push(...problemsOf(view, path, objectUri({ cluster, ...name }), severities));
+    selectors.push(...view.cover(entry, view.check(path), severities));
   }
+  if (selectors.length > 0) notes.unshift(coverageText(countStates(selectors)));
   notes.push(costText({ name: cluster, read: reader.cost }));
   return { objects: entries.length, problems, notes };
 }

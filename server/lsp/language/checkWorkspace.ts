@@ -8,15 +8,11 @@ import type { Progress, StartProgress } from '../progress';
 import type { Router } from '../router';
 import type { ClosedProblems } from './closedProblems';
 import type { DiagnosticsPublisher } from './diagnosticsPublisher';
-import type { OpenCharts } from './openCharts';
-import type { ProjectSettings } from './projectSettings';
+import { workspaceCoverage, type CoverageParts } from './workspaceCoverage';
 import type { WorkspaceFiles } from './workspaceFiles';
 
-export interface WorkspaceChecks {
+export interface WorkspaceChecks extends CoverageParts {
   readonly diagnostics: DiagnosticsPublisher;
-  readonly closed: ClosedProblems;
-  readonly charts: OpenCharts;
-  readonly projects: ProjectSettings;
   /** Undefined if the editor cannot watch its folders. */
   readonly readFiles: () => Promise<WorkspaceFiles | undefined>;
 }
@@ -36,9 +32,10 @@ export function registerCheckWorkspace(
 }
 
 async function checkWorkspace(
-  { diagnostics, closed, charts, projects, readFiles }: WorkspaceChecks,
+  checks: WorkspaceChecks,
   progress: Progress,
 ): Promise<CheckedWorkspace> {
+  const { diagnostics, closed, charts, projects, readFiles } = checks;
   const { signal } = progress;
   const files = await readFiles();
   const setups = await projects.files();
@@ -66,6 +63,7 @@ async function checkWorkspace(
     charts: folders.length - failedCharts.length,
     errors: count(DiagnosticSeverity.Error),
     warnings: count(DiagnosticSeverity.Warning),
+    coverage: await workspaceCoverage(checks, paths, signal),
     failedCharts,
     skipped: [...skipped].filter(isChecked).sort(),
   };

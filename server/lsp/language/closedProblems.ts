@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import { checkFile, withComments } from '../../checks/checkFile';
+import { checkFile, withComments, type Known } from '../../checks/checkFile';
 import { isProjectFile, projectProblems } from '../../checks/project/projectFile';
 import { chosenLevel, totalCount, withoutCodes, type Classified } from '../../language/diagnostics';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
@@ -121,17 +121,24 @@ export class ClosedProblems {
     }
   }
 
-  private async check(path: string): Promise<Diagnostic[]> {
+  /** The result of `checkFile` for a saved file. */
+  async checkSaved(path: string): Promise<(AnalyzedFile & { readonly known: Known }) | undefined> {
     const { objects, charts } = this.parts;
     const latest = charts.renderedAt(path);
     // A chart's helpers and values are not among the saved files.
     const file =
       this.saved.get(path) ?? (latest && { text: latest.text, analysis: EMPTY_ANALYSIS });
-    if (file === undefined) return [];
+    if (file === undefined) return undefined;
     const { text, analysis } = file;
     const rendered = latest?.text === text ? latest : undefined;
     const known = { ...objects.knownAt({ index: objects.index, path }), rendered };
-    const built = await checkFile(analysis, known);
+    return { text, analysis: await checkFile(analysis, known), known };
+  }
+
+  private async check(path: string): Promise<Diagnostic[]> {
+    const file = await this.checkSaved(path);
+    if (file === undefined) return [];
+    const { text, analysis: built } = file;
     const kept = projectProblems(path, text) ?? withComments(text, path, built);
     if (kept.length + totalCount(built.omitted) === 0) return [];
     const severities = await this.parts.severities(pathToFileURL(path).href);

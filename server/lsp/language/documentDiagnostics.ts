@@ -105,5 +105,10 @@ function noMatchDiagnostics(
   if (index === undefined || isMissExplained(selector, diagnostics, severities?.())) return [];
   // A workload counts even while it has no Pods.
   if (matchedInCluster?.includes(selector.anchor.start)) return [];
-  return whyNoMatch(selector, index, inWorkspace, counts.of(selector, index));
+  // A Service may have that code already, as a remark.
+  return whyNoMatch(selector, index, inWorkspace, counts.of(selector, index)).filter(
+    ({ code }) =>
+      code !== 'selects-nothing' ||
+      !diagnostics.some((it) => it.code === code && touches(it.span, selector.anchor)),
+  );
 }

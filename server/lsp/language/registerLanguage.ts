@@ -149,7 +149,6 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
 }
 
 interface Checks extends Workspace, WorkspaceChecks {
-  readonly analyses: AnalysisCache;
   readonly severities: SeveritiesOf;
   readonly definitionsChanged: () => void;
 }
@@ -276,6 +275,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     diagnostics.refresh();
   });
   return {
+    documents,
     analyses,
     projects,
     severities,

@@ -195,7 +195,9 @@ describe('text output', () => {
     expect(manifest.printed).toMatch(/^stdin:5:10: error: /);
     const queries = await lint(['-'], `# a comment\n\n${CONTRADICTION}`);
     expect(queries.printed).toMatch(/^stdin:3:\d+: warning: .* \[contradiction\]\n/);
-    expect(queries.said).toBe('1 file, 1 selector: 0 errors, 1 warning');
+    expect(queries.said).toBe(
+      '1 file, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding',
+    );
   });
 
   it('filters findings by --severity but counts all of them', async () => {
@@ -274,6 +276,7 @@ describe('JSON', () => {
     expect(JSON.parse(printed)).toEqual({
       files: 2,
       selectors: 0,
+      coverage: { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 },
       hidden: { selectors: 0, commands: [] },
       counts: { error: 1, warning: 0, information: 0, hint: 0 },
       findings: [

@@ -103,8 +103,8 @@ describe('the stored objects', () => {
   });
 
   it.each([
-    ['no Pod runs', [], []],
-    ['its Pods have another role', [cartPod({ active: 'false' })], []],
+    ['no Pod runs', [], ['selects-nothing']],
+    ['its Pods have another role', [cartPod({ active: 'false' })], ['selects-nothing']],
     ['no running Pod has the key', [cartPod()], ['selects-no-pod']],
   ])('may wait for a label that Pods give themselves: %s', async (_, pods, expected) => {
     const { codes } = await lint([cart, ...pods, service('cart', { ...CART, active: 'true' })]);
@@ -114,7 +114,7 @@ describe('the stored objects', () => {
   it('get a warning for a Service that is tied to a revision which is gone', async () => {
     const tiedTo = (hash: string) => service('cart', { ...CART, 'pod-template-hash': hash });
     expect((await lint([cart, cartPod(), tiedTo('5d9c')])).codes).toEqual([]);
-    expect((await lint([cart, tiedTo('7f4b')])).codes).toEqual([]);
+    expect((await lint([cart, tiedTo('7f4b')])).codes).toEqual(['selects-nothing']);
     const { findings } = await lint([cart, cartPod(), tiedTo('7f4b')]);
     expect(findings[0]?.message).toContain('has pod-template-hash=5d9c instead of');
   });

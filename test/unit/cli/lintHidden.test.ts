@@ -98,9 +98,9 @@ describe('lint', () => {
     const { code, stdout, stderr } = await runCommand(['lint', '-o', 'sarif', 'base', 'prod']);
     expect(code).toBe(0);
     expect(stderr.split('\n')).toEqual([
-      'Templates or overlays hide 1 selector. Check the rendered manifests:',
+      'To check what templates or overlays hide:',
       '  kubectl kustomize ./prod | etcd-list lint -',
-      '3 files, 1 selector: 0 errors, 1 warning, 1 selector not fully checked',
+      '3 files, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding',
       '',
     ]);
     expect(stdout).toContain('kubectl kustomize ./prod');
@@ -110,7 +110,7 @@ describe('lint', () => {
   it('prints the command if an overlay hides a wrong label, and no selector', async () => {
     const { code, stdout, stderr } = await runCommand(['lint', '-o', 'sarif', 'labels']);
     expect(code).toBe(0);
-    expect(stderr).toContain('Overlays may change labels. Check the rendered manifests:');
+    expect(stderr).toContain('To check what templates or overlays hide:');
     expect(stdout).toContain('kubectl kustomize ./labels');
   });
 

@@ -1,7 +1,5 @@
 /** `lint` reads a kustomization as Kustomize does, and advises a build only where one may show more. */
 import { describe, expect, it } from 'vitest';
-import { hiddenLines } from '../../../server/cli/lint/text';
-import type { LintedFile } from '../../../server/cli/lint/report';
 import { runCommand } from '../../cli/inProcess';
 import { codes, lint, withOverlay, write } from '../../support/overlayTrees';
 
@@ -137,11 +135,5 @@ spec:
   egress: [{toEndpoints: [{matchLabels: {"k8s:io.kubernetes.pod.namespace": kube-system}}]}]
 `;
     expect((await lint({ 'door.yaml': policy })).hidden.selectors).toBe(0);
-  });
-
-  it.each([true, false])('name a not-checked remark only if there is one', (isFullyChecked) => {
-    const hidden = { selectors: 1, commands: [], chart: 'rendered' };
-    const lines = hiddenLines([{ hidden, isFullyChecked } as unknown as LintedFile], true);
-    expect(lines.join().includes('not-checked')).toBe(!isFullyChecked);
   });
 });

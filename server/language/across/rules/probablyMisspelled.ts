@@ -19,7 +19,7 @@ import type { IndexedPath } from '../checkAcross';
 import type { IndexedObject } from '../objectIndex';
 import { relatedTo } from '../places';
 import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../search';
-import type { DocumentAnalysis, WorkspaceVerdicts } from '../../documentAnalysis';
+import type { WorkspaceVerdicts } from '../../documentAnalysis';
 
 /** Comparing two spellings takes as long as so many comparisons of labels. */
 const SPELLING_COST = 20;
@@ -63,17 +63,6 @@ export function typosOf(
     const all = selector.requirements.map((each) => verdicts.get(each));
     const typos = all.filter((verdict) => typeof verdict === 'object');
     return typos.length === 0 || isMissExplained(selector, diagnostics) ? [] : typos;
-  });
-}
-
-/** The selectors in which other files may show a typo: the file's own objects do not meet them. */
-export function unmetSelectors({ selectors, summary }: DocumentAnalysis): SelectorInfo[] {
-  const objects = summary?.objects ?? [];
-  const judged = judgedAnchors(objects);
-  return selectors.filter(({ target: { resource }, requirements, anchor }) => {
-    if (!isTarget(resource) || judged.has(anchor.start)) return false;
-    const own = objects.findLast(({ offset }) => offset <= anchor.start);
-    return own?.role !== resource || !requirements.every((each) => isMet(each, own));
   });
 }
 

@@ -10,11 +10,24 @@ vi.mock('vscode', () => ({
   workspace: { asRelativePath: (path: string) => path.replace('/repo/', '') },
 }));
 
-const CLEAN = { files: 1, charts: 0, errors: 0, warnings: 0, failedCharts: [], skipped: [] };
+const coverage = { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 };
+const CLEAN = {
+  coverage,
+  files: 1,
+  charts: 0,
+  errors: 0,
+  warnings: 0,
+  failedCharts: [],
+  skipped: [],
+};
 const broken = { path: '/repo/oven', failure: 'helm was not found' };
 
 it.each<[Partial<CheckedWorkspace>, string]>([
   [{}, 'Found 0 errors and 0 warnings in 1 file.'],
+  [
+    { coverage: { ...coverage, matched: 3, unmatched: 2 } },
+    'Found 0 errors and 0 warnings in 1 file. Selectors: 3 matched, 2 with no match here.',
+  ],
   [{ files: 0 }, 'Found no YAML or JSON files: open a folder with manifests or charts.'],
   [
     { files: 1200, charts: 2, errors: 1, warnings: 3, skipped: ['/repo/a.yaml'] },

@@ -89,7 +89,9 @@ describe.each(FORMS)('a dump as %s', (_, print) => {
   it.each([1, 1_200_000])('is not called a log or an error, with %i bytes of data', async (n) => {
     const input = print(list([...pods, configMap('x'.repeat(n)), service('klin')]));
     const { stderr } = await runCommand(['lint', '-'], { input });
-    expect(stderr).toMatch(/^1 file, 1 selector: 0 errors, 1 warning\n$/);
+    expect(stderr).toMatch(
+      /^1 file, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding\n$/,
+    );
   });
 });
 

@@ -1,0 +1,182 @@
+/** Gives each selector of a checked file one state, so that silence does not look like approval. */
+import { groupBy } from '../common/groupBy';
+import { contains, type Span } from '../common/sourceText/span';
+import type { Coverage, SelectorState } from '../common/text/coverageText';
+import type { CheckedTemplate, RenderedSelector } from '../helm/model';
+import { findSelected } from '../language/across/checkAcross';
+import { Distance, Search, some, unlessTooMany } from '../language/across/search';
+import { chosenLevel, totalCount, type Diagnostic, type Severities } from '../language/diagnostics';
+import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { CONTROLLER_LABEL } from '../language/manifest/roles';
+import { isTarget, type ObjectSelection } from '../language/manifest/summary';
+import type { SelectorInfo } from '../language/model';
+import type { Known } from './checkFile';
+import { selectionsOf, startOf } from './cluster/withCluster';
+
+export const WHY_NOT_CHECKED = {
+  template: 'a template or variable decides its labels, or those of its objects',
+  unrendered: 'Helm did not render it with these values',
+  overlay: 'an overlay may change it, or its objects',
+  unread: 'its objects may be among those that were not read',
+  tooMany: 'the file has too many selectors or findings',
+} as const;
+
+type Reason = keyof typeof WHY_NOT_CHECKED;
+
+type Outcome = Exclude<SelectorState, 'notChecked'> | Reason;
+
+const isReason = (outcome: Outcome): outcome is Reason => outcome in WHY_NOT_CHECKED;
+
+export interface CoveredSelector {
+  readonly state: SelectorState;
+  readonly reason?: Reason;
+  /** As kubectl takes it, if all of it is known. */
+  readonly selector: string | undefined;
+  readonly offset: number;
+}
+
+interface Compared {
+  readonly anchor: Span;
+  readonly span: Span;
+  readonly labels?: string | undefined;
+  readonly outcome: Outcome;
+}
+
+export function countStates(selectors: readonly Pick<CoveredSelector, 'state'>[]): Coverage {
+  const counts = { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 };
+  for (const { state } of selectors) counts[state] += 1;
+  return counts;
+}
+
+/** `checked` is the result of `checkFile`, and `reported` what comments and flags leave of its diagnostics. */
+export function coverSelectors(
+  checked: DocumentAnalysis,
+  known: Known,
+  reported: readonly Diagnostic[],
+  severities: Severities,
+): CoveredSelector[] {
+  const { rendered, cluster } = known;
+  const findings = [...reported, ...(rendered?.moved ?? [])]
+    .filter(
+      (it) => it.code !== 'not-checked' && !['off', 'hint'].includes(chosenLevel(it, severities)),
+    )
+    .map(startOf);
+  const inCluster = groupBy(cluster?.selectors ?? [], ({ start }) => start);
+  const compared =
+    rendered && !rendered.isOrigin
+      ? compareRendered(checked, rendered)
+      : compareWritten(checked, known);
+  const covered = compared.map(({ anchor, span, labels, outcome: inFiles }): CoveredSelector => {
+    const place = { selector: labels, offset: anchor.start };
+    if (
+      findings.some((start) => start === anchor.start || (span.start <= start && start < span.end))
+    )
+      return { ...place, state: 'withFinding' };
+    const outcome = worstOf(inCluster.get(anchor.start) ?? [])?.outcome ?? inFiles;
+    return isReason(outcome)
+      ? { ...place, state: 'notChecked', reason: outcome }
+      : { ...place, state: outcome };
+  });
+  const offset = covered.at(-1)?.offset ?? 0;
+  for (let i = checked.selectors.length; i < checked.selectorCount; i++)
+    covered.push({ selector: undefined, offset, state: 'notChecked', reason: 'tooMany' });
+  return covered;
+}
+
+/** One line of a template may print several selectors, which count as one. */
+function worstOf<T extends { readonly outcome: Outcome }>(all: readonly T[]): T | undefined {
+  return (
+    all.find(({ outcome }) => outcome === 'unmatched' || isReason(outcome)) ??
+    all.find(({ outcome }) => outcome === 'matched') ??
+    all[0]
+  );
+}
+
+function compareRendered({ selectors }: DocumentAnalysis, template: CheckedTemplate): Compared[] {
+  const outcomeOf = ({ labels, selected }: RenderedSelector): Outcome => {
+    if (labels === undefined) return 'template';
+    if (selected === undefined || labels === '') return 'formOnly';
+    return selected.length > 0 ? 'matched' : 'unmatched';
+  };
+  const printed = template.selectors.map((each) => ({ ...each, outcome: outcomeOf(each) }));
+  // Only the note marks the call of a helper with selectors.
+  const call = selectors.length === 0 && template.hiddenSelectors > 0 && template.note?.span;
+  const unrendered = (call ? [{ anchor: call, span: call }] : selectors)
+    .filter(({ anchor }) => !printed.some(({ span }) => contains(span, anchor.start)))
+    .map(({ anchor, span }) => ({ anchor, span, outcome: 'unrendered' as const }));
+  const byKey = groupBy(printed, ({ anchor }) => anchor.start);
+  return [...[...byKey.values()].flatMap((same) => worstOf(same) ?? []), ...unrendered];
+}
+
+function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Compared[] {
+  const { selectors, summary, buildFolders = [] } = checked;
+  const { index, path, folder } = place;
+  const search = new Search(index, path, folder);
+  const selections = new Map(
+    selectionsOf(index.entriesOf(path)).map((it) => [it.start, it.selection]),
+  );
+  const end = endOfChecks(checked);
+  const hasUnreadBuild = buildFolders.some((each) => !index.overlays.byFolder.has(each));
+  const outcomeOf = (selector: SelectorInfo): Outcome => {
+    if (selector.anchor.start >= end) return 'tooMany';
+    if (!selector.isComplete)
+      return summary?.templatedSelectors || selector.form === 'text' ? 'template' : 'formOnly';
+    // The index lacks most of the kinds that a patch can target.
+    if (summary?.overlay) return findSelected(place, selector).length > 0 ? 'matched' : 'formOnly';
+    const selection = selections.get(selector.anchor.start);
+    const built = selection && builds?.outcomeOf(path, selection.anchor);
+    if (built !== undefined) return BUILT_OUTCOMES[built];
+    const outcome = searchFiles(search, selector, selection);
+    const mayBePatched = buildFolders.length > 0 || index.overlays.isPatch(path);
+    const isUnsure =
+      outcome === 'matched' ? hasUnreadBuild : outcome === 'unmatched' && mayBePatched;
+    return isUnsure ? 'overlay' : outcome;
+  };
+  return selectors.map((selector) => ({
+    anchor: selector.anchor,
+    span: selector.span,
+    labels: selector.alternatives?.[0]?.labels,
+    outcome: unlessTooMany(() => outcomeOf(selector)) ?? 'tooMany',
+  }));
+}
+
+const BUILT_OUTCOMES = {
+  matched: 'matched',
+  reported: 'withFinding',
+  unmatched: 'unmatched',
+  deleted: 'formOnly',
+  unknown: 'overlay',
+} as const;
+
+/** The offset at which the rules gave up, or from which their findings are only counted. */
+function endOfChecks({ diagnostics, omitted, selectors }: DocumentAnalysis): number {
+  const isAtSelector = ({ span }: Diagnostic): boolean =>
+    selectors.some(({ anchor }) => anchor.start === span.start);
+  const stop = diagnostics.find((it) => it.code === 'not-checked' && isAtSelector(it));
+  return (
+    (stop ?? (totalCount(omitted) > 0 ? diagnostics.at(-1) : undefined))?.span.start ?? Infinity
+  );
+}
+
+function searchFiles(search: Search, selector: SelectorInfo, selection?: ObjectSelection): Outcome {
+  const { resource: target, namespace, usesContextNamespace } = selector.target;
+  const requirements = selector.requirements.filter(
+    ({ kind, key }) => kind === 'label' && !CONTROLLER_LABEL.test(key),
+  );
+  if (!isTarget(target) || requirements.length === 0) return 'formOnly';
+  const query = {
+    target,
+    namespace: usesContextNamespace ? undefined : namespace,
+    ...selection,
+    requirements,
+  };
+  // A workload needs its own Pods.
+  const reach = selection?.purpose === 'workload' ? Distance.file : Distance.far;
+  const isMatched =
+    some(search.matches(query, reach)) ||
+    search.matchesStoredPod(query) ||
+    search.matchesEntry(query) ||
+    requirements.some(({ key }) => some(search.labelledMatches(query, key)));
+  if (isMatched) return 'matched';
+  return some(search.uncertainMatches(query)) ? 'template' : 'unmatched';
+}

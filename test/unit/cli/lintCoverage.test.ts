@@ -1,0 +1,160 @@
+/** `lint` gives each selector one state, and says how many have each. */
+import { describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { lintText } from '../../../server/cli/lint/text';
+import { makeStyle } from '../../../server/cli/style';
+import { sum } from '../../../server/common/sum';
+import { diagnostic } from '../../../server/language/diagnostics';
+import { runCommand } from '../../cli/inProcess';
+import {
+  budget,
+  deployment,
+  namespace,
+  object,
+  service,
+  startFakeCluster,
+  type KubeJson,
+} from '../../support/fakeCluster';
+import { write } from '../../support/overlayTrees';
+
+interface Report {
+  selectors: number;
+  coverage: Record<string, number>;
+  gaps: { reason?: string }[];
+  findings: { code: string; severity: string }[];
+}
+
+/** `states` has the counts above 0, and the reasons. */
+async function lint(...args: string[]) {
+  const { stdout, stderr } = await runCommand(['lint', '-o', 'json', '--verbose', ...args]);
+  const { selectors, coverage, gaps, findings } = JSON.parse(stdout) as Report;
+  expect(sum(Object.values(coverage))).toBe(selectors);
+  const counts = Object.entries(coverage).flatMap(([state, n]) => (n > 0 ? `${n} ${state}` : []));
+  const states = [...counts, ...new Set(gaps.flatMap(({ reason }) => reason ?? []))].join(', ');
+  return { states, stderr, found: findings.map(({ severity, code }) => `${severity} ${code}`) };
+}
+
+const yaml = (...objects: object[]): string => objects.map((it) => stringify(it)).join('---\n');
+
+const oven = deployment('oven', { app: 'bakery' });
+const right = service('oven', { app: 'bakery' });
+const typo = service('oven', { app: 'bakerry' });
+const stray = service('mill', { team: 'flour' });
+const onNode = object('v1 Pod', 'lamp', { nodeSelector: { disk: 'ssd' } });
+const templated = yaml(stray).replace('flour', '{{ .Values.team }}');
+
+describe('in files', () => {
+  it.each([
+    ['a match', yaml(oven, right), '2 matched'],
+    ['a typo', yaml(oven, typo), '1 matched, 1 withFinding'],
+    [
+      'a workload that misses its Pods',
+      yaml(deployment('a', { app: 'a' }, { app: 'b' })),
+      '1 withFinding',
+    ],
+    ['an invalid value', yaml(service('a', { app: 'a/b' })), '1 withFinding'],
+    ['Pods that no file has', yaml(stray), '1 unmatched'],
+    ['a node selector', yaml(onNode), '1 formOnly'],
+    ['a templated selector', templated, '1 notChecked, template'],
+    [
+      'templated labels',
+      yaml(right, oven).replace(/( {8}app:) bakery/, '$1 {{ .Values.app }}'),
+      '2 notChecked, template',
+    ],
+  ])('counts %s', async (_, text, states) => {
+    expect((await lint(write({ 'a.yaml': text }))).states).toBe(states);
+  });
+
+  it('counts an ignored miss as unmatched, and names its place', async () => {
+    const { stderr } = await lint(write({ 'a.yaml': yaml(typo, oven) }), '--ignore=selects-no-pod');
+    expect(stderr).toContain('a.yaml:7:3: nothing here matches app=bakerry\n');
+    expect(stderr).toContain('0 warnings. Selectors: 1 matched, 1 with no match here\n');
+  });
+
+  const patch = (kind: string, path: string, value: unknown): object => ({
+    patches: [{ target: { kind }, patch: stringify([{ op: 'add', path, value }]) }],
+  });
+
+  it.each([
+    ['changes no label', right, patch('Deployment', '/spec/replicas', 3), '2 matched'],
+    ['repairs a selector', typo, patch('Service', '/spec/selector/app', 'bakery'), '2 matched'],
+    [
+      'breaks a selector',
+      right,
+      patch('Service', '/spec/selector/app', 'bakerry'),
+      '1 matched, 1 withFinding',
+    ],
+    ['runs a transformer', right, { transformers: ['plugin.yaml'] }, '2 notChecked, overlay'],
+  ])('counts by the build of an overlay that %s', async (_, written, overlay, states) => {
+    const root = write({
+      'base/kustomization.yaml': 'resources: [a.yaml]',
+      'base/a.yaml': yaml(oven, written),
+      'prod/kustomization.yaml': yaml({ resources: ['../base'], ...overlay }),
+    });
+    expect((await lint(root)).states).toBe(states);
+  });
+
+  it('prints at most three commands', async () => {
+    const files = ['a', 'b', 'c', 'd'].flatMap((name): [string, string][] => [
+      [`${name}/Chart.yaml`, `name: ${name}`],
+      [`${name}/templates/a.yaml`, templated],
+    ]);
+    const { stderr } = await lint(write(Object.fromEntries(files)));
+    expect(stderr.match(/helm template/g)).toHaveLength(3);
+  });
+
+  it.each(['json', 'sarif'])('escapes control characters in %s', async (format) => {
+    const root = write({ 'a.yaml': yaml({ ...oven, metadata: { name: 'oven\u202e' } }, typo) });
+    const { stdout } = await runCommand(['lint', '-o', format, root]);
+    expect(stdout).not.toContain('\u202e');
+    expect(JSON.stringify(JSON.parse(stdout))).toContain('\u202e');
+  });
+});
+
+describe('in a cluster', () => {
+  async function lintCluster(stored: KubeJson[], failures = {}, ...paths: string[]) {
+    const { kubeconfig } = await startFakeCluster([namespace('shop'), ...stored], failures);
+    return lint('--kubeconfig', kubeconfig, '-n', 'shop', ...paths);
+  }
+
+  it('reports each Service without Pods once', async () => {
+    const stored = [oven, typo, stray, budget('silo', { store: 'grain' })];
+    expect(await lintCluster(stored)).toMatchObject({
+      states: '1 matched, 2 withFinding, 1 unmatched',
+      found: ['information selects-nothing', 'warning selects-no-pod'],
+    });
+  });
+
+  it('makes no remark if it may not list Pods', async () => {
+    const result = await lintCluster([oven, stray], { pods: 403 });
+    expect(result).toMatchObject({ states: '1 matched, 1 notChecked, unread', found: [] });
+  });
+
+  it('compares the selectors of files with stored objects', async () => {
+    expect(await lintCluster([oven], {}, write({ 'a.yaml': yaml(right, stray) }))).toMatchObject({
+      states: '1 matched, 1 withFinding',
+      found: ['information selects-nothing'],
+    });
+  });
+
+  it("reports an operator's monitor that no Prometheus selects", async () => {
+    const ownerReferences = [{ kind: 'Bakery', name: 'oven', controller: true }];
+    const selector = { matchLabels: { app: 'bakery' } };
+    const { found } = await lintCluster([
+      oven,
+      object('monitoring.coreos.com/v1 PodMonitor', 'oven', { selector }, { ownerReferences }),
+      object('monitoring.coreos.com/v1 Prometheus', 'main', { podMonitorSelector: selector }),
+    ]);
+    expect(found).toEqual(['warning no-prometheus']);
+  });
+});
+
+it('wraps a finding and leaves out its cluster only in a terminal', () => {
+  const found = diagnostic('selects-no-pod', 'This Service selects no Pod.', { start: 0, end: 0 });
+  const file = { name: 'a', text: '', omitted: {}, diagnostics: [{ ...found, cluster: 'prod' }] };
+  const text = (columns?: number): string => lintText(file, 'hint', makeStyle(false), columns);
+  expect(text()).toBe(
+    'a:1:1: warning: This Service selects no Pod. Cluster: prod. [selects-no-pod]\n',
+  );
+  expect(text(36)).toBe('a:1:1: warning: This Service selects\n  no Pod. [selects-no-pod]\n');
+});
