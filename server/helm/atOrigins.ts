@@ -1,13 +1,13 @@
 /** Turns the findings that one line of a helper or of the values causes into one finding on that line. */
-import { dirname, relative } from 'node:path';
+import { dirname } from 'node:path';
 import { groupBy } from '../common/groupBy';
-import { LineIndex } from '../common/sourceText/lines';
 import { counted } from '../common/text/numbers';
 import type { RelatedPlace } from '../language/diagnostics';
 import { shownMessage } from '../language/firstSentence';
 import { withoutIgnored } from '../language/ignoreComments';
 import { ruleOf } from '../language/rules';
 import { UNRENDERED, type CheckedTemplate, type Finding, type Origin } from './model';
+import { lineOf, linkTo } from './origins';
 
 type Templates = ReadonlyMap<string, CheckedTemplate>;
 
@@ -49,9 +49,7 @@ export function atOrigins(
 }
 
 function landingOf(found: Finding, path: string, text: string): Landing | [] {
-  const lines = new LineIndex(text);
-  const [start, end] = [lines.positionAt(found.span.start), lines.positionAt(found.span.end)];
-  const place = { path, start, end, message: 'Found here' };
+  const place = linkTo({ path, text, span: found.span }, 'Found here');
   const worded = { ...found, message: shownMessage(found, text) };
   return found.origin ? { found: worded, origin: found.origin, place } : [];
 }
@@ -59,7 +57,7 @@ function landingOf(found: Finding, path: string, text: string): Landing | [] {
 function atOrigin({ found, origin, place }: Landing, all: readonly Landing[]): Finding {
   const { code, message, switches = '', related = [] } = found;
   const more = all.length > 1 ? ` and ${counted(all.length - 1, 'more place')}` : '';
-  const advice = `In ${relative(dirname(origin.path), place.path)}:${place.start.line}${more}:`;
+  const advice = `In ${lineOf(place, dirname(origin.path))}${more}:`;
   const places = [...all.map((each) => each.place), ...related];
   return { code, advice, message, span: origin.span, fixes: [], related: places, switches };
 }

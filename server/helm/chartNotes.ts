@@ -1,17 +1,54 @@
 /** Remarks on what a chart leaves to its user: dependencies, links and values. */
 import { join } from 'node:path';
 import { nextLineStart } from '../common/sourceText/lines';
-import { diagnostic } from '../language/diagnostics';
+import { diagnostic, isError, severityOf } from '../language/diagnostics';
+import { shownMessage } from '../language/firstSentence';
+import { withoutIgnored } from '../language/ignoreComments';
+import { ruleOf } from '../language/rules';
+import type { RenderedTemplate } from './checkRender';
+import { lineOf, linkTo } from './origins';
 import { UNRENDERED, type CheckedTemplate, type Finding } from './model';
 import { UNPACKED, type ChartFiles } from './readChart';
 import { isPartial, type Template } from './template';
 
 const TOP = { start: 0, end: 0 };
 
-/** Moves an error to Chart.yaml, since a packed dependency has no file to mark. */
-export function inDependency({ code, message, switches = '' }: Finding, template: string): Finding {
-  const advice = `In the dependency's template ${template.replaceAll(UNPACKED, '')}:`;
-  return { ...diagnostic(code, message, TOP), advice, switches };
+/** Moves a dependency's findings to the Chart.yaml in `folder`. Of a packed one, only errors count. */
+export function inDependency(
+  all: readonly Finding[],
+  { name, text }: Template,
+  chart: ChartFiles,
+  folder: string,
+): Finding[] {
+  const path = chart.paths.get(name);
+  const isShown = (found: Finding): boolean =>
+    isError(found) || (path !== undefined && severityOf(found.code) === 'warning');
+  return withoutIgnored(text, all)
+    .filter(isShown)
+    .map(({ code, message, span, switches = '' }: Finding) => {
+      const origin = path === undefined ? undefined : { path, text, span };
+      const place = origin && linkTo(origin, 'Found here');
+      const where = place ? lineOf(place, folder) : name.replaceAll(UNPACKED, '');
+      const advice = `In the dependency's template ${where}:`;
+      const found = { ...diagnostic(code, message, TOP), advice, switches };
+      return place ? { ...found, related: [place], inDependency: origin } : found;
+    });
+}
+
+/** What an unset value leaves of a word. */
+const WITH_GAP = /^["']?(?:[-_./]|["']?$)|[-_./]["']?$|<nil>/;
+
+/** Whether an error would stay once the user sets the value that a `fail` asks for. */
+export function outlastsFail({ code }: Finding, { output, analysis }: RenderedTemplate): boolean {
+  if (!ruleOf(code).isAboutOneWord) return code === 'template-labels';
+  return analysis.diagnostics.every(
+    (it) => it.code !== code || !WITH_GAP.test(output.text.slice(it.span.start, it.span.end)),
+  );
+}
+
+export function despiteFail(found: Finding, { text }: Template): Finding {
+  const message = `${shownMessage(found, text).replace(/\.$/, '')}. The chart calls fail with these values: set values that it accepts to confirm this.`;
+  return { ...found, code: 'probably-invalid', advice: 'Probably invalid.', message };
 }
 
 /** The results for Chart.yaml and the ignored templates of the chart in `folder`, by absolute path. */

@@ -7,7 +7,7 @@ import { LineIndex } from '../common/sourceText/lines';
 import { contains, type Span } from '../common/sourceText/span';
 import { diagnostic, type Diagnostic, isError } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { inDependency, otherFiles, unsetValue } from './chartNotes';
+import { despiteFail, inDependency, otherFiles, outlastsFail, unsetValue } from './chartNotes';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {
   CHART_LIMITS,
@@ -94,6 +94,8 @@ export async function checkChart(request: ChartRequest): Promise<CheckedChart> {
 interface Result extends RenderedTemplate {
   /** Findings that do not count, since the chart refuses these values or we made up their fields. */
   readonly doubtful?: readonly Diagnostic[];
+  /** Errors with the given values, which the chart seems to refuse for another reason. */
+  readonly likely?: readonly Finding[];
   readonly isRefused?: boolean;
   readonly guards: readonly Guard[];
 }
@@ -156,12 +158,10 @@ class ChartCheck {
       probed.push(...((await this.check(guards, probes).catch(ignoreChartError)) ?? []));
     const inDependencies = [...results]
       .filter(([template]) => !own.includes(template))
-      .flatMap(([{ name }, each]) =>
-        firstOfEach(
-          each.flatMap(({ diagnostics }) => diagnostics.filter(isError)),
-          placeOf,
-        ).map((found) => inDependency(found, name)),
-      );
+      .flatMap(([template, each]) => {
+        const found = each.flatMap(({ diagnostics }) => diagnostics);
+        return inDependency(firstOfEach(found, placeOf), template, chart, this.request.chart);
+      });
     return new Map([
       ...own.map(
         (each) => [this.pathOf(each), { ...this.merge(each, probed, failed), release }] as const,
@@ -219,10 +219,11 @@ class ChartCheck {
       const known = this.results.get(template)?.flatMap(({ diagnostics }) => diagnostics) ?? [];
       const open = without(each.diagnostics.filter(needsProof), known);
       const again = open.length > 0 ? await this.prove(template, guards, isRefused, proofs) : [];
-      const doubtful = without(open, again);
-      const proven = without(again, without(again, open));
+      const likely = again || guards.length > 0 ? [] : open.filter((it) => outlastsFail(it, each));
+      const doubtful = without(open, again ?? likely);
+      const proven = again ? without(again, without(again, open)) : [];
       const diagnostics = [...each.diagnostics.filter((found) => !needsProof(found)), ...proven];
-      this.results.get(template)?.push({ ...each, diagnostics, doubtful, isRefused });
+      this.results.get(template)?.push({ ...each, diagnostics, doubtful, likely, isRefused });
     }
     if (!isRefused) for (const [template, found] of failures) this.broken.set(template, found);
   }
@@ -230,13 +231,14 @@ class ChartCheck {
   /**
    * The findings of a template with only its own switches, and with the values that a `fail` asks for.
    * An error that stays is not caused by another switch, a made-up field or a missing value.
+   * Undefined without such a render.
    */
   private async prove(
     template: Template,
     guards: readonly Guard[],
     isRefused: boolean,
     proofs: Map<string, Result[]>,
-  ): Promise<readonly Finding[]> {
+  ): Promise<readonly Finding[] | undefined> {
     const own = guards.filter((each) => each.template === template && !hasMadeUpFields(each));
     const few = isRefused ? [...this.demands, ...own] : own;
     const values = valuesFile(few.flatMap(({ switches }) => switches));
@@ -247,9 +249,7 @@ class ChartCheck {
       const isAccepted = results && (isAnswered || !(await this.renderer.isRefused()));
       proofs.set(values, isAccepted ? results : []);
     }
-    return (
-      proofs.get(values)?.find(({ output }) => output.template === template)?.diagnostics ?? []
-    );
+    return proofs.get(values)?.find(({ output }) => output.template === template)?.diagnostics;
   }
 
   /** One more render, with the last of these sets of switches that Helm has rendered as it is. */
@@ -269,7 +269,7 @@ class ChartCheck {
     const known = probed.filter(isKnown).map(({ output }) => this.pathOf(output.template));
     // An object that this render lacks, or shows only in part, may still match.
     const isProven = ({ related = [] }: Finding): boolean =>
-      related.every(({ path }) => known.includes(path));
+      related.slice(0, 1).every(({ path }) => known.includes(path));
     for (const after of probed) {
       const { template } = after.output;
       const earlier = this.results.get(template) ?? [];
@@ -407,14 +407,15 @@ class ChartCheck {
       placeOf,
     );
     const refused = all.flatMap(({ doubtful = [], isRefused }) => (isRefused ? doubtful : []));
-    const [doubtful] = without(refused, diagnostics);
+    const likely = without(all[0]?.likely ?? [], diagnostics);
+    const [doubtful] = without(refused, [...diagnostics, ...likely]);
     const note = broken
       ? undefined
       : this.noteOn(template, stopped.get(template.name), doubtful, unrendered[0]);
     const objects = all.flatMap(({ summary }) => summary?.objects ?? []);
     return {
       text: template.text,
-      diagnostics,
+      diagnostics: [...diagnostics, ...likely.map((found) => despiteFail(found, template))],
       selectors: firstOfEach(
         all.flatMap((each) => each.selectors),
         ({ anchor, labels }) => `${anchor.start} ${labels}`,

@@ -1,5 +1,5 @@
 /** Runs the checks of plain manifests on one render of a chart, and places the results in its templates. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { lineStart, LineIndex } from '../common/sourceText/lines';
 import { contains } from '../common/sourceText/span';
 import { findSelected } from '../language/across/checkAcross';
@@ -24,9 +24,10 @@ import {
   type Finding,
   type Origin,
 } from './model';
-import type { Origins } from './origins';
+import { lineOf, linkTo, type Origins } from './origins';
 import { blockOf, type Output } from './output';
 import { selectorLines } from './selectorLines';
+import { isMet } from '../language/across/search';
 import { placeOfEntry } from '../language/across/places';
 import { runRules } from '../language/across/runRules';
 
@@ -96,7 +97,8 @@ export class RenderChecker {
       .filter((each) => !this.isForDependency(each, output, alone))
       .map((each) => {
         const origin = this.originOf(each, output, alone);
-        const placed = { ...this.placed(each, output, alone), origin };
+        const linked = origin ? each : this.withLabelLink(each, output, alone);
+        const placed = { ...this.placed(linked, output, alone), origin };
         const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
         return key === undefined ? placed : (this.render.asUnset(placed, key, output) ?? placed);
       });
@@ -155,14 +157,37 @@ export class RenderChecker {
     );
   }
 
+  /** Links to the line of the values whose label makes the selector miss, or match too much. */
+  private withLabelLink(found: Diagnostic, output: Output, alone: DocumentAnalysis): Diagnostic {
+    const { code, span, related = [] } = found;
+    const isMiss = ruleOf(code).misses !== undefined || code === 'template-labels';
+    const object = isMiss || related[0] ? this.comparedObject(found, output) : undefined;
+    for (const asked of narrowestAt(alone.selectors, span.start)?.requirements ?? []) {
+      if (object === undefined || (isMiss && isMet(asked, object))) continue;
+      const [key = asked.key] = misspelledLabel(asked, object) ?? [];
+      const value = object.labels.get(key);
+      const origin = value && this.render.origins.ofLabel(key, value);
+      if (!origin) continue;
+      const link = linkTo(origin, `Sets ${key}=${value}`);
+      const message = `${found.message.replace(/\.$/, '')}. ${key}=${value} is set in ${lineOf(link, dirname(this.pathOf(output)))}.`;
+      return { ...found, message, related: [...related, link] };
+    }
+    return found;
+  }
+
+  private comparedObject({ span, related }: Diagnostic, output: Output): ObjectSummary | undefined {
+    const own = this.index.summaryOf(this.pathOf(output));
+    return related?.[0] ? this.objectAt(related[0]) : ownerAt(own, output, span.start);
+  }
+
   /** The key or value that a selector asks for, and the similar one of the object that it misses. */
   private spellings(
-    { span, related }: Diagnostic,
+    found: Diagnostic,
     output: Output,
     { selectors }: DocumentAnalysis,
   ): readonly [string, string] | undefined {
-    const own = this.index.summaryOf(this.pathOf(output));
-    const missed = related?.[0] ? this.objectAt(related[0]) : ownerAt(own, output, span.start);
+    const { span } = found;
+    const missed = this.comparedObject(found, output);
     const requirements = narrowestAt(selectors, span.start)?.requirements;
     const asked = requirements?.find((each) => contains(each.span, span.start));
     const label = asked && missed && misspelledLabel(asked, missed);

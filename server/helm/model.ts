@@ -23,6 +23,13 @@ export interface Release {
   readonly namespace?: string | undefined;
 }
 
+export interface ValuesFile {
+  readonly name: string;
+  readonly text: string;
+  /** Absolute. */
+  readonly path?: string | undefined;
+}
+
 export interface ChartRequest {
   /** The absolute path of the program. */
   readonly helm: string;
@@ -34,7 +41,7 @@ export interface ChartRequest {
   /** Texts that replace those of files, by absolute path. */
   readonly unsaved?: ReadonlyMap<string, string>;
   /** The user's values files, and the arguments of `--set`. They win over our switches. */
-  readonly values?: readonly { readonly name: string; readonly text: string }[];
+  readonly values?: readonly ValuesFile[];
   readonly set?: readonly string[];
   readonly release?: Release | undefined;
   /** Analyzes rendered manifests, in a way that the front end can interrupt. */
@@ -68,6 +75,8 @@ export interface Finding extends Diagnostic {
   /** Such as `metrics.enabled=true`, if the defaults do not show it. */
   readonly switches?: string;
   readonly origin?: Origin | undefined;
+  /** Its place in a `file://` dependency, whose own check may find it too. */
+  readonly inDependency?: Origin;
 }
 
 export interface CheckedTemplate {

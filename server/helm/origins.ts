@@ -2,10 +2,11 @@
  * Finds the line of a helper or of values.yaml that wrote a wrong word. Their keys cannot be marked
  * like a template's, so it searches the chart's text, and answers only if one place fits.
  */
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { cached } from '../language/cached';
+import type { RelatedPlace } from '../language/diagnostics';
 import { WELL_KNOWN_KEYS } from '../language/manifest/checkWellKnownKeys';
-import { lineStart, nextLineStart } from '../common/sourceText/lines';
+import { LineIndex, lineStart, nextLineStart } from '../common/sourceText/lines';
 import type { Span } from '../common/sourceText/span';
 import type { ChartRequest, Origin } from './model';
 import type { ChartFiles } from './readChart';
@@ -14,7 +15,9 @@ import { isPartial, TEMPLATE } from './template';
 interface Source {
   readonly text: string;
   /** Only for a helpers' file or a values.yaml that the user edits. */
-  readonly path?: string;
+  readonly path?: string | undefined;
+  /** Only for a file of `--values`, to which no finding moves. */
+  readonly givenPath?: string | undefined;
   /** It is a helpers' file, or it sets values. */
   readonly isShared: boolean;
 }
@@ -64,6 +67,16 @@ export class Origins {
     return onlyOrigin(fitting);
   }
 
+  /** The entry of a map of values, such as `podLabels`, that has this label. */
+  ofLabel(key: string, value: string): Origin | undefined {
+    const fitting = this.find(key).flatMap(({ text, span, isShared, path, givenPath }) => {
+      const rest = text.slice(span.end, nextLineStart(text, span.end));
+      const fits = isShared && /^["']?:\s*["']?([\w.-]*)/.exec(rest)?.[1] === value;
+      return fits && isInLabels(text, span.start) ? { text, span, path: path ?? givenPath } : [];
+    });
+    return onlyOrigin(fitting);
+  }
+
   private find(word: string): Occurrence[] {
     this.sources ??= sourcesOf(this.chart, this.request);
     const { sources } = this;
@@ -73,7 +86,24 @@ export class Origins {
   }
 }
 
-function onlyOrigin([only, ...others]: readonly Occurrence[]): Origin | undefined {
+export function linkTo({ path, text, span }: Origin, message: string): RelatedPlace {
+  const lines = new LineIndex(text);
+  return { path, start: lines.positionAt(span.start), end: lines.positionAt(span.end), message };
+}
+
+export const lineOf = ({ path, start }: RelatedPlace, folder: string): string =>
+  `${relative(folder, path)}:${start.line}`;
+
+/** Whether the nearest line that starts left of this key opens a map of labels. */
+function isInLabels(text: string, key: number): boolean {
+  const lines = text.slice(0, key).replace(/["']$/, '').split('\n');
+  const column = lines.at(-1)?.length;
+  const parent = lines.findLast((line) => /^\s*[^\s#]/.test(line.slice(0, column)));
+  return /(?<!match)labels["']?:/i.test(parent ?? '');
+}
+
+function onlyOrigin([only, ...others]: readonly Omit<Occurrence, 'isShared'>[]):
+  Origin | undefined {
   if (only?.path === undefined || others.length > 0) return undefined;
   return { path: only.path, text: only.text, span: only.span };
 }
@@ -87,8 +117,8 @@ function sourcesOf(chart: ChartFiles, { chart: folder, values, set }: ChartReque
   });
   // In `--set a.b=c`, the key is `b`.
   const flags = (set ?? []).map((flag) => flag.replace(/(?<=^|,)[^=,]*(?<!\\)\./g, ' '));
-  const given = [...(values ?? []).map(({ text }) => text), ...flags];
-  return [...files, ...given.map((text) => ({ text, isShared: true }))];
+  const given = (values ?? []).map(({ text, path }) => ({ text, isShared: true, givenPath: path }));
+  return [...files, ...given, ...flags.map((text) => ({ text, isShared: true }))];
 }
 
 /** Whole words outside of comments. */

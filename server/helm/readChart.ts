@@ -55,6 +55,8 @@ export class ChartFiles {
   readonly nearby: string[] = [];
   /** The names of the files that are at the same place in the chart's folder. */
   readonly own = new Set<string>();
+  /** Where each file that is not packed was read, by its name. */
+  readonly paths = new Map<string, string>();
   /** The names of the links that are broken or lead out of the root. */
   readonly skippedLinks: string[] = [];
   /** The paths of the templates that .helmignore names. */
@@ -172,6 +174,7 @@ export class ChartFiles {
       this.count(found.isFile() ? found.size : 0);
       if (found.isFile()) {
         if (path === join(this.request.chart, name)) this.own.add(name);
+        this.paths.set(name, path);
         const unsaved = this.request.unsaved?.get(path);
         await this.add(name, unsaved === undefined ? readFileSync(path) : Buffer.from(unsaved));
       } else if (found.isDirectory() && this.isNeededFolder(name)) {
@@ -247,7 +250,9 @@ export class ChartFiles {
 
   /** The folder that a `file://` repository names, or a library chart of that name beside or above. */
   private findNearby(at: string, name: string, repository: string): string | undefined {
-    const chart = resolve(this.request.chart, at);
+    const chart = dirname(
+      this.paths.get(`${at}Chart.yaml`) ?? join(this.request.chart, at, 'Chart.yaml'),
+    );
     const metadata = (folder: string): string => {
       this.nearby.push(folder);
       return mayRead(this.request.root, folder) ? this.textAt(join(folder, 'Chart.yaml')) : '';

@@ -152,6 +152,19 @@ describe('the tools on the demo', () => {
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(8000);
   });
 
+  it('lint the bases of an overlay only within the roots', async () => {
+    const [inner, outer] = [join(workspace, 'base'), join(folder, 'base')];
+    for (const base of [inner, outer]) {
+      mkdirSync(base);
+      writeFileSync(join(base, 'kustomization.yaml'), 'resources: [pod.yaml]');
+      writeFileSync(join(base, 'pod.yaml'), BAD_POD);
+    }
+    mkdirSync(join(workspace, 'prod'));
+    writeFileSync(join(workspace, 'prod/kustomization.yaml'), 'resources: [../base, ../../base]');
+    const { json } = await mcp.call('lint', { paths: ['prod'] });
+    expect(json).toMatchObject({ files: 3, findings: [{ file: join(inner, 'pod.yaml') }] });
+  });
+
   it('list one page by name, give more rows on request, and go on with its token', async () => {
     const first = (await mcp.call('run_list', { resource: 'secrets', limit: 8 })).json;
     expect(Object.keys(first).join(' ')).toBe(

@@ -43,6 +43,7 @@ const commands: readonly (readonly [readonly string[], number])[] = [
   [['help'], 0],
   [['run', join(import.meta.dirname, 'queries', 'read.etcdlist')], 0],
   [['lint', join(import.meta.dirname, 'queries')], 0],
+  [['lint', '-A', '--yes'], 0],
   [['explain', 'pods', '-l', 'app=nginx', '--limit=10'], 0],
   [['get', 'pods', '--serve-from=watch-cache', '--resource-version=0'], 0],
   [['compare', 'pods', '-l', 'app=nginx', '--limit=5', '--yes'], 0],
@@ -50,7 +51,7 @@ const commands: readonly (readonly [readonly string[], number])[] = [
 ];
 
 /** These commands do not connect to etcd. */
-const withoutEndpoint = new Set(['token encode', 'help', 'lint', 'metrics']);
+const withoutEndpoint = new Set(['token encode', 'help', 'metrics']);
 const nameOf = ([first = '', second = '']: readonly string[]): string =>
   first === 'token' ? `${first} ${second}` : first;
 

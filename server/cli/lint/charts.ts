@@ -6,7 +6,8 @@ import { isBelow } from '../../common/localPath';
 import { atOrigins } from '../../helm/atOrigins';
 import { checkRelease } from '../../helm/checkRelease';
 import { chartToRender, findHelm, isTemplate, rootOf } from '../../helm/find';
-import { ChartError, type CheckedTemplate } from '../../helm/model';
+import { ChartError, type CheckedTemplate, type Finding, type ValuesFile } from '../../helm/model';
+import { isError } from '../../language/diagnostics';
 import type { DocumentAnalysis } from '../../language/documentAnalysis';
 import { ManifestFile } from '../../language/manifest/manifestFile';
 import type { LintPlan } from '../args/lint';
@@ -87,6 +88,17 @@ export async function lintCharts(
   // After Ctrl-C, each must still remove its folder.
   for (const ended of await Promise.allSettled(Array.from({ length }, work)))
     if (ended.status === 'rejected') throw ended.reason;
+  // A dependency's own fault is reported once, not for each chart that uses it.
+  const isNew = (found: Finding): boolean => {
+    if (found.inDependency === undefined) return true;
+    const { path, span } = found.inDependency;
+    if (setups.of(path) === 'excluded') return isError(found);
+    const { diagnostics = [], moved = [] } = templates.get(path) ?? {};
+    const own = [...diagnostics, ...moved];
+    return !own.some((it) => it.code === found.code && it.span.start === span.start);
+  };
+  for (const [path, each] of templates)
+    templates.set(path, { ...each, diagnostics: each.diagnostics.filter(isNew) });
   const isRendered = (path: string): boolean =>
     isTemplate(path) && charts.get(chartToRender(path, folders) ?? '')?.failure === null;
   return { charts: [...charts.values()], templates, isRendered };
@@ -113,11 +125,11 @@ function helmOf(env: Context['env'], folders: readonly string[]): string {
   }
 }
 
-async function readValues(path: string, context: Context): Promise<{ name: string; text: string }> {
+async function readValues(path: string, context: Context): Promise<ValuesFile> {
   const text = await readText(path, context).catch((error: unknown) => {
     throw error instanceof UnreadableFileError ? usageError(error.message) : error;
   });
-  return { name: shownName(path), text };
+  return { name: shownName(path), text, path: path === STDIN ? undefined : resolve(path) };
 }
 
 /** By absolute path, each chart whose Chart.yaml or templates are among the files. */

@@ -48,7 +48,7 @@ async function isFolder(path: string): Promise<boolean> {
   }
 }
 
-function unreadable({ folder, error }: UnreadableFolder): UnreadableFileError {
+export function unreadable({ folder, error }: UnreadableFolder): UnreadableFileError {
   return new UnreadableFileError(folder, whyUnreadable(error, MAX_TEXT_BYTES), { cause: error });
 }
 

@@ -3,6 +3,7 @@ import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { programWord } from '../../common/shellWord';
 import { chartToRender } from '../../helm/find';
+import type { ObjectIndex } from '../../language/across/objectIndex';
 import type { KustomizeContext } from '../../language/kustomize/kustomizeContext';
 import type { FileSummary } from '../../language/manifest/summary';
 import { STDIN } from '../readText';
@@ -40,11 +41,13 @@ export function partlyReadBuild(
   path: string,
   summary: FileSummary | undefined,
   paths: readonly string[],
+  index: ObjectIndex,
 ): string[] | undefined {
   const overlay = summary?.overlay;
   if (!overlay?.labels.length || overlay.isComponent || path === STDIN) return undefined;
   const roots = paths.map((each) => join(resolve(each), sep));
   const isRead = (resource: string): boolean =>
+    index.overlays.byFolder.has(resource) ||
     roots.some((root) => join(resource, sep).startsWith(root));
   // A run on single files, as in a commit hook, names only the changed ones.
   const isFolder = (resource: string): boolean => extname(resource) === '';

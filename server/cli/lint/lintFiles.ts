@@ -176,7 +176,7 @@ async function lintFile(
   const { omitted, selectorCount, summary, buildFolders } = built;
   const file = { name: nameOf(path), text: isText(text) ? text : '', omitted };
   const diagnostics = withComments(file.text, resolve(path), built);
-  const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths);
+  const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths, project.index);
   return {
     ...(await reportOn({ ...file, diagnostics, cover }, path, plan, context, state)),
     hidden:

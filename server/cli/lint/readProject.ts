@@ -12,7 +12,8 @@ import type { KnownCustomResource } from '../../language/query/options';
 import type { Context } from '../context';
 import { interruptible } from '../interruptible';
 import { STDIN, UnreadableFileError } from '../readText';
-import { findFiles, readManifest, type FoundFile } from './files';
+import { readManifest, type FoundFile } from './files';
+import { findFilesAndBases } from './localBases';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
 
 export interface Project {
@@ -37,7 +38,7 @@ export async function readProject(
   const definitions: KnownCustomResource[][] = [];
   const index = new ObjectIndex();
   const analyses = new Map<string, DocumentAnalysis>();
-  for await (const file of findFiles(paths)) {
+  for await (const file of findFilesAndBases(paths, index, context.confinement?.mayEnter)) {
     context.signal.throwIfAborted();
     if (setups.isSkipped(resolve(file.path))) continue;
     // The search yields an error only for a folder, which a pattern such as `data/` may exclude.

@@ -66,13 +66,16 @@ export function silences({ path }: FieldEdit, code: DiagnosticCode): boolean {
 /** Backtracking over other patterns could take very long. */
 const SIMPLE_PATTERN = /^(?:[^*+?{(]*(?:(?<!\))[*+?]|\()){0,3}[^*+?{(]*$/;
 
+/** Go reads these in another way than JavaScript: `[[:alpha:]]`, `[]a]`, `\pL`, `\Q`, `\z`. */
+const GO_SYNTAX = /\[:|\[\^?\]|\\[^\WbBdDsSwW]/;
+
 export function selects(target: PatchTarget, object: ObjectId): number {
   const { requirements = [], isUnsure } = target;
   const matches = (pattern: string, texts: readonly string[]): number => {
     if (pattern === '') return Reach.certain;
     const names = target.usesAnyName ? texts : [texts[0] ?? '', texts.at(-1) ?? ''];
     if (/^[\w-]+$/.test(pattern)) return names.includes(pattern) ? Reach.certain : Reach.none;
-    if (!SIMPLE_PATTERN.test(pattern)) return Reach.maybe;
+    if (!SIMPLE_PATTERN.test(pattern) || GO_SYNTAX.test(pattern)) return Reach.maybe;
     try {
       const whole = new RegExp(`^(?:${pattern})$`);
       return names.some((text) => whole.test(text)) ? Reach.certain : Reach.none;

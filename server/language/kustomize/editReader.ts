@@ -4,6 +4,7 @@ import { dirname, join, sep } from 'node:path';
 import { decodeText } from '../../common/decodedText';
 import { readAtOnce } from '../../common/manifestFiles';
 import { parseEdits, UNKNOWN_EDIT, type EditFile, type FieldEdit } from './patchEdits';
+import { settingEdits } from './settingEdits';
 import { MAX_HANDWRITTEN_LENGTH } from '../manifest/prefilter';
 import { cached } from '../cached';
 
@@ -13,14 +14,14 @@ export type ReadEdits = (patch: EditFile, kustomization: string) => readonly Fie
 /** Parses each patch once. Like Kustomize, it reads none outside the kustomization's folder. */
 export function editReader(openTexts?: ReadonlyMap<string, string>): ReadEdits {
   const known = new WeakMap<EditFile, readonly FieldEdit[]>();
-  const read: ReadEdits = ({ file, target }, kustomization) => {
+  const read: ReadEdits = ({ file, target, isSetting }, kustomization) => {
     const bytes = isInside(file, dirname(kustomization))
       ? readAtOnce(file, MAX_HANDWRITTEN_LENGTH)
       : undefined;
     const text = bytes && (openTexts?.get(file) ?? decodeText(bytes));
     if (text === undefined || text.length > MAX_HANDWRITTEN_LENGTH)
       return [{ ...UNKNOWN_EDIT, target: { ...target, isUnsure: true } }];
-    return parseEdits(text, target);
+    return parseEdits(text, target, isSetting ? settingEdits : undefined);
   };
   return (patch, kustomization) => cached(known, patch, () => read(patch, kustomization));
 }

@@ -1,5 +1,7 @@
 /** Reads what a kustomization says about other files. Upstream: `sigs.k8s.io/kustomize/api/types`. */
 import { resolve } from 'node:path';
+import { LineIndex } from '../../common/sourceText/lines';
+import type { RelatedPlace } from '../diagnostics';
 import type { Span } from '../../kube/selectors';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
@@ -14,6 +16,7 @@ import {
   type EditFile,
   type FieldEdit,
 } from './patchEdits';
+import { settingEdits } from './settingEdits';
 
 export interface Kustomization {
   readonly isComponent: boolean;
@@ -47,7 +50,10 @@ const CHART_FIELDS = ['helmCharts', 'helmChartInflationGenerator'];
 
 const OTHER_SELECTOR_FIELDS = [...CHART_FIELDS, 'generators', 'transformers', 'configurations'];
 
-export interface AddedLabel {
+/** The schemas of `crds` may add labels to the selectors of custom kinds, whose groups have a dot. */
+const CUSTOM_KINDS_EDIT = { ...UNKNOWN_EDIT, target: { group: '.*[.].*', isUnsure: true } };
+
+export interface AddedLabel extends Pick<RelatedPlace, 'start' | 'end'> {
   readonly key: string;
   /** Undefined if a template or placeholder sets it. */
   readonly value: string | undefined;
@@ -88,7 +94,14 @@ export function parseKustomization(text: string, folder: string): Kustomization 
     });
     return [...edits, ...renames];
   };
+  const settingIn = (item: YamlValue): (FieldEdit | EditFile)[] => {
+    const [file] = paths([item]);
+    if (file !== undefined) return [{ file, target: undefined, isSetting: true }];
+    const text = stringValue(item);
+    return text?.includes('kind') ? parseEdits(text, undefined, settingEdits) : [UNKNOWN_EDIT];
+  };
   const resources = paths(items('resources', 'bases', 'components'));
+  const lines = new LineIndex(text);
   const guessed = tree.syntaxFault ? unreadKustomization(text, folder).resources : [];
   return {
     isComponent: stringValue(tree.field(root, 'kind')) === 'Component',
@@ -99,6 +112,8 @@ export function parseKustomization(text: string, folder: string): Kustomization 
     edits: items('patchesStrategicMerge', 'patches').flatMap(editsIn),
     lateEdits: items('patchesJson6902', 'replacements')
       .flatMap(editsIn)
+      .concat(items('configurations', 'transformers').flatMap(settingIn))
+      .concat(items('crds').length > 0 ? CUSTOM_KINDS_EDIT : [])
       .concat(isUnread ? UNKNOWN_EDIT : []),
     affixes: ['namePrefix', 'nameSuffix'].map((name) => stringValue(tree.field(root, name)) ?? ''),
     hasCharts: items(...CHART_FIELDS).length > 0,
@@ -109,9 +124,12 @@ export function parseKustomization(text: string, folder: string): Kustomization 
         const isSet = (name: string): boolean => isTrue(tree.field(item, name));
         const isInSelectors = isSet('includeSelectors');
         const isInTemplates = isInSelectors || isSet('includeTemplates');
-        return addedLabels(tree, tree.field(item, 'pairs'), { isInSelectors, isInTemplates });
+        return addedLabels(tree, lines, tree.field(item, 'pairs'), {
+          isInSelectors,
+          isInTemplates,
+        });
       }),
-      ...addedLabels(tree, tree.field(root, 'commonLabels'), EVERYWHERE),
+      ...addedLabels(tree, lines, tree.field(root, 'commonLabels'), EVERYWHERE),
     ],
   };
 }
@@ -143,6 +161,7 @@ const EVERYWHERE = { isInSelectors: true, isInTemplates: true };
 
 function addedLabels(
   tree: YamlTree,
+  lines: LineIndex,
   map: YamlValue | undefined,
   where: typeof EVERYWHERE,
 ): AddedLabel[] {
@@ -157,6 +176,8 @@ function addedLabels(
     key,
     value,
     span,
+    start: lines.positionAt(span.start),
+    end: lines.positionAt(span.end),
     ...where,
   }));
 }

@@ -6,12 +6,11 @@ export const KNOWN_FIELDS: readonly string[] = `
   apiVersion kind metadata resources bases components namespace namePrefix nameSuffix commonLabels labels
   patches patchesStrategicMerge patchesJson6902 replacements commonAnnotations images replicas vars
   configMapGenerator secretGenerator generatorOptions generators validators helmCharts helmGlobals
-  sortOptions buildMetadata`
+  sortOptions buildMetadata imageTags transformers configurations crds helmChartInflationGenerator`
   .trim()
   .split(/\s+/);
 
-const OTHER_FIELDS =
-  `transformers configurations helmChartInflationGenerator pairs fields includeSelectors
+const OTHER_FIELDS = `pairs fields includeSelectors
   includeTemplates path patch options target targets select reject fieldPaths group version name
   labelSelector annotationSelector`.split(/\s+/);
 

@@ -8,6 +8,7 @@ import { isVersionWarning, type IndexedPath } from '../across/checkAcross';
 import type { ObjectIndex } from '../across/objectIndex';
 import { Overlays, touchesKey, type Changes } from './overlays';
 import { Reach } from './buildSteps';
+import { withLabelLink } from './labelLink';
 import { findRepair } from './repairs';
 import { foldersAbove } from './repository';
 import { versionText } from '../manifest/checkVersionLabels';
@@ -91,7 +92,13 @@ export function withoutFilledIn<T extends Analysis>(
     (code) => isChanged && isRepairable(code, path) && diagnostics.every((it) => it.code !== code),
   );
   const buildFolders = overlays.buildsThatRelabel(path, read);
-  return { ...analysis, diagnostics, omitted, ...(buildFolders.length > 0 && { buildFolders }) };
+  const linked = diagnostics.map((it) => withLabelLink(it, path, overlays));
+  return {
+    ...analysis,
+    diagnostics: linked,
+    omitted,
+    ...(buildFolders.length > 0 && { buildFolders }),
+  };
 }
 
 function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolean {

@@ -43,6 +43,8 @@ export interface FieldEdit {
 export interface EditFile {
   readonly file: string;
   readonly target: PatchTarget | undefined;
+  /** It is a configuration or a transformer. */
+  readonly isSetting?: boolean;
 }
 
 export const UNKNOWN_EDIT: FieldEdit = { target: { isUnsure: true }, path: [], text: null };
@@ -63,21 +65,27 @@ export function splitApiVersion(apiVersion = ''): { group: string; version: stri
 export function parseTarget(tree: YamlTree, value: YamlValue): PatchTarget {
   const selector = tree.mappedText(tree.field(value, 'labelSelector')?.node);
   const checked = selector && checkSelectorText('label', selector);
+  const isTemplated = (at: YamlValue): boolean => tree.isTemplated(stringValue(at) ?? '', at.span);
+  const patternAt = (at?: YamlValue): string => (at && !isTemplated(at) && stringValue(at)) || '';
   const isUnsure =
     checked?.isSound === false ||
     tree.field(value, 'annotationSelector') !== undefined ||
-    tree.entries(value).some((entry) => tree.isTemplated(stringValue(entry) ?? '', entry.span));
-  const id = ID_PARTS.map((part) => [part, stringValue(tree.field(value, part)) ?? ''] as const);
+    tree.entries(value).some(isTemplated);
+  const id = ID_PARTS.map((part) => [part, patternAt(tree.field(value, part))] as const);
   return { ...Object.fromEntries(id), requirements: checked?.requirements ?? [], isUnsure };
 }
 
 /** `text` holds strategic merge patches, a JSON patch or replacements. */
-export function parseEdits(text: string, target: PatchTarget | undefined): FieldEdit[] {
+export function parseEdits(
+  text: string,
+  target: PatchTarget | undefined,
+  readItem = editsOf,
+): FieldEdit[] {
   const trees = tryParseYaml(text);
   const edits = trees?.flatMap((tree) => {
     const root = tree.root();
     const items = isSeq(root.node) ? tree.items(root) : [root];
-    const found = items.flatMap((item) => editsOf(tree, item, target));
+    const found = items.flatMap((item) => readItem(tree, item, target));
     return tree.syntaxFault || tree.isExhausted ? [UNKNOWN_EDIT] : found;
   });
   return edits ?? [UNKNOWN_EDIT];

@@ -64,7 +64,7 @@ describe('lint', () => {
     [['my chart'], 1, ["helm template './my chart' | etcd-list lint -"]],
     [['parent'], 1, ['helm template ./parent | etcd-list lint -']],
     [['base', 'prod'], 1, ['kubectl kustomize ./prod | etcd-list lint -']],
-    [['prod'], 0, ['kubectl kustomize ./prod | etcd-list lint -']],
+    [['prod'], 1, ['kubectl kustomize ./prod | etcd-list lint -']],
     [['loose'], 1, []],
     [['plain'], 0, []],
   ])('counts the hidden selectors of %j', async (paths, selectors, commands) => {

@@ -74,6 +74,14 @@ describe("a workload whose selector matches another's Pods", () => {
     expect(codes(files)).toEqual([]);
   });
 
+  it.each([
+    ['pre-install', []],
+    ['post-upgrade', ['autoscaler-counts-others']],
+  ])('is reported for a %s hook only if that runs beside it', (hook, expected) => {
+    const job = JOB.replace('name: load', `$&, annotations: {helm.sh/hook: ${hook}}`);
+    expect(codes({ 'a.yaml': WIDE + job + autoscaler('mail') })).toEqual(expected);
+  });
+
   it('is not reported if its own kustomization adds a label to the selector', () => {
     const files = (more: string) => ({
       'kustomization.yaml': 'resources: [a, b.yaml]',

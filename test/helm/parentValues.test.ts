@@ -1,0 +1,79 @@
+/** `lint --helm` with faults that the values cause or hide. */
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { below, deployment, LABELS, METADATA, service, WRONG, type Files } from './charts';
+import { describeHelm, lintHelm, ovenWith } from './support';
+
+const WITH_POD_LABELS = {
+  'templates/deployment.yaml': deployment({
+    labels: `${LABELS}\n        {{- toYaml .Values.podLabels | nindent 8 }}`,
+  }),
+  'templates/service.yaml': service(WRONG),
+};
+const withTier = (tier: string): Files => ({
+  ...WITH_POD_LABELS,
+  'values.yaml': `storage:\n  tier: ${tier}\npodLabels:\n  team: bakers\n  tier: ${tier}`,
+});
+const parent = (folder: string, name: string, at: string, values = ''): Files =>
+  below(folder, {
+    'Chart.yaml': `${METADATA.replace('oven', folder)}dependencies: [{name: ${name}, version: 1.2.0, repository: 'file://${at}'}]`,
+    'values.yaml': values,
+  });
+const COLD = 'oven: {podLabels: {tier: cold}}';
+
+describeHelm('a file:// dependency', (helm) => {
+  it.each([
+    ['parent', parent('shop', 'oven', '../oven', COLD)],
+    [
+      'grandparent',
+      {
+        ...parent('shop', 'oven', '../oven'),
+        ...parent('mall', 'shop', '../shop', `shop: {${COLD}}`),
+      },
+    ],
+  ])("gets its %s's values", async (_, charts) => {
+    const root = ovenWith(withTier('hot'), charts);
+    const file = join(root, 'oven/templates/service.yaml');
+    expect((await lintHelm(helm, [root])).allFindings).toMatchObject([
+      { code: 'selects-no-pod', related: [{ file }] },
+    ]);
+  });
+
+  it('has its own fault reported once', async () => {
+    const root = ovenWith(withTier('cold'), parent('shop', 'oven', '../oven'));
+    const { found, notes } = await lintHelm(helm, [root]);
+    expect([found.length, notes]).toEqual([1, []]);
+  });
+});
+
+describeHelm('a wrong label in podLabels', (helm) => {
+  it('is linked in values.yaml', async () => {
+    const root = ovenWith(withTier('cold'));
+    const { findings, message } = await lintHelm(helm, [root]);
+    const file = join(root, 'oven/values.yaml');
+    expect(findings[0]?.related?.at(-1)).toMatchObject({ file, start: { line: 5 } });
+    expect(message).toContain(`tier=cold is set in ${join('..', 'values.yaml')}:5.`);
+  });
+
+  it('is linked in a file of --values', async () => {
+    const root = ovenWith(withTier('hot'), { 'eu.yaml': 'podLabels: {tier: "cold"}' });
+    const file = join(root, 'eu.yaml');
+    const { findings } = await lintHelm(helm, [root, '--values', file]);
+    expect(findings[0]?.related?.at(-1)).toMatchObject({ file });
+  });
+});
+
+describeHelm('an invalid label in a chart whose fail we cannot satisfy', (helm) => {
+  it.each([
+    ['{{ .Chart.Name }}+{{ .Chart.Version }}', 'probably-invalid'],
+    ['{{ .Values.trays.top.size }}-tray', 'not-checked'],
+  ])('%s gets %s', async (value, code) => {
+    const root = ovenWith({
+      'values.yaml': 'trays: {top: {size: ""}}',
+      'templates/check.yaml':
+        '{{ range $tray := .Values.trays }}{{ if not $tray.size }}{{ fail "Set a size." }}{{ end }}{{ end }}',
+      'templates/deployment.yaml': deployment({ labels: `${LABELS}\n        a: ${value}` }),
+    });
+    expect((await lintHelm(helm, [root])).findings).toMatchObject([{ code }]);
+  });
+});

@@ -1,0 +1,145 @@
+/** What `lint` reads and believes around an overlay. */
+import { symlinkSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { runCommand } from '../../cli/inProcess';
+import { codes, lint, withOverlay, write, type LintResult } from '../../support/overlayTrees';
+import { deployment, object, service } from '../language/across/support';
+
+const REFUSED = deployment('oven', 'app: oven', 'app: stove');
+const repair = (name: string): string => `patches:
+- target: {kind: Deployment, name: '${name}'}
+  patch: |
+    - {op: replace, path: /spec/selector/matchLabels/app, value: oven}`;
+
+async function found(root: string, ...folders: string[]): Promise<string[]> {
+  const { stdout } = await runCommand(['lint', '-ojson', ...folders.map((it) => join(root, it))]);
+  return (JSON.parse(stdout) as LintResult).findings.map(
+    ({ file, code }) => `${relative(root, file).replaceAll('\\', '/')} ${code}`,
+  );
+}
+
+describe('lint of an overlay alone', () => {
+  const ERROR = ['base/all.yaml template-labels'];
+
+  it('checks the listed files of each base once', async () => {
+    const more = { 'eu/kustomization.yaml': 'resources: [../prod]', 'base/old.yaml': REFUSED };
+    const root = write(withOverlay(REFUSED, '', more));
+    expect(await found(root, 'eu')).toEqual(ERROR);
+    expect(await found(root, 'eu', 'prod', 'base/all.yaml')).toEqual(ERROR);
+  });
+
+  it('leaves out an error that only another overlay keeps', async () => {
+    const more = { '.git/HEAD': '', 'test/kustomization.yaml': 'resources: [../base]' };
+    const root = write(withOverlay(REFUSED, repair('oven'), more));
+    expect([await found(root, 'prod'), await found(root, 'test')]).toEqual([[], ERROR]);
+  });
+
+  it('ends although bases are missing or form a circle', async () => {
+    const more = { 'base/kustomization.yaml': 'resources: [., ../prod, ../gone/a, all.yaml]' };
+    expect(await found(write(withOverlay(REFUSED, '', more)), 'prod')).toHaveLength(1);
+  });
+
+  it('stays in its repository', async () => {
+    const root = write(withOverlay(REFUSED, '', { 'prod/.git/HEAD': '' }));
+    expect(await found(root, 'prod')).toEqual([]);
+  });
+
+  it('reads a single file from another folder only in a repository', async () => {
+    const files = {
+      'prod/kustomization.yaml': 'resources: [../base/all.yaml]',
+      'base/all.yaml': REFUSED,
+    };
+    expect(await found(write(files), 'prod')).toEqual([]);
+    expect(await found(write({ ...files, '.git/HEAD': '' }), 'prod')).toEqual(ERROR);
+  });
+
+  it('follows no link', async () => {
+    const root = write({ 'prod/kustomization.yaml': 'resources: [../link/base]' });
+    symlinkSync(write(withOverlay(REFUSED, '')), join(root, 'link'), 'junction');
+    expect(await found(root, 'prod')).toEqual([]);
+  });
+});
+
+describe('an error in a base', () => {
+  const reference = (spec: string): string =>
+    `nameReference: [{kind: Secret, fieldSpecs: [{${spec}}]}]`;
+  const builtin = (kind: string): string => `apiVersion: builtin\nkind: ${kind}Transformer`;
+
+  it.each([
+    ['configurations', reference('path: spec/secret'), 'template-labels'],
+    ['configurations', reference('Path: spec/selector/matchLabels/app'), 'probably-invalid'],
+    ['configurations', 'commonLabels: [{kind: Kiln, path: spec/selector}]', 'template-labels'],
+    ['configurations', 'commonLabels: [{path: spec/selector/matchLabels}]', 'probably-invalid'],
+    ['configurations', 'images: [', 'probably-invalid'],
+    ['transformers', builtin('ImageTag'), 'template-labels'],
+    ['transformers', builtin('Patch'), 'probably-invalid'],
+    ['crds', '{}', 'template-labels'],
+  ])('with the %s %j is %s', async (field, text, code) => {
+    const files = withOverlay(REFUSED, `${field}: [a.txt]`, { 'prod/a.txt': text });
+    expect(await codes(files)).toEqual([code]);
+  });
+
+  it.each(['[[:lower:]]+', '\\pL+', '\\Qoven\\E', 'oven\\z', '[]o]ven', '<name>'])(
+    'is a warning if the patch that repairs it has the target %s',
+    async (name) => {
+      expect(await codes(withOverlay(REFUSED, repair(name)))).toEqual(['probably-invalid']);
+    },
+  );
+
+  it('stays if the target is a pattern that misses', async () => {
+    expect(await codes(withOverlay(REFUSED, repair('oven\\d')))).toEqual(['template-labels']);
+  });
+});
+
+describe('a label of a kustomization', () => {
+  const labels = (pair: string): string => `labels: [{pairs: {${pair}}, includeTemplates: true}]`;
+  const SERVICE = service('oven', 'app: oven, room: kitchen');
+
+  it.each([
+    ['room', []],
+    ['floor', ['selects-no-pod']],
+  ])('is marked unless Flux may repair it, with a patch of %s', async (key, expected) => {
+    const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: bakery}
+spec:
+  path: ./prod
+  patches:
+    - target: {kind: Service}
+      patch: |
+        - {op: add, path: /spec/selector/${key}, value: hall}
+`;
+    const base = deployment('oven', 'app: oven, room: kitchen', 'app: oven') + SERVICE;
+    const files = withOverlay(base, labels('room: hall'), { 'flux/bakery.yaml': flux });
+    expect(await codes(files)).toEqual(expected);
+  });
+
+  it.each(['room: kitchne', 'room: hall', 'romo: kitchen'])(
+    'is marked or linked if the Service misses %s',
+    async (pair) => {
+      const { findings } = await lint(
+        withOverlay(deployment('oven', 'app: oven') + SERVICE, labels(pair)),
+      );
+      const places = findings.flatMap((it) => [it, ...(it.related ?? [])]);
+      expect(places.map(({ file, start }) => `${file}:${start.line}`)).toContainEqual(
+        expect.stringContaining(`${join('prod', 'kustomization.yaml')}:2`),
+      );
+    },
+  );
+});
+
+it('keeps the static Pods of one Node apart in a dump', async () => {
+  const owner = 'ownerReferences: [{kind: Node, name: first, controller: true}]';
+  const pod = (name: string): string =>
+    object(
+      'v1',
+      'Pod',
+      `${name}, uid: ${name}, labels: {app: ${name}}, ${owner}`,
+      'containers: [{name: a}]',
+    );
+  const { findings } = await lint({
+    'all.yaml': pod('oven') + pod('mixer') + service('mixer', 'app: mixre'),
+  });
+  expect(findings[0]?.message).toContain('Pod mixer');
+});
