@@ -29,6 +29,9 @@ import type { Style } from '../style';
 /** A diff takes time in the square of the changed lines. */
 export const MAX_DIFF_LINES = 3000;
 
+const ADD_CONFIG = 'to compare encrypted objects, give their keys with --encryption-config';
+const NOT_DECRYPTED = 'some values are damaged or binary, or the encryption config lacks their key';
+
 export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
   const { request, limit = DEFAULT_CHANGES, deleted, diff, showSecrets } = plan;
   const { signal, notes, rows } = context;
@@ -61,7 +64,8 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
       await rows.write(`${JSON.stringify(history, undefined, 2)}\n`);
     } else if (changes.length === 0) {
       const hint = isOneKey && isPrefix(request) ? '; end a prefix with a slash' : '';
-      notes.line(`no ${deleted ? 'deletions' : 'changes'} found${hint}`);
+      if (!isIncomplete(history, plan))
+        notes.line(`no ${deleted ? 'deletions' : 'changes'} found${hint}`);
       if (!isPrefix(request)) await noteEmptyRoot(source, context);
     } else if (diff) {
       const diffs = await mapInTurns(changes, (each) => diffText(each, context.rowStyle), context);
@@ -69,6 +73,8 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     } else {
       await rows.write(tableText(changes, plan, isOneKey));
     }
+    if (changes.some(({ unknown }) => unknown === 'unreadable'))
+      note(context, source.etcd?.encryption ? NOT_DECRYPTED : ADD_CONFIG);
     printFooter(history, plan, context);
   });
 }
@@ -117,15 +123,17 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
     context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
   }
   if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
-  if (changes.some(({ unknown }) => unknown === 'unreadable'))
-    note(context, 'to compare encrypted objects, give their keys with --encryption-config');
   for (const text of historyNotes(history)) note(context, text);
   if (unsearched === undefined) return;
   const advice = mayReplay(unsearched) ? '. Use --snapshot, or --yes' : '';
   const text = unsearchedText(unsearched) + advice;
-  const isFull = changes.length === (plan.limit ?? DEFAULT_CHANGES);
-  if (isFull || unsearched.reason === 'earlierObjects') note(context, text);
-  else throw failure(text);
+  if (isIncomplete(history, plan)) throw failure(text);
+  note(context, text);
+}
+
+function isIncomplete({ changes, unsearched }: History, { limit }: HistoryPlan): boolean {
+  if (unsearched === undefined || unsearched.reason === 'earlierObjects') return false;
+  return changes.length !== (limit ?? DEFAULT_CHANGES);
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Context): string {

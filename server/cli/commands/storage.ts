@@ -43,8 +43,9 @@ export async function printStorage(
   }
   notes.clearStatus();
   const report = { resources: resources.map(resourceJson), skipped, cost };
+  const textOptions = { grouped: rows.isTTY, hasConfig: encryption !== undefined };
   if (output === 'json') await rows.write(`${indentedJson(report)}\n`);
-  else if (resources.length > 0) await rows.write(storageText(resources, rows.isTTY));
+  else if (resources.length > 0) await rows.write(storageText(resources, textOptions));
   else notes.line('no objects found');
   if (resources.length === 0) await noteEmptyRoot(source, context);
   if (prefixes.length >= MAX_PREFIXES) {

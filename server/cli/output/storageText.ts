@@ -13,15 +13,17 @@ const SHOWN_KEYS = 5;
 
 const total = (counts: Counts): number => sum(counts.map(({ objects }) => objects));
 
-export function storageText(resources: readonly ResourceStorage[], grouped: boolean): string {
+export function storageText(
+  resources: readonly ResourceStorage[],
+  { grouped, hasConfig }: { grouped: boolean; hasConfig: boolean },
+): string {
   const lines = resources.flatMap(findings);
   if (lines.length === 0) lines.push('No resource mixes encryption keys or known versions.');
   const all = resources.flatMap(({ stored }) => stored);
   const closed = total(all.filter((each) => each.encryption && each.apiVersion === undefined));
   if (closed > 0) {
-    lines.push(
-      `The version of ${counted(closed, 'encrypted object')} is unknown. --encryption-config FILE decrypts all providers but kms.`,
-    );
+    const advice = hasConfig ? '' : ' --encryption-config FILE decrypts all providers but kms.';
+    lines.push(`The version of ${counted(closed, 'encrypted object')} is unknown.${advice}`);
   }
   const unchecked = resources.filter((each) => each.isCustom && each.storageVersion === undefined);
   if (unchecked.length > 0) {

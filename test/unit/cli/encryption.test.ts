@@ -271,6 +271,17 @@ describe('objects that are stored in several ways', () => {
     expect(printed).not.toContain('\u001b');
   });
 
+  it.each(['history events', 'resources events --storage -y'])(
+    'advises --encryption-config in %s only without one',
+    async (command) => {
+      const without = await onMixed(command);
+      expect(without.said + without.printed).toContain('--encryption-config');
+      const { said, printed } = await onMixed(`${command} --encryption-config=right`);
+      expect(said + printed).toContain('the encryption config');
+      expect(said + printed).not.toContain('--encryption-config');
+    },
+  );
+
   it('counts one resource as JSON, without the keys', async () => {
     const { printed } = await onMixed('resources secret --storage -y -o json');
     const stored = [

@@ -6,7 +6,7 @@ import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 /** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites `/busy/key`. */
-async function start(laterWrites: number) {
+async function startBusyEtcd(laterWrites: number) {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());
   const value = utf8('1');
@@ -16,6 +16,11 @@ async function start(laterWrites: number) {
     utf8('/busy/key'),
     Array.from({ length: laterWrites }, () => value),
   );
+  return etcd;
+}
+
+async function start(laterWrites: number) {
+  const etcd = await startBusyEtcd(laterWrites);
   return async (...words: string[]) => {
     const result = await runCommand(['history', ...words, '-ojson', '--endpoints', etcd.endpoint]);
     const { changes, cost, unsearched } = JSON.parse(result.stdout) as History;
@@ -34,6 +39,14 @@ it('needs --yes to replay many revisions', async () => {
     found: 2,
     replayed: 500 + 5000 + 6004,
   });
+});
+
+it('says "no changes found" only after a complete search', async () => {
+  const { endpoint } = await startBusyEtcd(6000);
+  const words = ['history', '/app/never', '--limit=0', '--endpoints', endpoint];
+  const { code, stderr } = await runCommand(words);
+  expect([code, stderr]).toEqual([1, expect.not.stringContaining('no changes found')]);
+  expect((await runCommand([...words, '--yes'])).stderr).toContain('no changes found');
 });
 
 it.each([1000, 6000])('needs --yes to replay %i revisions for an existing key', async (writes) => {
