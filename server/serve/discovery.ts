@@ -15,8 +15,6 @@ import { NEWEST_VERSION } from '../protocol/kubernetes';
 import type { Source } from '../sources/source';
 import { builtInResources, customResources, isAggregated, type ApiResource } from './apiResources';
 
-export type { ApiResource };
-
 export const READ_VERBS: readonly string[] = ['get', 'list', 'watch'];
 
 const HEALTH_PATHS = ['/healthz', '/livez', '/readyz'];
@@ -54,12 +52,10 @@ export class Discovery {
   ): Promise<ApiResource | string | undefined> {
     const isNamed = (each: Pick<ApiResource, 'group' | 'resource'>): boolean =>
       each.group === group && each.resource === resource;
-    const known = this.resources?.find((each) => isNamed(each) && each.version === version);
-    if (known !== undefined) return known;
     const from = this.storage(signal);
     const builtIn = BUILT_IN.find(isNamed);
     if (builtIn !== undefined) {
-      const [offered] = await builtInResources(from, builtIn);
+      const offered = this.resources?.find(isNamed) ?? (await builtInResources(from, builtIn))[0];
       if (offered === undefined || offered.version === version) return offered;
       return builtIn.versions.includes(version)
         ? cannotConvert(resource, version, offered)
@@ -146,13 +142,7 @@ function describeGroup(name: string, all: readonly ApiResource[]): JsonObject {
 }
 
 function describeResource(each: ApiResource): JsonObject {
-  const {
-    resource: name,
-    singular: singularName,
-    namespaced,
-    kind,
-    shortNames,
-    categories = [],
-  } = each;
-  return { name, singularName, namespaced, kind, verbs: READ_VERBS, shortNames, categories };
+  const { namespaced, kind, shortNames, categories = [] } = each;
+  const names = { name: each.resource, singularName: each.singular };
+  return { ...names, namespaced, kind, verbs: READ_VERBS, shortNames, categories };
 }

@@ -27,6 +27,8 @@ export interface RunningServer {
   readonly token: string;
   /** In PEM. Clients use it as their certificate authority. */
   readonly certificate: string;
+  /** Whether any client has sent the token. */
+  wasUsed(): boolean;
   /** Ends all requests, and resolves after their `onList`. */
   close(): Promise<void>;
 }

@@ -17,6 +17,7 @@ import { asError, type UnreadableObject } from '../store/errors';
 import type { Receipt, RequestRecord } from '../store/interfaces';
 import { itemError } from '../store/itemErrors';
 import { parseRequestedVersion } from '../store/resourceVersion';
+import type { FeedOptions } from '../store/watchInterfaces';
 import type { WatchQuery } from './apiRequest';
 import type { ServeOptions } from './model';
 import type { Reply } from './reply';
@@ -86,8 +87,9 @@ export async function sendChanges(
   const timeoutMs = Math.min(watch.timeoutSeconds * 1000 || Infinity, MAX_TIMER_MS);
   const timeout = setTimeout(() => reply.end(), Math.max(timeoutMs, 0));
   const onUnreadable = list.request.skipUnreadable ? warnSkipped.bind(undefined, read) : undefined;
+  const options = { afterRevision, signal, onUnreadable, ...resumeOnce() };
   try {
-    for await (const event of source.watch(list, { afterRevision, signal, onUnreadable })) {
+    for await (const event of source.watch(list, options)) {
       const isBookmark = event.type === 'BOOKMARK';
       if (isBookmark && !watch.sendsBookmarks) continue;
       const text = isBookmark ? body.bookmark(event.revision) : itemText(read, event.item);
@@ -98,6 +100,18 @@ export async function sendChanges(
   } finally {
     clearTimeout(timeout);
   }
+}
+
+/** Fails a watch that the first attempt cannot resume: a client takes silence for "no changes". */
+function resumeOnce(): Pick<FeedOptions, 'onOpened' | 'onInterrupted'> {
+  let isBroken = false;
+  return {
+    onOpened: () => (isBroken = false),
+    onInterrupted: ({ error }) => {
+      if (isBroken) throw error;
+      isBroken = true;
+    },
+  };
 }
 
 /** Runs the list, and returns its last page. */

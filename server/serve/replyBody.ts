@@ -1,17 +1,18 @@
 /** The JSON of one reply. Every object that we serve passes `objectText`, which guards Secrets. */
+import type { ServedTable } from '../kube/columns/tableColumns';
 import { DecodeError } from '../kube/decode/errors';
 import { isObject } from '../kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '../kube/decode/jsonValue';
 import type { StoredObject } from '../kube/decode/storedObject';
 import { compactJson, jsonText, JsonWriter } from '../kube/print/json';
 import { hasMaskedColumns, isMasked, MASK, toPrintable } from '../kube/print/printable';
-import { isSecret } from '../kube/print/secrets';
+import { isSecret, maskDamage, maskOverrun } from '../kube/print/secrets';
 import { WireJson } from '../kube/print/wireJson';
 import type { Page } from '../lists/run';
 import type { ListTarget, StoredValue } from '../lists/targets/target';
 import type { ListItem } from '../store/interfaces';
 import type { ReplyForm } from './apiRequest';
-import type { ApiResource } from './discovery';
+import type { ApiResource } from './apiResources';
 import type { ServeOptions } from './model';
 import { StatusError } from './status';
 import { tableFor } from './table';
@@ -28,7 +29,7 @@ interface BodyOptions extends ReplyForm, Pick<ServeOptions, 'showSecrets' | 'rev
 export class ReplyBody {
   private readonly json = new JsonWriter('compact');
   private readonly wireJson = new WireJson('compact', (name) => this.keeps(name));
-  private readonly table: ReturnType<typeof tableFor> | undefined;
+  private readonly table: ServedTable | undefined;
   /** The type of the objects in this reply. */
   private readonly type: { readonly kind: string; readonly apiVersion: string };
   /** The rows of a table that the API server sorts. They wait for the end of the page. */
@@ -77,9 +78,7 @@ export class ReplyBody {
     if (object === undefined) throw new DecodeError('the value is not a Kubernetes object');
     const text = this.objectText(object, item);
     if (this.table === undefined) return text;
-    const isHidden = !this.options.showSecrets && hasMaskedColumns(object, item.key);
-    const hasCells = !isHidden && object.encoding !== 'encrypted';
-    const row = hasCells ? this.table.row(object, Date.now()) : this.emptyRow(object.metadata.name);
+    const row = this.row(this.table, object, item.key);
     const rowText = this.rowText(row, text, item.modRevision);
     if (!this.options.isList || this.table.compareRows === undefined) return rowText;
     this.unsorted.push({ row, text: rowText });
@@ -90,6 +89,15 @@ export class ReplyBody {
     const metadata = { resourceVersion: String(revision), ...more };
     const text = compactJson({ ...this.type, metadata });
     return this.table ? this.rowText(this.emptyRow(''), text, revision) : text;
+  }
+
+  private row(table: ServedTable, object: StoredObject, key: Uint8Array): JsonObject {
+    const { name } = object.metadata;
+    if (object.encoding === 'encrypted') return this.emptyRow(name);
+    const row = table.row(object, Date.now());
+    if (this.options.showSecrets) return row;
+    if (hasMaskedColumns(object, key)) return this.emptyRow(maskOverrun(name));
+    return isSecret(object) ? { cells: maskDamage(row['cells'] ?? []) } : row;
   }
 
   private emptyRow(name: string): JsonObject {

@@ -20,9 +20,11 @@ const HOST = '127.0.0.1';
 export async function startServer(options: ServeOptions): Promise<RunningServer> {
   const router = new Router({ ...options, source: await servedSource(options) });
   const token = randomBytes(32).toString('hex');
+  let wasUsed = false;
   const answer = async (message: IncomingMessage, reply: Reply): Promise<void> => {
     try {
       if (!hasToken(message, token)) throw new StatusError(401, 'Unauthorized');
+      wasUsed = true;
       await router.answer(message, reply);
     } catch (error) {
       if (reply.signal.aborted) return;
@@ -53,7 +55,13 @@ export async function startServer(options: ServeOptions): Promise<RunningServer>
     await Promise.all(running);
   };
   const { port } = server.address() as AddressInfo;
-  return { url: `https://${HOST}:${port}`, token, certificate: cert, close };
+  return {
+    url: `https://${HOST}:${port}`,
+    token,
+    certificate: cert,
+    wasUsed: () => wasUsed,
+    close,
+  };
 }
 
 function hasToken({ headers }: IncomingMessage, token: string): boolean {

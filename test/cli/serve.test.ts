@@ -51,6 +51,11 @@ it('prints the receipt of one list, also inside demo', async () => {
   expect(stderr).not.toContain('watch cache');
 });
 
+it('warns only if the program never asked our server', async () => {
+  expect((await serve([node, '-p', '1'])).stderr).toContain('may have used another cluster');
+  expect((await serve([node, client, '/version'])).stderr).not.toContain('another cluster');
+});
+
 it('prints a table for several lists, the largest first', async () => {
   const paths = ['/api/v1/namespaces/none/pods?limit=9', '/api/v1/pods?labelSelector=a%3Db'];
   const { stderr } = await serve([node, client, ...paths]);

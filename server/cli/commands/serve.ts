@@ -21,6 +21,8 @@ import { runInForeground } from '../serve/runInForeground';
 import { listEngine, withSession } from '../session';
 
 const NO_WATCH_CACHE = `no watch cache protects this etcd: every request reads from it. At most ${MAX_LISTS} lists and ${MAX_WATCHES} watches run at once`;
+const NOT_USED =
+  'the command sent no request to etcd-list, so it may have used another cluster. --kubeconfig, sudo and shell profiles can override KUBECONFIG';
 
 export function runServe(plan: ServePlan, context: Context): Promise<ExitCode> {
   return withSession(plan, context, async (session) => {
@@ -45,7 +47,9 @@ export function runServe(plan: ServePlan, context: Context): Promise<ExitCode> {
       if (plan.run.length === 0) return await serveUntilStopped(kubeconfig, plan, context);
       const inherited = Object.entries(context.env).filter(([name]) => !redirectsClient(name));
       const env = { ...Object.fromEntries(inherited), ...kubeconfig.variables };
-      return (await runInForeground(plan.run, env)) as ExitCode;
+      const code = await runInForeground(plan.run, env);
+      if (!server.wasUsed()) warn(context, NOT_USED);
+      return code as ExitCode;
     } finally {
       kubeconfig?.remove();
       await server.close();

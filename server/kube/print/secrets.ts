@@ -124,7 +124,7 @@ function maskValues(object: JsonObject, open: readonly string[] = []): JsonObjec
 }
 
 /** Masks the places where damage can move secret bytes into a harmless field. */
-function maskDamage(value: JsonValue): JsonValue {
+export function maskDamage(value: JsonValue): JsonValue {
   if (typeof value === 'string') return maskOverrun(value);
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map(maskDamage);
   if (!isObject(value)) return value;
@@ -135,7 +135,7 @@ function maskDamage(value: JsonValue): JsonValue {
  * A protobuf string with a damaged length runs on into the next fields. The tag before a map's
  * value is a control character, which no name has.
  */
-function maskOverrun(text: string): string {
+export function maskOverrun(text: string): string {
   return text.replace(/\p{Cc}.*/su, MASK);
 }
 

@@ -4,6 +4,7 @@ import { namesOf } from '../../kube/decode/object';
 import type { StoredObject } from '../../kube/decode/storedObject';
 import { EncryptedObject } from '../../kube/encryption/encryptedObject';
 import { renamedVersion } from '../../kube/print/servedVersion';
+import { isSecretKey, maskOverrun } from '../../kube/print/secrets';
 import type { ListItem } from '../../store/interfaces';
 import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
 
@@ -115,7 +116,7 @@ export class MisplacedNotes {
       if (utf8Lossy(key).endsWith(`/${path}`)) continue;
       this.count++;
       if (this.count > MAX_NOTES) return [...notes, { kind: 'moreMisplaced' }];
-      notes.push({ kind: 'misplaced', key, name: path });
+      notes.push({ kind: 'misplaced', key, name: isSecretKey(key) ? maskOverrun(path) : path });
     }
     return notes;
   }

@@ -43,6 +43,20 @@ const secret = {
   type: 'Opaque',
 };
 
+const DEFINITION_KEY = 'apiextensions.k8s.io/customresourcedefinitions/secrets.example.com';
+const additionalPrinterColumns = [{ name: 'Password', type: 'string', jsonPath: '.data.password' }];
+const definition = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'secrets.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { plural: 'secrets', kind: 'Vault' },
+    versions: [{ name: 'v1', served: true, storage: true, additionalPrinterColumns }],
+  },
+};
+
 /** Serves the ConfigMaps a, b and c, written at revisions 2 to 4, and a Secret. */
 async function serve(options: Partial<ServeOptions> = {}) {
   const etcd = await startDemoEtcd();
@@ -233,6 +247,22 @@ describe('gets and lists', () => {
     ]);
   });
 
+  it('never serves an object as the kind of the list that it is misplaced in', async () => {
+    const { get, put, etcd } = await serve({ showSecrets: true });
+    put('configmaps/shop/db', secret);
+    for (const [, pod] of storedPods(1)) etcd.store.put(utf8('/registry/configmaps/web/a'), pod);
+    for (const path of [MAPS, '/api/v1/namespaces/web/configmaps'])
+      expect((await get(path)).code).toBe(500);
+  });
+
+  it('answers 404 once a definition is deleted', async () => {
+    const { get, put, etcd } = await serve();
+    put(DEFINITION_KEY, definition);
+    expect((await get('/apis')).text).toContain('example.com');
+    etcd.store.delete(utf8(`/registry/${DEFINITION_KEY}`));
+    expect((await get('/apis/example.com/v1/secrets')).code).toBe(404);
+  });
+
   it('fails on an unreadable object, also after the reply has begun', async () => {
     const { get, put, putMap, warnings } = await serve();
     put('configmaps/shop/z', 'damaged');
@@ -305,6 +335,25 @@ describe('Secrets', () => {
     }
   });
 
+  it.each([false, true])('quotes no damaged Secret (skipping: %s)', async (skipUnreadable) => {
+    const { get, put } = await serve({ skipUnreadable });
+    for (const value of [
+      'aHVudGVy',
+      JSON.stringify(secret).slice(0, -20),
+      { ...secret, kind: undefined, apiVersion: undefined },
+      { ...secret, kind: 'ConfigMap' },
+      { ...secret, data: 'aHVudGVy' },
+      { ...secret, type: 'Opaque\u0012aHVudGVy' },
+      { ...secret, metadata: { name: 'db\u0012aHVudGVy', namespace: 'shop' } },
+    ]) {
+      put('secrets/shop/db', value);
+      for (const accept of [TABLE, METADATA]) {
+        const { text, warning } = await get(SECRETS, accept);
+        expect(text + warning).not.toContain('aHVudGVy');
+      }
+    }
+  });
+
   it('hides a Secret that is stored under another resource', async () => {
     const { get, put, watch } = await serve();
     const { events, shows } = await watch(`${MAPS}?watch=1&resourceVersion=5`);
@@ -317,20 +366,7 @@ describe('Secrets', () => {
 
   it('hides the content and columns of a custom resource that is called secrets', async () => {
     const { get, put, watch } = await serve();
-    const additionalPrinterColumns = [
-      { name: 'Password', type: 'string', jsonPath: '.data.password' },
-    ];
-    put('apiextensions.k8s.io/customresourcedefinitions/secrets.example.com', {
-      apiVersion: 'apiextensions.k8s.io/v1',
-      kind: 'CustomResourceDefinition',
-      metadata: { name: 'secrets.example.com' },
-      spec: {
-        group: 'example.com',
-        scope: 'Namespaced',
-        names: { plural: 'secrets', kind: 'Vault' },
-        versions: [{ name: 'v1', served: true, storage: true, additionalPrinterColumns }],
-      },
-    });
+    put(DEFINITION_KEY, definition);
     put('example.com/secrets/shop/db', { ...secret, apiVersion: 'example.com/v1', kind: 'Vault' });
     const path = '/apis/example.com/v1/secrets';
     expect((await get(path)).code).toBe(403);
@@ -387,6 +423,18 @@ describe('watches', () => {
       type: 'ERROR',
       object: { code: 410 },
     });
+  });
+
+  it('ends with an error when etcd is gone', async () => {
+    const { watch, etcd } = await serve();
+    const start = () => watch(`${MAPS}?watch=1&resourceVersion=5`);
+    const running = await start();
+    await eventually(() => expect(etcd.watches()).toHaveLength(1));
+    await etcd.stop();
+    for (const { events, shows } of [running, await start()]) {
+      await shows('ERROR');
+      expect(events[0]?.object.message).toContain(etcd.endpoint);
+    }
   });
 
   it('stays quiet on a past revision until its timeout', async () => {
