@@ -40,6 +40,7 @@ const projects = (...names) => ['--maxWorkers=1', ...names.map((name) => `--proj
 
 const onKubernetes = ['package', 'get-etcd', 'get-kubernetes'];
 const onOtherKubernetes = [...onKubernetes, 'get-other-kubernetes'];
+const clients = ['get-helm', 'get-client-go'];
 const others = { env: { TEST_RELEASES: 'others' } };
 const quick = { TEST_SIZE: 'quick' };
 
@@ -52,15 +53,18 @@ export const EACH_COMMIT = [
   get('kubernetes'),
   get('duckdb'),
   get('helm'),
+  get('client-go', ['get-oracle']),
   tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
     shortened: quick,
+    // With `--all`, one test runs kubectl.
+    after: ['get-kubernetes'],
   }),
   vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
   vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
-  vitest('cluster', onKubernetes, projects('cluster')),
+  vitest('cluster', [...onKubernetes, ...clients], projects('cluster')),
   vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
   vitest('install', [], projects('install')),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
@@ -91,7 +95,7 @@ export const BREADTH = [
     skips: ['test/unit/language/manifest/selectorFields.test.ts'],
   }),
   vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
-  vitest('cluster-newest', onOtherKubernetes, projects('cluster-newest')),
+  vitest('cluster-newest', [...onOtherKubernetes, ...clients], projects('cluster-newest')),
   tests('e2e-older', ['package', 'get-etcd', 'get-older-vscode'], node('test/e2e/run.mjs'), {
     ...others,
     // Both keep their logs in one folder.

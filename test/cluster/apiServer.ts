@@ -151,7 +151,10 @@ export interface ApiReply {
 export class ApiClient {
   private readonly agent: Agent;
 
-  constructor(private readonly server: ApiAddress) {
+  constructor(
+    private readonly server: ApiAddress,
+    private readonly token = TOKEN,
+  ) {
     this.agent = new Agent({ keepAlive: true, maxSockets: 8, ca: readFileSync(server.caFile) });
   }
 
@@ -181,7 +184,7 @@ export class ApiClient {
       method,
       agent: this.agent,
       headers: {
-        authorization: `Bearer ${TOKEN}`,
+        authorization: `Bearer ${this.token}`,
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...headers,
       },

@@ -71,3 +71,19 @@ export function resourcePath(served: ServedResource, namespace = ''): string {
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   return namespace === '' ? `${root}/${resource}` : `${root}/namespaces/${namespace}/${resource}`;
 }
+
+/**
+ * Kubernetes 1.38 prefers v1 of these, but stores an older version so that a cluster can be
+ * downgraded. Only an API server converts objects, so kubectl asks for the stored version.
+ */
+const STORED_IN_38: Readonly<Record<string, string>> = {
+  'clustertrustbundles.certificates.k8s.io': 'v1beta1',
+  'devicetaintrules.resource.k8s.io': 'v1beta2',
+  'podcertificaterequests.certificates.k8s.io': 'v1beta1',
+  'storageversionmigrations.storagemigration.k8s.io': 'v1beta1',
+};
+
+export function inStoredVersion(served: ServedResource, minor: number): ServedResource {
+  const stored = minor === 38 ? STORED_IN_38[qualified(served)] : undefined;
+  return { ...served, version: stored ?? served.version };
+}

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { isObject, parseJsonValue } from '../../server/kube/decode/jsonText';
+import { redirectsClient } from '../../server/serve/kubeconfig';
 import type { Cluster } from './setup';
 import type { JsonObject } from '../../server/kube/decode/jsonValue';
 
@@ -12,12 +13,25 @@ export interface KubectlRan {
   readonly stderr: string;
 }
 
-export async function kubectl(
-  { kubectl: binary, api, certificates }: Cluster,
+export const kubectl = (
+  cluster: Cluster,
+  args: readonly string[],
+  input = '',
+): Promise<KubectlRan> => runClient(cluster.kubectl, cluster, args, input);
+
+/** Runs a program that reads KUBECONFIG. */
+export async function runClient(
+  binary: string,
+  { api, certificates }: Cluster,
   args: readonly string[],
   input = '',
 ): Promise<KubectlRan> {
-  const env = { ...process.env, KUBECONFIG: api.kubeconfig, HOME: certificates.dir };
+  const inherited = Object.entries(process.env).filter(([name]) => !redirectsClient(name));
+  const env = {
+    ...Object.fromEntries(inherited),
+    KUBECONFIG: api.kubeconfig,
+    HOME: certificates.dir,
+  };
   const child = spawn(binary, args, { env, stdio: ['pipe', 'pipe', 'pipe'] });
   child.stdin.on('error', () => undefined);
   child.stdin.end(input);

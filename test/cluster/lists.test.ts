@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { clusterUnderTest, notStored } from './cluster';
 import { putBack } from './putBack';
-import { qualified, type ServedResource } from './discovery';
+import { inStoredVersion, qualified } from './discovery';
 import { closedGaps, isKnownGap } from './gaps';
 import { compareLists, type Compared } from './lists';
 import { changedColumns, compareTable } from './tables';
@@ -28,22 +28,6 @@ const IGNORED = `Not compared:
   columns that Kubernetes changed since this server: ${changed || 'none'}
   the slash in continue tokens that the server's watch cache writes: both sides take both
   ${notStored.join(', ')}: the API server makes them up and stores nothing`;
-
-/**
- * Kubernetes 1.38 prefers v1 of these, but stores an older version so that a cluster can be
- * downgraded. Only an API server converts objects, so kubectl asks for the stored version.
- */
-const STORED_IN_38: Readonly<Record<string, string>> = {
-  'clustertrustbundles.certificates.k8s.io': 'v1beta1',
-  'devicetaintrules.resource.k8s.io': 'v1beta2',
-  'podcertificaterequests.certificates.k8s.io': 'v1beta1',
-  'storageversionmigrations.storagemigration.k8s.io': 'v1beta1',
-};
-
-function inStoredVersion(served: ServedResource, minor: number): ServedResource {
-  const stored = minor === 38 ? STORED_IN_38[qualified(served)] : undefined;
-  return { ...served, version: stored ?? served.version };
-}
 
 function isUndecoded({ ours }: Compared): boolean {
   return JSON.stringify(ours.objects, (_, value: unknown) =>

@@ -37,7 +37,7 @@ function pageOf(text: string): Page {
 }
 
 /** Tokens of the API server's watch cache have a slash before the key, those of its etcd store have none. */
-function positionOf(token = ''): string {
+export function positionOf(token = ''): string {
   const text = Buffer.from(token, 'base64url').toString('utf8');
   return text.replace('"start":"/', '"start":"');
 }

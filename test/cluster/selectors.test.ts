@@ -4,40 +4,9 @@ import { clusterUnderTest } from './cluster';
 import { qualified } from './discovery';
 import { isKnownGap } from './gaps';
 import { comparePages } from './pages';
-import { compareSelection, triedFieldLabels } from './selectors';
+import { compareSelection, LABEL_SELECTORS, POD_FIELDS, triedFieldLabels } from './selectors';
 
 const under = await clusterUnderTest();
-
-const LABEL_SELECTORS = [
-  'app',
-  '!app',
-  'app=web',
-  'app!=web',
-  'app in (web,mail),n notin (1,2)',
-  'rare=',
-  'n>3',
-  'a,!a',
-  // Refused.
-  'app in (web',
-  'a===b',
-  'app=web,,',
-  '-bad=x',
-  'app=ünï',
-  'n>x',
-];
-
-const POD_FIELDS = [
-  'metadata.namespace=press,spec.nodeName=rack-1',
-  'spec.nodeName=',
-  'status.phase!=Running',
-  'spec.restartPolicy=Never,spec.nodeName=rack-1',
-  'metadata.name=a\\,b',
-  '=',
-  // Refused.
-  'spec.nodeName',
-  'metadata.name>a',
-  'a=b',
-];
 
 describe.skipIf(under === undefined)('like the API server, etcd-list', () => {
   if (under === undefined) return;

@@ -4,6 +4,37 @@ import { qualified, resourcePath, type ServedResource } from './discovery';
 import { etcdList } from './etcdList';
 import type { Cluster } from './setup';
 
+export const LABEL_SELECTORS = [
+  'app',
+  '!app',
+  'app=web',
+  'app!=web',
+  'app in (web,mail),n notin (1,2)',
+  'rare=',
+  'n>3',
+  'a,!a',
+  // Refused.
+  'app in (web',
+  'a===b',
+  'app=web,,',
+  '-bad=x',
+  'app=ünï',
+  'n>x',
+];
+
+export const POD_FIELDS = [
+  'metadata.namespace=press,spec.nodeName=rack-1',
+  'spec.nodeName=',
+  'status.phase!=Running',
+  'spec.restartPolicy=Never,spec.nodeName=rack-1',
+  'metadata.name=a\\,b',
+  '=',
+  // Refused.
+  'spec.nodeName',
+  'metadata.name>a',
+  'a=b',
+];
+
 /** Field labels that some resource supports, and one that none does. */
 const fieldLabels = [
   'metadata.name',

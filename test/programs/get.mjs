@@ -8,7 +8,7 @@ import { installHelm, newestHelm, olderHelm } from '../helm/helm.mjs';
 import { installNodes } from '../install/nodes.mjs';
 import { allEtcdVersions } from './etcd/binaries.mjs';
 import { getEtcds, getKine } from './etcd/get.mjs';
-import { getOracle } from './oracle/binary.mjs';
+import { getGoClient, getOracle } from './oracle/binary.mjs';
 
 /** Each returns the names of the programs that it could not get. */
 const getters = {
@@ -17,6 +17,7 @@ const getters = {
     ...(getKine() ? [] : ['kine']),
   ],
   oracle: () => (getOracle() ? [] : ['the oracle']),
+  'client-go': () => (getGoClient() ? [] : ['client-go']),
   kubernetes: () => installKubernetes([kubernetesRelease]),
   'other-kubernetes': () => installKubernetes(drillReleases),
   vscode: () => getCodeServers([newestVSCode]),

@@ -9,10 +9,11 @@ export { goMissing };
 
 const source = import.meta.dirname;
 
-function sourceHash() {
+function sourceHash(...moreFiles) {
   const hash = createHash('sha256');
   const files = readdirSync(source).filter((name) => /\.(go|mod|sum)$/.test(name));
-  for (const name of files.sort()) hash.update(name).update(readFileSync(join(source, name)));
+  for (const name of [...files.sort(), ...moreFiles])
+    hash.update(name).update(readFileSync(join(source, name)));
   return hash.digest('hex').slice(0, 12);
 }
 
@@ -55,18 +56,27 @@ export function findOracle() {
  * Builds the oracle if it is missing. If that fails, prints the reason and returns undefined, or
  * throws under REQUIRE_ALL=1.
  */
-export function getOracle() {
-  const found = findOracle();
-  if (found !== undefined) return found;
+export const getOracle = () => getProgram('oracle', oraclePath(), '.');
+
+const clientPath = () => join(cacheDir(), 'client-go', sourceHash('client/main.go'), 'client');
+
+/** The program with client-go's pager and informer. Undefined if it was not built. */
+export const findGoClient = () => (existsSync(clientPath()) ? clientPath() : undefined);
+
+/** Like `getOracle`. It shares the oracle's modules, so Go has little more to do than link it. */
+export const getGoClient = () => getProgram('client-go', clientPath(), './client');
+
+function getProgram(name, path, main) {
+  if (existsSync(path)) return path;
   try {
     if (goMissing()) throw new Error('go is not installed');
-    console.error('oracle: building it with Go, minutes the first time');
-    buildGo(source, oraclePath());
-    return oraclePath();
+    console.error(`${name}: building it with Go, minutes the first time`);
+    buildGo(source, path, 'readonly', main);
+    return path;
   } catch (error) {
-    const text = `oracle: there is none, and what needs it is left out: ${error.message}`;
+    const text = `${name}: there is none, and what needs it is left out: ${error.message}`;
     if (process.env.REQUIRE_ALL === '1')
-      throw new Error(`there is no oracle: ${error.message}`, { cause: error });
+      throw new Error(`there is no ${name}: ${error.message}`, { cause: error });
     console.log(text);
     return undefined;
   }
