@@ -1,5 +1,6 @@
 /** The arguments of `serve`. */
-import { CONNECTION_FLAGS, connectionPlan, type ConnectionPlan } from './connection';
+import { usageError } from '../exit';
+import { CONNECTION_FLAGS, connectionPlan, namesEtcd, type ConnectionPlan } from './connection';
 import { readFlags, type CommandSpec, type Values } from './flags';
 import { LIST_FLAGS } from './get';
 import { serveHelp } from './help';
@@ -30,7 +31,16 @@ export const serveCommand: CommandSpec<typeof FLAGS, ServePlan> = {
   operands: { '[command...]': 'Program to run with KUBECONFIG set, with or without -- before it' },
   flags: FLAGS,
   plan(run, given, { env, isDemo = false }) {
+    if (!namesEtcd(given, env)) refuseLateSource(run);
     const connection = connectionPlan(given, env);
     return { command: 'serve', ...readFlags(OWN_FLAGS, given), run, connection, isDemo };
   },
 };
+
+/** Otherwise we would serve the default etcd, which the user did not mean. */
+function refuseLateSource(run: readonly string[]): void {
+  const flag = run
+    .map((word) => word.replace(/=.*/s, ''))
+    .find((name) => ['--snapshot', '--from-manifest', '--endpoints'].includes(name));
+  if (flag) throw usageError(`put ${flag} before the command: serve passes on all words after it`);
+}

@@ -471,6 +471,8 @@ describe('serve', () => {
 
   it.each([
     ['serve --context prod kubectl', 'kubectl can use a context directly'],
+    ['serve kubectl get ns --snapshot a.db', 'put --snapshot before the command'],
+    ['serve -- k9s --from-manifest=a.yaml', 'put --from-manifest before the command'],
     ['serve --snapshot -- kubectl', '--snapshot needs a value'],
     ['get pods --sort-by=.a', 'etcd-list serve -- kubectl get --sort-by'],
     ['get pods -o custom-columns=A:.a', 'etcd-list serve -- kubectl get -o custom-columns'],
