@@ -30,6 +30,7 @@ export function toServedVersion(stored: JsonObject, group = ''): JsonObject {
 export function conversionOf({ apiVersion, kind }: ItemType, group = ''): Conversion | undefined {
   const type = `${apiVersion} ${kind}`;
   if (type === 'v1 Event' && group === 'events.k8s.io') return toServedEvent;
+  if (type === 'v1 PersistentVolumeClaim' || type === 'v1 PersistentVolume') return withPhase;
   if (type === 'apps/v1 StatefulSet') return withClaimTypes;
   if (type === 'apiextensions.k8s.io/v1beta1 CustomResourceDefinition') return toServedDefinition;
   const served = renamedVersion({ apiVersion, kind });
@@ -40,6 +41,12 @@ export function conversionOf({ apiVersion, kind }: ItemType, group = ''): Conver
 export function renamedVersion({ apiVersion, kind }: ItemType): string | undefined {
   const version = RENAMED.get(`${apiVersion} ${kind}`);
   return version && `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}`;
+}
+
+/** `Pending` is often not stored. Upstream: `SetDefaults_PersistentVolume` and `…Claim`. */
+function withPhase(object: JsonObject): JsonObject {
+  const status = member(object, 'status');
+  return isObject(status) ? { ...object, status: { phase: 'Pending', ...status } } : object;
 }
 
 /** The API server names the type of volume claim templates, which are stored without. */

@@ -19,8 +19,8 @@ import type { StoredObject } from '../../../server/kube/decode/storedObject';
 
 const modRevision = 9007199254740995n;
 
-function print(value: Uint8Array, reveal = false, key = '/registry/things/a') {
-  const options = { modRevision, reveal, key: utf8(key) };
+function print(value: Uint8Array, reveal = false, key = '/registry/things/a', asStored = false) {
+  const options = { modRevision, reveal, key: utf8(key), asStored };
   return toPrintable(decodeObject(value, metadataFields(true), undefined, 'metadata'), options);
 }
 
@@ -36,7 +36,8 @@ describe('protobuf objects', () => {
   it.each(objects.map((object) => [`${object.kind} ${object.name}`, object] as const))(
     'print %s as upstream does',
     (_, object) => {
-      const printed = print(protobufOf(object), true);
+      // The fixtures come from upstream's encoder, which adds no defaults.
+      const printed = print(protobufOf(object), true, undefined, true);
       const upstream = parseJsonObject(jsonOf(object));
       const metadata = { ...metadataOf(upstream), resourceVersion: String(modRevision) };
       expect(printed).toEqual({ value: { ...upstream, metadata } });

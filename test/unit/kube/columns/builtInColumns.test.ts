@@ -224,3 +224,12 @@ it.each([
 it('has no columns for kinds that show only name and age', () => {
   expect(builtInColumns({ group: '', resource: 'limitranges' })).toBeUndefined();
 });
+
+it.each(['PersistentVolume', 'PersistentVolumeClaim'])(
+  'a %s without a phase is Pending',
+  (kind) => {
+    const resource = `${kind.toLowerCase()}s`;
+    expect(cellsOf(resource, { kind, status: {} })['STATUS']).toBe('Pending');
+    expect(cellsOf(resource, { kind, status: { phase: 'Bound' } })['STATUS']).toBe('Bound');
+  },
+);
