@@ -15,7 +15,7 @@ import { selectionsOf, startOf } from './cluster/withCluster';
 
 export const WHY_NOT_CHECKED = {
   template: 'a template or variable decides its labels, or those of its objects',
-  unrendered: 'Helm did not render it with these values',
+  unrendered: 'Helm did not render all of it with these values',
   overlay: 'an overlay may change it, or its objects',
   unread: 'its objects may be among those that were not read',
   tooMany: 'the file has too many selectors or findings',
@@ -93,15 +93,16 @@ function worstOf<T extends { readonly outcome: Outcome }>(all: readonly T[]): T 
 }
 
 function compareRendered({ selectors }: DocumentAnalysis, template: CheckedTemplate): Compared[] {
-  const outcomeOf = ({ labels, selected }: RenderedSelector): Outcome => {
+  const gap = template.hiddenSelectors > 0 ? template.note?.span : undefined;
+  const outcomeOf = ({ labels, selected, span }: RenderedSelector): Outcome => {
     if (labels === undefined) return 'template';
+    if (gap && contains(span, gap.start)) return 'unrendered';
     if (selected === undefined || labels === '') return 'formOnly';
     return selected.length > 0 ? 'matched' : 'unmatched';
   };
   const printed = template.selectors.map((each) => ({ ...each, outcome: outcomeOf(each) }));
   // Only the note marks the call of a helper with selectors.
-  const call = selectors.length === 0 && template.hiddenSelectors > 0 && template.note?.span;
-  const unrendered = (call ? [{ anchor: call, span: call }] : selectors)
+  const unrendered = (gap && selectors.length === 0 ? [{ anchor: gap, span: gap }] : selectors)
     .filter(({ anchor }) => !printed.some(({ span }) => contains(span, anchor.start)))
     .map(({ anchor, span }) => ({ anchor, span, outcome: 'unrendered' as const }));
   const byKey = groupBy(printed, ({ anchor }) => anchor.start);

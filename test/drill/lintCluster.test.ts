@@ -140,6 +140,7 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
       'PodDisruptionBudget shop/till selects-no-pod',
       'Service shop/cart selects-no-pod',
       'Service shop/db selects-no-pod',
+      'Service shop/db-ro selects-nothing',
       'Service shop/till selects-no-pod',
       'Service shop/till-pinned selects-no-pod',
     ]);

@@ -192,7 +192,11 @@ export class OpenCharts {
     // The setting is for all charts, and not each has each file.
     const values = this.valuesFiles(chart, open)
       .filter((path) => mayRead(root, path))
-      .map((name) => ({ name, text: unsaved.get(name) ?? decodeText(readFileSync(name)) }));
+      .map((name) => ({
+        name,
+        path: name,
+        text: unsaved.get(name) ?? decodeText(readFileSync(name)),
+      }));
     const { checkRelease } = await import('../../helm/checkRelease');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     const { env } = process;
