@@ -8,22 +8,37 @@ const scheme = 'etcd-list-rule';
 export function withRuleLink(diagnostic: Diagnostic): Diagnostic {
   const { code } = diagnostic;
   if (typeof code === 'string')
-    diagnostic.code = { value: code, target: Uri.from({ scheme, path: `/docs/${code}.md` }) };
+    diagnostic.code = {
+      value: code,
+      target: Uri.from({ scheme, path: `/docs/${code}@checks.md` }),
+    };
   return diagnostic;
 }
 
-/** A document is a rule's section of the manual that ships in the package, or a page that it links to. */
+const anchorOf = (section: string): string | undefined =>
+  /^#+ (.*)/
+    .exec(section)?.[1]
+    ?.toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+
+/** A document is a page of the manual that ships in the package, or its section `ANCHOR@PAGE.md`. */
 export function registerRuleTexts(extension: Uri): Disposable {
-  const read = async (path: string): Promise<string> =>
-    new TextDecoder().decode(await workspace.fs.readFile(Uri.joinPath(extension, path)));
   return workspace.registerTextDocumentContentProvider(scheme, {
     async provideTextDocumentContent({ path }): Promise<string> {
-      const [intro = '', ...sections] = (await read('docs/checks.md')).split(/^(?=## |<!--)/m);
-      const rule = sections.find((text) => text.startsWith(`## ${posix.basename(path, '.md')}\n`));
-      // The last paragraph of the introduction links to the guide.
-      if (rule !== undefined) return `${rule}${intro.trim().split('\n\n').at(-1)}`;
-      // The preview cannot load a picture from a provider of texts.
-      return (await read(posix.resolve('/', path))).replace(/^!\[.*/gm, '');
+      const [name = '', anchor] = posix.basename(path).split('@').reverse();
+      const file = Uri.joinPath(extension, posix.resolve('/', path, '..', name));
+      const page = new TextDecoder().decode(await workspace.fs.readFile(file));
+      const [intro = '', ...sections] = page.split(/^(?=##+ )/m);
+      const section = sections.find((text) => anchorOf(text) === anchor);
+      // The last paragraph before the rules links to the guide.
+      const footer =
+        name === 'checks.md' ? intro.trim().split('\n\n').at(-2) : `[The whole page](${name})`;
+      // The preview opens each link at the top of its page, and loads no picture from a provider.
+      return (section === undefined ? page : `${section}\n${footer}`)
+        .replaceAll('](#', `](${name}#`)
+        .replace(/(?<=\]\([\w./]*)([\w-]+\.md)#([\w-]+)/g, '$2@$1')
+        .replace(/^!\[.*/gm, '');
     },
   });
 }

@@ -115,10 +115,9 @@ describeVSCode(
       const rule = await code.panelFrame();
       await rule.locator('pre', { hasText: 'apiVersion: v1' }).waitFor();
       await rule.getByRole('link', { name: 'turn one off' }).click();
-      await retry('the guide', async (brief) => {
-        const guide = await code.panelFrame(/selectors/);
-        await guide.getByRole('heading', { name: 'Ignore a finding' }).waitFor(brief);
-        return true;
+      await retry('only the linked section', async () => {
+        const headings = code.page.frames().map((frame) => frame.locator('h2').allInnerTexts());
+        return (await Promise.all(headings)).some((each) => each.join() === 'Ignore a finding');
       });
       await code.palette('View: Close All Editors');
     });

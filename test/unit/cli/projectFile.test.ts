@@ -175,6 +175,7 @@ describe('a wrong file', () => {
     ],
     ['severity: {__proto__: off}', 'Unknown code "__proto__"'],
     ['severity: [syntax]', '1:11: Expected keys with values'],
+    ['failOn:\u00a0hint', 'Replace the no-break space'],
     ['failOn: off', 'Unknown level "off"'],
     ['failOn:', 'Expected a text here.'],
     ['failOn: error\nfailOn: hint', '2:1: '],
