@@ -196,6 +196,7 @@ export const DIAGNOSTICS = {
   'separate-peers': {
     severity: 'warning',
     about: 'a namespaceSelector and a podSelector that are two peers, but were meant as one',
+    reads: /^(?:ingress|egress|labels)$/,
     needs: 'files',
     explainsNoMatch: true,
   },

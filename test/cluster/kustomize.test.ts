@@ -35,15 +35,20 @@ async function lint(path: string, input = ''): Promise<LintResult> {
   return JSON.parse(stdout) as LintResult;
 }
 
-const misses = ({ findings }: LintResult): string[] =>
-  findings.flatMap(({ code }) => (code.startsWith('selects-no-') ? code : []));
+/** `probably-invalid` says only that a build may repair an error, so no build has it. */
+const codes = ({ findings }: LintResult): string[] =>
+  findings.map(({ code }) => code).filter((code) => code !== 'probably-invalid');
+
+const onlyIn = (a: LintResult, b: LintResult): string[] =>
+  codes(a).filter((code) => !codes(b).includes(code));
 
 /** Undefined if Kustomize refuses the tree. `lint` may miss something if it advises the build. */
 async function compare(api: ApiClient, files: Files) {
   const root = write(files);
   const { code, stdout } = await kubectl(cluster!, ['kustomize', join(root, 'overlay')]);
   if (code !== 0) return undefined;
-  const answers = await Promise.all(stdout.split(/^---\n/m).map((text) => isAccepted(api, text)));
+  const documents = stdout.split(/^---\n/m);
+  const answers = await Promise.all(documents.map((text) => isAccepted(api, text)));
   const isValid = answers.every(Boolean);
   const [source, built] = [await lint(root), await lint('-', stdout)];
   const hasError = source.findings.some(({ severity }) => severity === 'error');
@@ -52,10 +57,12 @@ async function compare(api: ApiClient, files: Files) {
   if (isValid && hasError) faults.push('false error');
   if (!isValid && !hasError) faults.push('lost error');
   // A refused object has its error first, and `lint -` does not compare its invalid labels.
-  if (isValid && misses(source).some((it) => !misses(built).includes(it)))
-    faults.push('false warning');
-  if (isValid && misses(built).some((it) => !misses(source).includes(it)))
-    faults.push('lost warning');
+  if (isValid) faults.push(...onlyIn(source, built).map((code) => `false ${code}`));
+  const lost = isValid ? onlyIn(built, source) : [];
+  // Sharing a file makes an object a near miss, and the tree has a file for each.
+  const apart = Object.fromEntries(documents.map((text, i) => [`${i}.yaml`, text]));
+  const due = lost.length > 0 ? codes(await lint(write(apart))) : [];
+  faults.push(...lost.filter((code) => due.includes(code)).map((code) => `lost ${code}`));
   const wrong = faults.filter((fault) => !isAdvised || fault.startsWith('false'));
   return { isValid, faults, wrong, files, source: source.findings, built: built.findings };
 }

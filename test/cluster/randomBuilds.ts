@@ -17,6 +17,7 @@ export const KINDS: Readonly<Record<string, readonly [string, string]>> = {
   Service: ['v1', 'services'],
   PodDisruptionBudget: ['policy/v1', 'poddisruptionbudgets'],
   NetworkPolicy: ['networking.k8s.io/v1', 'networkpolicies'],
+  HorizontalPodAutoscaler: ['autoscaling/v2', 'horizontalpodautoscalers'],
 };
 
 const WORKLOADS = Object.keys(KINDS).slice(0, 7);
@@ -95,6 +96,37 @@ const SELECTING: Readonly<Record<string, (labels: Fields) => Fields>> = {
   NetworkPolicy: (matchLabels) => ({ podSelector: { matchLabels } }),
   ServiceMonitor: (matchLabels) => ({ selector: { matchLabels }, endpoints: [{ port: 'http' }] }),
 };
+
+function neighbour(kind: string, spec: Fields): Fields {
+  return { ...head(kind, { ...OWN, name: 'other' }), spec };
+}
+
+/** Objects with which a selector may select too much. */
+const neighbours = (kind: string): fc.Arbitrary<Fields[]> =>
+  fc.constantFrom<Fields>(WEB, { app: 'mail' }, { ...WEB, tier: 'z' }).chain((labels) => {
+    const template = (restartPolicy: string): Fields => ({
+      metadata: { labels },
+      spec: { restartPolicy, containers: [{ name: 'main', image: 'other' }] },
+    });
+    const scaleTargetRef = { apiVersion: KINDS[kind]![0], kind, name: 'web' };
+    return fc.subarray(
+      [
+        neighbour('Job', { template: template('Never') }),
+        neighbour('Deployment', {
+          selector: { matchLabels: labels },
+          template: template('Always'),
+        }),
+        neighbour('Service', SELECTING['Service']!(labels)),
+        neighbour('PodDisruptionBudget', SELECTING['PodDisruptionBudget']!(labels)),
+        neighbour('HorizontalPodAutoscaler', { scaleTargetRef, maxReplicas: 3 }),
+      ],
+      { maxLength: 2 },
+    );
+  });
+
+const setField = (kind: string, path: string, value: unknown): Change => ({
+  fields: { patches: [{ target: { kind }, patch: yaml([{ op: 'add', path, value }]) }] },
+});
 
 /** A kustomization's fields, and the files that they name. */
 interface Change {
@@ -175,7 +207,9 @@ function otherChange(kind: string): fc.Arbitrary<Change> {
     const fieldPaths = [`${map.replaceAll('/', '.')}.app`];
     const targets = [{ select: { kind }, fieldPaths, options: { create: true } }];
     return {
-      fields: { replacements: [{ source: { kind, fieldPath: 'metadata.name' }, targets }] },
+      fields: {
+        replacements: [{ source: { kind, name: 'web', fieldPath: 'metadata.name' }, targets }],
+      },
     };
   };
   const transformer = { apiVersion: 'builtin', kind: 'LabelTransformer', metadata: { name: 'a' } };
@@ -195,6 +229,8 @@ function otherChange(kind: string): fc.Arbitrary<Change> {
     {
       weight: 3,
       arbitrary: fc.constantFrom<Change>(
+        setField('Deployment', '/spec/replicas', 3),
+        setField('PodDisruptionBudget', '/spec/minAvailable', 0),
         { fields: { namespace: 'shop' } },
         { fields: { namePrefix: 'a-' } },
         { fields: { images: [{ name: 'web', newTag: 'v2' }] } },
@@ -245,14 +281,16 @@ export const randomBuild: fc.Arbitrary<Files> = fc
     );
     return fc.record({
       objects: fc.tuple(workload(kind), ...selecting),
+      more: neighbours(kind),
       base: layer(1),
       middle: fc.option(layer(2), { freq: 2 }),
       part: fc.option(layer(2), { freq: 2 }),
       overlay: layer(3),
     });
   })
-  .map(({ objects, base, middle, part, overlay }) => {
-    const names = objects.map(({ kind }: Fields) => `${String(kind).toLowerCase()}.yaml`);
+  .map(({ objects: own, more, base, middle, part, overlay }) => {
+    const objects = [...own, ...more];
+    const names = objects.map(({ kind }: Fields, i) => `${String(kind).toLowerCase()}-${i}.yaml`);
     const top = {
       resources: [middle ? '../middle' : '../base'],
       ...(part && { components: ['../part'] }),

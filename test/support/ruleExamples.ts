@@ -18,13 +18,13 @@ const API_VERSIONS: readonly [RegExp, string][] = [
   [/./, 'v1'],
 ];
 
-const STORED = 'in the cluster';
+export const STORED = 'in the cluster';
 
 export const examples = Object.entries(RULE_TEXTS).flatMap(([code, { example }]) =>
   example === undefined ? [] : { code, example, isChart: example.includes('# templates/') },
 );
 
-function filesOf(example: string, side: '-' | '+'): Record<string, string> {
+export function filesOf(example: string, side: '-' | '+'): Record<string, string> {
   const files: Record<string, string> = {};
   let name = 'objects.yaml';
   for (const line of example.split('\n').filter((each) => [' ', '!', side].includes(each[0]!))) {
@@ -38,15 +38,22 @@ function filesOf(example: string, side: '-' | '+'): Record<string, string> {
   return files;
 }
 
-async function clusterFlags(text: string): Promise<string[]> {
+export async function clusterFlags(text: string): Promise<string[]> {
   const objects = parseAllDocuments(text)
     .map((each) => each.toJS() as KubeJson)
     .map((each) =>
-      each.kind === 'Node'
+      ['Node', 'Namespace'].includes(each.kind)
         ? each
-        : { ...each, metadata: { ...each.metadata, namespace: 'default' } },
+        : {
+            ...each,
+            metadata: { ...each.metadata, namespace: each.metadata.namespace ?? 'default' },
+          },
     );
-  const { kubeconfig } = await startFakeCluster([namespace('default'), ...objects]);
+  const { kubeconfig } = await startFakeCluster([
+    namespace('default'),
+    namespace('shop'),
+    ...objects,
+  ]);
   return ['--kubeconfig', kubeconfig];
 }
 

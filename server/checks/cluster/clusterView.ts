@@ -37,6 +37,7 @@ import {
 import { ALL, type StoredObjects } from './storedObjects';
 import { withToolNote } from './toolLabels';
 import { runRules } from '../../language/across/runRules';
+import type { SelectorInfo } from '../../language/model';
 
 /** What to report on: some files, or the stored objects of a namespace or of `ALL`. */
 export type Subject = { readonly paths: readonly string[] } | { readonly namespace: string };
@@ -189,7 +190,9 @@ export class ClusterView {
         ),
       );
       const byStart = new Map(selectionsOf(entries).map((it) => [it.start, it.selection]));
+      const hasPods = this.stored.isComplete('pods', entries[0]?.object.namespace ?? ALL);
       return this.checkAcross(entries)
+        .filter((each) => hasPods || !isTypo(each))
         .map((each) => withoutHarmfulFixes(this.applied, each, byStart.get(startOf(each))))
         .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
         .filter(({ code }) => code !== 'no-prometheus' || !this.lacksReader);
@@ -206,6 +209,7 @@ export class ClusterView {
     const { applied } = this;
     const likely: ObjectSelection[] = [];
     const others: ObjectSelection[] = [];
+    const withTypos: string[] = [];
     const parts = groupBy(this.entriesOf(subject), ({ path, folder }) => path + folder);
     for (const entries of parts.values()) {
       for (const { object } of entries) {
@@ -214,12 +218,15 @@ export class ClusterView {
         const changed = changedSelector(applied, object);
         if (changed) likely.push(changed.after);
       }
+      const first = entries[0]?.object;
+      if (first && localPodSelectors(first).length > 0 && this.checkAcross(entries).some(isTypo))
+        withTypos.push(first.namespace ?? ALL);
       const unmatched = this.unmatched(entries);
       const isLikely = unmatched.length > 0 && this.checkAcross(entries).some(isMiss);
       (isLikely ? likely : others).push(...unmatched);
     }
     const ofPods = [...likely, ...others].filter(({ target }) => target === 'pods');
-    return new Set(ofPods.flatMap(namespacesOf).filter((each) => each !== ALL));
+    return new Set([...ofPods.flatMap(namespacesOf), ...withTypos].filter((each) => each !== ALL));
   }
 
   private unmatched(entries: readonly IndexedObject[]): ObjectSelection[] {
@@ -259,8 +266,11 @@ export class ClusterView {
     const path = entries[0]?.path ?? '';
     const summary = index.summaryOf(path);
     if (summary === undefined) return [];
+    const selectors = entries.flatMap(({ object }) => localPodSelectors(object));
     return [...new Set(entries.map(({ folder }) => folder))]
-      .flatMap((folder) => runRules({ ...EMPTY_ANALYSIS, summary }, { index, path, folder }))
+      .flatMap((folder) =>
+        runRules({ ...EMPTY_ANALYSIS, summary, selectors }, { index, path, folder }),
+      )
       .flatMap(({ diagnostics }) => diagnostics)
       .map((each) => withToolNote(each, entries, this.applied))
       .map((each) => this.unlessRenamed(each, entries));
@@ -305,6 +315,18 @@ export class ClusterView {
     const start = object.offset + selection.anchor.start;
     return this.provenAcross(path).some((each) => isMiss(each) && startOf(each) === start);
   }
+}
+
+const isTypo = ({ code }: Diagnostic): boolean => code === 'probably-misspelled';
+
+/** A stored object's further selectors for the Pods of its namespace, such as affinity terms. */
+function localPodSelectors({ stored, namespace, selections }: ObjectSummary): SelectorInfo[] {
+  return (stored?.selectors ?? []).filter(
+    ({ target, anchor }) =>
+      target.resource === 'pods' &&
+      target.namespace === namespace &&
+      selections.every((each) => each.anchor.start !== anchor.start),
+  );
 }
 
 /** Whether this match disproves a warning that the selector misses. */

@@ -83,6 +83,7 @@ export function checkSeparatePeers(
     matches.some((each) => search.mayBeBuiltIn(named, each)) ||
     values.some((value) => named.includes(value) || value === 'kube-dns');
   if (!isOfThere && !areAllPodsKnown(search, policy)) return [];
+  if (search.index.overlays.maySilence('separate-peers', policy.path)) return [];
   const message = `As a peer of its own, this podSelector looks only in the policy's namespace, where no known Pod matches, and the namespaceSelector beside it allows all Pods of its namespaces. The dash between them makes them two peers.`;
   return [diagnostic('separate-peers', message, anchor)];
 }
@@ -90,7 +91,11 @@ export function checkSeparatePeers(
 /** Whether the policy's own Pods are in files near it, and nothing there creates others. */
 function areAllPodsKnown(search: Search, { object }: IndexedObject): boolean {
   const own = object.selections.find(({ purpose }) => purpose === 'policy');
-  const hasOthers = ['operator', 'unread'].some((role) => some(search.scan([search.near(role)])));
+  const hasOthers =
+    search.index.overlays.hasUnreadParts(search.path) ||
+    ['operator', 'unread'].some((role) =>
+      some(search.scan([search.near(role)]), (each) => each.object.role === role),
+    );
   return own !== undefined && !hasOthers && some(search.matches(own, Distance.kustomization));
 }
 

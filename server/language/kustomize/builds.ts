@@ -24,7 +24,7 @@ import { ownSteps } from './buildSteps';
 import { afterSteps, finalObjects, unbuilt, type BuiltObject } from './builtObject';
 import { editReader } from './editReader';
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
-import { MAX_OVERLAYS, touchesKey } from './overlays';
+import { LOCAL_FILE, MAX_OVERLAYS, touchesKey } from './overlays';
 import { atSelector, describeEntry, relatedTo } from '../across/places';
 import { Search } from '../across/search';
 import { shiftDiagnostic } from '../manifest/manifestFile';
@@ -34,9 +34,6 @@ import type { IndexedPath } from '../across/checkAcross';
 export const MAX_BUILT_OBJECTS = 2_000;
 
 const MAX_RELATED = 20;
-
-/** Such a resource without objects in the index has none that matter. A URL has a colon. */
-const LOCAL_FILE = /^(?:\w:)?[^:]*\.(?:ya?ml|json)$/i;
 
 /** Stands for remote resources, charts, and whatever else we cannot see. */
 const UNREAD = UNREAD_FILE.objects.map((object) => unbuilt({ path: '', folder: '', object }));

@@ -7,7 +7,7 @@ import { MAX_FILE_BYTES, readSmallFile } from '../../common/smallFile';
 import { isVersionWarning, type IndexedPath } from '../across/checkAcross';
 import type { ObjectIndex } from '../across/objectIndex';
 import { Overlays, touchesKey, type Changes } from './overlays';
-import { Reach } from './buildSteps';
+import { hasLabelledFields, Reach } from './buildSteps';
 import { withLabelLink } from './labelLink';
 import { findRepair } from './repairs';
 import { foldersAbove } from './repository';
@@ -70,12 +70,22 @@ export function withoutFilledIn<T extends Analysis>(
     (omission.patchedKeys !== undefined && overlays.maySilence(code, path)) ||
     labels.some(({ key }) => omission.patchedKeys?.includes(key)) ||
     overlays.changesTo(path).some((each) => addsLabel(each, omission));
+  const buildFolders = overlays.buildsThatRelabel(path, read);
+  const mayFillEmpty = ({ span }: LabelDiagnostic): boolean => {
+    const owner = overlays.files
+      .get(path)
+      ?.summary.objects.findLast((it) => it.offset <= span.start);
+    const getsLabels = owner !== undefined && hasLabelledFields(owner.kind);
+    return buildFolders.length > 0 || (getsLabels && labels.some((it) => it.isInSelectors));
+  };
   const isPatch = overlays.isPatch(path);
   const diagnostics = analysis.diagnostics.flatMap((found: LabelDiagnostic): LabelDiagnostic[] => {
     const { code, omission, faults } = found;
     if (omission && isPatch) return [];
+    if (code === 'empty-selector' && mayFillEmpty(found)) return [];
     if (!faults || !isRepairable(code, path))
       return omission && isFilledIn(omission, code) ? [] : [found];
+    if (faults[0]?.isQuotedByBuild && overlays.above(path).size > 0) return [];
     // The base of a patch may have the labels that the patch lacks.
     const own = faults.filter(({ mismatch: it }) => !isPatch || !it || it.label !== undefined);
     const repair = Math.min(...own.map((fault) => findRepair(fault, path, overlays, read)));
@@ -91,7 +101,6 @@ export function withoutFilledIn<T extends Analysis>(
     analysis.omitted,
     (code) => isChanged && isRepairable(code, path) && diagnostics.every((it) => it.code !== code),
   );
-  const buildFolders = overlays.buildsThatRelabel(path, read);
   const linked = diagnostics.map((it) => withLabelLink(it, path, overlays));
   return {
     ...analysis,

@@ -14,6 +14,9 @@ type Files = ReadonlyMap<string, { readonly summary: FileSummary }>;
 /** Maximum kustomizations to follow from one file. */
 export const MAX_OVERLAYS = 500;
 
+/** Such a resource without objects in the index has none that matter. A URL has a colon. */
+export const LOCAL_FILE = /^(?:\w:)?[^:]*\.(?:ya?ml|json)$/i;
+
 export class Overlays {
   /** By file or folder: the kustomizations that list it. */
   private readonly parents = new Listings();
@@ -124,6 +127,17 @@ export class Overlays {
         builders.length >= MAX_OVERLAYS || edits.some((it) => silences(it, code) && reaches(it))
       );
     });
+  }
+
+  /** Whether a build of the file has objects that we cannot see, such as remote ones. */
+  hasUnreadParts(path: string): boolean {
+    const parts = new Set([...this.above(path)].map((each) => dirname(each)));
+    for (const part of parts) {
+      const overlay = this.at(this.byFolder.get(part) ?? '');
+      if (overlay ? overlay.hasUnknownSelectors : !LOCAL_FILE.test(part)) return true;
+      for (const each of overlay?.resources ?? []) parts.add(each);
+    }
+    return false;
   }
 
   private editsOf(at: string, read: ReadEdits): FieldEdit[] {

@@ -32,6 +32,8 @@ export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefi
   readonly paths: readonly FieldPath[];
   /** No change of the `paths` is sure to be enough. */
   readonly isUnsure?: boolean;
+  /** The value is a boolean to kubectl, but a string to Kustomize, which quotes it. */
+  readonly isQuotedByBuild?: boolean;
   /** With it, the `paths` are those of the requirement and of the label. */
   readonly mismatch?: Mismatch;
 }

@@ -7,6 +7,9 @@ import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
 import { firstIndex } from '../../common/firstIndex';
 import { isError } from '../diagnostics';
 
+/** YAML 1.2 reads these as strings. */
+const OLD_BOOLEAN = /^(?:y|yes|n|no|on|off)$/i;
+
 /** Adds `faults` to each error that lies in one of the objects. */
 export function withFaults(
   tree: YamlTree,
@@ -31,7 +34,12 @@ export function withFaults(
     const lacksValues = tree.field(value, 'operator') && !tree.itemsAt(value, 'values')[0];
     const paths = isCopied ? [[], ...outer.paths] : outer.paths;
     const object = { ...outer, paths, ...((isCopied || lacksValues) && { isUnsure: true }) };
-    for (const each of here) faults.set(each, faultsOf(each, path, object));
+    for (const each of here) {
+      const isQuotedByBuild =
+        each.code === 'not-a-string' &&
+        OLD_BOOLEAN.test(tree.text.slice(each.span.start, each.span.end));
+      faults.set(each, faultsOf(each, path, { ...object, isQuotedByBuild }));
+    }
     if (!value.isEditable) return;
     for (const entry of tree.entries(value))
       visit(entry, [...path, String(entry.key.value)], object);

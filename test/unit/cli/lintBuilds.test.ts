@@ -255,3 +255,77 @@ describe('a typo in a selector that Kustomize does not label', () => {
     expect(found.join().includes('selects-no-service')).toBe(isReported);
   });
 });
+
+it('reports separate peers unless a remote base may have their Pods', async () => {
+  const policy = `apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: oven}
+spec:
+  podSelector: {}
+  ingress: [from: [namespaceSelector: {matchLabels: {team: a}}, podSelector: {matchLabels: {role: proxy}}]]
+`;
+  const files = withOverlay(`${OVEN}---\n${policy}`, '');
+  expect(await codes(files)).toEqual(['separate-peers']);
+  const remote = 'resources: [../base, https://example.com/proxy.yaml]';
+  expect(await codes({ ...files, 'prod/kustomization.yaml': remote })).toEqual([]);
+});
+
+it('accepts a value such as yes, which Kustomize quotes', async () => {
+  expect(await codes(withOverlay(service('open: yes'), ''))).toEqual([]);
+  expect(await codes(withOverlay(service('open: true'), ''))).toEqual(['not-a-string']);
+});
+
+describe('a selector that selects too much in a build', () => {
+  const job = (app: string): string => `apiVersion: batch/v1
+kind: Job
+metadata: {name: sweep}
+spec: {template: {metadata: {labels: {app: ${app}}}, spec: {containers: [{name: a}]}}}
+`;
+  const SCALER = `apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: oven}
+spec: {scaleTargetRef: {kind: Deployment, name: oven}}
+`;
+  const WIDE_BUDGET = BUDGET.replace('room: back}}', 'app: bakery}}, minAvailable: 1');
+  const base = (app: string): string =>
+    [OVEN, `${service('app: bakery')}  ports: [port: 80]\n`, WIDE_BUDGET, SCALER, job(app)].join(
+      '---\n',
+    );
+  const ALL = ['autoscaler-counts-others', 'selects-extra-pods', 'budget-selects-job'];
+  const set = (kind: string, path: string, value: string): string =>
+    `patches: [{target: {kind: ${kind}}, patch: '[{op: add, path: ${path}, value: ${value}}]'}]`;
+
+  it.each<[string, string[]]>([
+    ['namePrefix: a-\nnamespace: shop', []],
+    [set('Job', '/spec/template/spec/containers/0/image', 'b'), []],
+    [
+      set('Job', '/spec/template/spec/containers/0/ports', '[containerPort: 80]'),
+      ['selects-extra-pods'],
+    ],
+    [set('Job', '/spec/template/spec/containers/-', '{name: b}'), ['selects-extra-pods']],
+    [set('PodDisruptionBudget', '/spec/minAvailable', '0'), ['budget-selects-job']],
+    [
+      set('HorizontalPodAutoscaler', '/spec/metrics', '[type: External]'),
+      ['autoscaler-counts-others'],
+    ],
+    [set('Job', '/spec/template/metadata/labels/app', 'sweep'), ALL],
+    [set('Job', '/metadata/namespace', 'night'), ALL],
+  ])('with %j loses only %j', async (overlay, silenced) => {
+    expect(await codes(withOverlay(base('bakery'), overlay))).toEqual(
+      ALL.filter((code) => !silenced.includes(code)),
+    );
+  });
+
+  it('marks the label that makes two workloads alike', async () => {
+    const { findings } = await lint(withOverlay(base('sweep'), 'commonLabels: {app: shop}'));
+    expect(findings.map(({ code, file }) => `${basename(file)} ${code}`).sort()).toEqual(
+      ALL.map((code) => `kustomization.yaml ${code}`).sort(),
+    );
+  });
+
+  it('does not call a selector empty that Kustomize fills', async () => {
+    const empty = BUDGET.replace('room: back', '');
+    expect(await codes(withOverlay(empty, ''))).toEqual(['empty-selector']);
+    expect(await codes(withOverlay(empty, 'commonLabels: {app: shop}'))).toEqual([]);
+  });
+});

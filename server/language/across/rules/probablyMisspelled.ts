@@ -17,7 +17,7 @@ import type { SelectorInfo, SelectorRequirement } from '../../model';
 import { findTypo } from '../../selectors/typos';
 import type { IndexedPath } from '../checkAcross';
 import type { IndexedObject } from '../objectIndex';
-import { relatedTo } from '../places';
+import { storedName, relatedTo } from '../places';
 import { costOf, Distance, isMet, mayBeMet, Search, some, unlessTooMany } from '../search';
 import type { WorkspaceVerdicts } from '../../documentAnalysis';
 
@@ -100,7 +100,7 @@ function isWritten({ kind, key, operator }: SelectorRequirement): boolean {
 function hasMatch(search: Search, target: Target, requirement: SelectorRequirement): boolean {
   const { index, path } = search;
   const query = { target, namespace: undefined, requirements: [requirement] };
-  if (some(search.matches(query, Distance.far))) return true;
+  if (some(search.matches(query, Distance.far)) || search.matchesStoredPod(query)) return true;
   if (some(search.labelledMatches(query, requirement.key))) return true;
   if (search.matchesEntry({ ...query, selectsEntries: target === 'pods' })) return true;
   // Searches skip patches, but a patch may select by a label that it adds itself.
@@ -135,7 +135,8 @@ function typoIn(
       const near = typo.isSpelling
         ? ADVICE.spelling(typo.meant)
         : `One has that value under ${typo.meant}.`;
-      const message = `No ${TARGETS[target].kind} in the workspace matches ${label}. ${near}`;
+      const where = storedName(entry.object) ? 'cluster' : 'workspace';
+      const message = `No ${TARGETS[target].kind} in the ${where} matches ${label}. ${near}`;
       const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
       return { ...found, related: [relatedTo(entry)] };
     }

@@ -305,7 +305,10 @@ describe('two budgets', () => {
     ],
     [
       'an overlay that changes a selector',
-      { ...withOne, ...overlay('prod', two, `patches: [{patch: '${RELABEL}'}]`) },
+      {
+        ...withOne,
+        ...overlay('prod', two, `patches: [{target: {name: two}, patch: '${RELABEL}'}]`),
+      },
     ],
     ['alternative overlays', { ...base, ...overlay('dev', one), ...overlay('prod', two) }],
     [
