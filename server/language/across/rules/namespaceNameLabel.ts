@@ -3,7 +3,7 @@ import { diagnostic, type Diagnostic } from '../../diagnostics';
 import { nameStem, type IndexedObject } from '../objectIndex';
 import { touchesKey } from '../../kustomize/overlays';
 import { NAMESPACE_NAME_LABEL } from '../../manifest/roles';
-import { mayBeMet, Search, some } from '../search';
+import { mayBeMet, some, type Search } from '../search';
 import type { ObjectSelection } from '../../manifest/summary';
 
 export function checkNamespaceName(
