@@ -1,6 +1,7 @@
 /**
  * Follows each entry of `ADVICE`, as worded, on a real control plane. New Pods stay unready until a step
  * waits for them, and each step must keep the Service's endpoints and the budget's protection.
+ * The guide to backups is followed on the same control plane.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import type { Diagnostic } from '../../server/language/diagnostics';
 import { openDocument } from '../../server/language/openDocument';
 import { findHelm, newestHelm } from '../helm/helm.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
+import { followBackupGuide } from './backupGuide';
 import { InstalledApp, REPLICAS, soon, type Manifests } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
 import { runRules } from '../../server/language/across/runRules';
@@ -127,6 +129,10 @@ describe.skipIf(isMissing).concurrent('advice on an installed workload', () => {
     await app.install();
     return app;
   }
+
+  it('recovers deleted objects with the commands of the guide to backups', async () => {
+    await expect(followBackupGuide(cluster)).resolves.toBeUndefined();
+  });
 
   const followers: Record<keyof typeof ADVICE, () => void> = { changeSelector, spelling };
   for (const [name, tests] of Object.entries(followers)) describe(`ADVICE.${name}`, () => tests());

@@ -5,4 +5,6 @@ export const SAMPLES: Readonly<Record<string, string>> = {
   'before.txt': 'test/cli/scrapes/1.37-older.txt',
   'encryption.yaml': 'test/compat/samples/encryption.yaml',
   'secrets.db': 'test/compat/samples/snapshot.db.gz',
+  // One namespace's writes in test/drill/backupGuide.ts, up to the deletions.
+  'shop.db': 'generate/docs/examples/shop.db.gz',
 };
