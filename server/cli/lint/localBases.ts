@@ -1,6 +1,6 @@
 /** Finds the files that the kustomizations of the checked folders build from other folders. */
 import { lstatSync, readdirSync, type Stats } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { isBelow } from '../../common/localPath';
 import type { ObjectIndex } from '../../language/across/objectIndex';
 import { foldersAbove } from '../../language/kustomize/repository';
@@ -21,13 +21,13 @@ export async function* findFilesAndBases(
   }
   const seen = new Set(paths.map((path) => resolve(path)));
   const given = [...seen];
-  for (const user of waiting) {
-    const { resources = [], patches = [] } = index.summaryOf(resolve(user))?.overlay ?? {};
-    const shown = (path: string): string => (isAbsolute(user) ? path : relative('', path));
+  for (const listedBy of waiting) {
+    const { resources = [], patches = [] } = index.summaryOf(resolve(listedBy))?.overlay ?? {};
+    const shown = (path: string): string => (isAbsolute(listedBy) ? path : relative('', path));
     for (const listed of [...resources, ...patches]) {
       if (given.some((each) => isBelow(each, listed)) || !mayEnter(listed)) continue;
       try {
-        const file = localFile(listed, resolve(user));
+        const file = localFile(listed, resolve(listedBy));
         if (file === undefined || seen.has(file)) continue;
         seen.add(file);
         waiting.push(shown(file));
@@ -39,15 +39,15 @@ export async function* findFilesAndBases(
   }
 }
 
-/** The listed file, or the kustomization of the listed folder, if it is in the user's repository. */
-function localFile(listed: string, user: string): string | undefined {
-  const { tops, isRepository } = foldersAbove(user);
+/** The listed file, or the kustomization of the listed folder, if it is in the repository of `listedBy`. */
+function localFile(listed: string, listedBy: string): string | undefined {
+  const { tops, isRepository } = foldersAbove(listedBy);
   const shared = tops.find((top) => isBelow(top, listed));
   // A URL has a colon.
   if (shared === undefined || relative(shared, listed).includes(':')) return undefined;
   const stats = statBelow(shared, listed);
   // Without a repository, Kustomize's own rule is the boundary: a file is below its kustomization.
-  if (stats?.isFile()) return isRepository || shared === dirname(user) ? listed : undefined;
+  if (stats?.isFile()) return isRepository || shared === dirname(listedBy) ? listed : undefined;
   const isFolder = listed === shared || stats?.isDirectory();
   const entries = isFolder ? readdirSync(listed, { withFileTypes: true }) : [];
   const found = entries.find((each) => each.isFile() && isKustomization(each.name));
@@ -56,7 +56,10 @@ function localFile(listed: string, user: string): string | undefined {
 
 /** Follows no link below `top`, since one may lead anywhere. */
 function statBelow(top: string, path: string): Stats | undefined {
-  const parent = dirname(path);
-  const isReached = isBelow(parent, top) || statBelow(top, parent)?.isDirectory();
-  return isReached ? lstatSync(path, { throwIfNoEntry: false }) : undefined;
+  let folder = top;
+  for (const name of relative(top, path).split(sep).slice(0, -1)) {
+    folder = join(folder, name);
+    if (!lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+  }
+  return lstatSync(path, { throwIfNoEntry: false });
 }

@@ -40,6 +40,11 @@ describe('lint of an overlay alone', () => {
     expect(await found(write(withOverlay(REFUSED, '', more)), 'prod')).toHaveLength(1);
   });
 
+  it('passes over a missing base that is thousands of folders deep', async () => {
+    const more = { 'base/kustomization.yaml': `resources: [${'a/'.repeat(20_000)}, all.yaml]` };
+    expect(await found(write(withOverlay(REFUSED, '', more)), 'prod')).toEqual(ERROR);
+  });
+
   it('stays in its repository', async () => {
     const root = write(withOverlay(REFUSED, '', { 'prod/.git/HEAD': '' }));
     expect(await found(root, 'prod')).toEqual([]);
@@ -54,10 +59,12 @@ describe('lint of an overlay alone', () => {
     expect(await found(write({ ...files, '.git/HEAD': '' }), 'prod')).toEqual(ERROR);
   });
 
-  it('follows no link', async () => {
-    const root = write({ 'prod/kustomization.yaml': 'resources: [../link/base]' });
-    symlinkSync(write(withOverlay(REFUSED, '')), join(root, 'link'), 'junction');
-    expect(await found(root, 'prod')).toEqual([]);
+  it.each(['link', 'link/base', 'link/base/all.yaml'])('follows no link in ../%s', async (path) => {
+    const root = write({ '.git/HEAD': '', 'prod/kustomization.yaml': `resources: [../${path}]` });
+    const outside = write(withOverlay(REFUSED, '', { 'kustomization.yaml': 'resources: [base]' }));
+    symlinkSync(outside, join(root, 'link'), 'junction');
+    const { stderr } = await runCommand(['lint', join(root, 'prod')]);
+    expect(stderr).toContain('1 file, 0 selectors');
   });
 });
 
