@@ -4,9 +4,11 @@ import { contains, type Span } from '../common/sourceText/span';
 import type { Coverage, SelectorState } from '../common/text/coverageText';
 import type { CheckedTemplate, RenderedSelector } from '../helm/model';
 import { findSelected } from '../language/across/checkAcross';
+import type { IndexedObject } from '../language/across/objectIndex';
 import { Distance, Search, some, unlessTooMany } from '../language/across/search';
 import { chosenLevel, totalCount, type Diagnostic, type Severities } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { touchesKey } from '../language/kustomize/overlays';
 import { CONTROLLER_LABEL } from '../language/manifest/roles';
 import { isTarget, type ObjectSelection } from '../language/manifest/summary';
 import type { SelectorInfo } from '../language/model';
@@ -126,8 +128,12 @@ function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Co
     if (summary?.overlay) return findSelected(place, selector).length > 0 ? 'matched' : 'formOnly';
     const selection = selections.get(selector.anchor.start);
     const built = selection && builds?.outcomeOf(path, selection.anchor);
-    if (built !== undefined) return BUILT_OUTCOMES[built];
-    const outcome = searchFiles(search, selector, selection);
+    const outcome = built ? BUILT_OUTCOMES[built] : searchFiles(search, selector, selection);
+    const isPatchedLater = selector.requirements.some(({ key }) =>
+      touchesKey(index.overlays.anywhere, key),
+    );
+    if (outcome === 'matched' && isPatchedLater) return 'overlay';
+    if (built) return outcome;
     const mayBePatched = buildFolders.length > 0 || index.overlays.isPatch(path);
     const isUnsure =
       outcome === 'matched' ? hasUnreadBuild : outcome === 'unmatched' && mayBePatched;
@@ -171,13 +177,32 @@ function searchFiles(search: Search, selector: SelectorInfo, selection?: ObjectS
     ...selection,
     requirements,
   };
-  // A workload needs its own Pods.
+  const counts = (match: IndexedObject): boolean =>
+    !selection || isRealMatch(search, selection, match);
   const reach = selection?.purpose === 'workload' ? Distance.file : Distance.far;
   const isMatched =
-    some(search.matches(query, reach)) ||
+    some(search.matches(query, reach), counts) ||
     search.matchesStoredPod(query) ||
     search.matchesEntry(query) ||
-    requirements.some(({ key }) => some(search.labelledMatches(query, key)));
+    requirements.some(({ key }) => some(search.labelledMatches(query, key), counts));
   if (isMatched) return 'matched';
-  return some(search.uncertainMatches(query)) ? 'template' : 'unmatched';
+  return some(search.uncertainMatches(query), counts) ? 'template' : 'unmatched';
+}
+
+/** A workload needs its own Pods. Those of another build need this build's namespace and labels. */
+function isRealMatch(search: Search, selection: ObjectSelection, match: IndexedObject): boolean {
+  const { purpose, namespace } = selection;
+  if (purpose === 'workload') return match.object.selections.includes(selection);
+  if (!['service', 'budget'].includes(purpose) || search.distance(match) < Distance.far)
+    return true;
+  const labels = [...match.object.labels, ...search.addedLabels(match)];
+  const added = search.index.overlays.buildsOf(search.path).labels.filter((it) => it.isInSelectors);
+  // An outer overlay may replace a value, so one for each key is enough.
+  const shared = added.filter((it) =>
+    labels.some(([key, value]) => key === it.key && value === it.value),
+  );
+  return (
+    search.mayBeBuiltIn(search.builtNamespaces(search.path, namespace), match) &&
+    added.every(({ key }) => shared.some((it) => it.key === key))
+  );
 }

@@ -13,6 +13,7 @@ import type {
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import type { HoverText } from '../../server/protocol/model';
+import { runCommand } from '../cli/inProcess';
 import { connectMcp } from '../support/mcpClient';
 import { programs } from '../support/programs';
 import { waitFor } from '../support/waitFor';
@@ -542,6 +543,26 @@ describe('the check of the workspace', () => {
       coverage: { withFinding: 0, matched: 1 },
     });
     expect(code.published.get(code.uriOf('service.yaml'))).toEqual([]);
+  });
+
+  it('counts the same states as lint, with closed and with open files', async () => {
+    const files = {
+      'base/kustomization.yaml': 'resources: [pod.yaml, service.yaml]',
+      'base/pod.yaml': pod('cart'),
+      'base/service.yaml': SERVICE,
+      'prod/kustomization.yaml': 'resources: [../base]\ncommonLabels: {env: prod}',
+      'refused/service.yaml': SERVICE.replace('app: cart', 'app: a/b'),
+      'stray/service.yaml': SERVICE.replace('app: cart', 'team: flour'),
+      'template/service.yaml': SERVICE.replace('app: cart', 'app: {{ .Values.app }}'),
+      'lists.etcdlist': 'list secrets -l team=flour\n',
+    };
+    const code = await editor(files);
+    const coverage = { matched: 1, withFinding: 1, unmatched: 1, formOnly: 1, notChecked: 1 };
+    const { stdout } = await runCommand(['lint', '-ojson', code.folder]);
+    expect(JSON.parse(stdout)).toMatchObject({ coverage });
+    expect(await check(code)).toMatchObject({ coverage });
+    for (const [name, text] of Object.entries(files)) await code.open(name, text);
+    expect(await check(code)).toMatchObject({ coverage });
   });
 
   it('counts an open file once, with its unsaved text', async () => {

@@ -64,7 +64,7 @@ export function analyzeYamlDocument(
   };
   const found = trees.map((tree) => {
     const collector = new DiagnosticCollector(tree, limits.diagnosticsPerDocument);
-    return runRules(collector, { ...shared, objects: findKubeObjects(tree, options.fileName) });
+    return checkObjects(collector, { ...shared, objects: findKubeObjects(tree, options.fileName) });
   });
   return {
     diagnostics: [
@@ -117,7 +117,7 @@ function notChecked(
 }
 
 /** Runs all lint rules, and summarizes each object with the selectors that the rules found in it. */
-function runRules(
+function checkObjects(
   collector: DiagnosticCollector,
   document: LintDocument,
 ): Pick<YamlDocumentAnalysis, 'diagnostics' | 'omitted' | 'selectors' | 'summaries'> & {

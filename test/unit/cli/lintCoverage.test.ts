@@ -94,6 +94,38 @@ describe('in files', () => {
     expect((await lint(root)).states).toBe(states);
   });
 
+  it.each([
+    ['namespace: east', 'namespace: east', '2 matched'],
+    ['namespace: east', 'namespace: west', '1 matched, 1 unmatched'],
+    ['commonLabels: {env: a}', 'commonLabels: {env: a}', '2 matched'],
+    ['commonLabels: {env: a}', 'commonLabels: {env: b}', '1 matched, 1 unmatched'],
+  ])('counts a Service built with %s, and Pods built with %s', async (own, other, states) => {
+    const root = write({
+      'service/kustomization.yaml': `resources: [a.yaml]\n${own}`,
+      'service/a.yaml': yaml(right),
+      'pods/kustomization.yaml': `resources: [a.yaml]\n${other}`,
+      'pods/a.yaml': yaml(oven),
+    });
+    expect((await lint(root)).states).toBe(states);
+  });
+
+  it.each([
+    ['/spec/type', '2 matched'],
+    ['/spec/selector/app', '2 notChecked, overlay'],
+  ])('counts selectors if Flux patches %s', async (path, states) => {
+    const spec = { path: './', ...patch('Service', path, 'other') };
+    const flux = object('kustomize.toolkit.fluxcd.io/v1 Kustomization', 'shop', spec);
+    const root = write({ 'a.yaml': yaml(oven, right), 'flux.yaml': yaml(flux) });
+    expect((await lint(root)).states).toBe(states);
+  });
+
+  it("does not count another workload's Pods as a workload's match", async () => {
+    const wrong = deployment('mill', { app: 'bakery' }, { app: 'flour' });
+    const ignored = ['--ignore=template-labels', '--ignore=overlapping-workloads'];
+    const { states } = await lint(write({ 'a.yaml': yaml(oven, wrong) }), ...ignored);
+    expect(states).toBe('1 matched, 1 unmatched');
+  });
+
   it('prints at most three commands', async () => {
     const files = ['a', 'b', 'c', 'd'].flatMap((name): [string, string][] => [
       [`${name}/Chart.yaml`, `name: ${name}`],
