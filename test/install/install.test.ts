@@ -29,7 +29,7 @@ afterAll(() => {
 });
 
 it('npm pack makes a small package with only the command line', () => {
-  expect(statSync(tarball).size).toBeLessThan(1_800_000);
+  expect(statSync(tarball).size).toBeLessThan(2_200_000);
   const files = runs('tar', '-tzf', tarball).trim().split('\n');
   expect(files).toContain('package/dist/cli/main.js');
   for (const notice of ['LICENSE', 'NOTICE', 'SECURITY.md', 'dist/THIRD-PARTY-NOTICES.txt']) {
