@@ -128,6 +128,8 @@ function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Co
     if (summary?.overlay) return findSelected(place, selector).length > 0 ? 'matched' : 'formOnly';
     const selection = selections.get(selector.anchor.start);
     const built = selection && builds?.outcomeOf(path, selection.anchor);
+    if (selection && built === 'unmatched' && matchesOtherBuild(search, selection, path))
+      return 'overlay';
     const outcome = built ? BUILT_OUTCOMES[built] : searchFiles(search, selector, selection);
     const isPatchedLater = selector.requirements.some(({ key }) =>
       touchesKey(index.overlays.anywhere, key),
@@ -145,6 +147,15 @@ function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Co
     labels: selector.alternatives?.[0]?.labels,
     outcome: unlessTooMany(() => outcomeOf(selector)) ?? 'tooMany',
   }));
+}
+
+/** A peer often means the Pods of another application, and builds are not compared with each other. */
+function matchesOtherBuild(search: Search, selection: ObjectSelection, path: string): boolean {
+  const { overlays } = search.index;
+  const own = overlays.topsOf(path);
+  return some(search.matches(selection, Distance.far), (match) =>
+    overlays.topsOf(match.path).every((top) => !own.includes(top)),
+  );
 }
 
 const BUILT_OUTCOMES = {

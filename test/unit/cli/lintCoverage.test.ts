@@ -110,6 +110,24 @@ describe('in files', () => {
   });
 
   it.each([
+    ['flour', '3 matched, 1 notChecked, overlay'],
+    ['water', '3 matched, 1 unmatched'],
+  ])('counts a peer with team=flour if another build has team=%s', async (team, states) => {
+    const policy = object('networking.k8s.io/v1 NetworkPolicy', 'door', {
+      podSelector: { matchLabels: { app: 'bakery' } },
+      ingress: [{ from: [{ podSelector: { matchLabels: { team: 'flour' } } }] }],
+    });
+    const relabel = patch('Deployment', '/spec/template/metadata/labels/app', 'bakery');
+    const root = write({
+      'oven/kustomization.yaml': yaml({ resources: ['a.yaml'], ...relabel }),
+      'oven/a.yaml': yaml(oven, policy),
+      'silo/kustomization.yaml': 'resources: [a.yaml]',
+      'silo/a.yaml': yaml(deployment('silo', { team })),
+    });
+    expect((await lint(root)).states).toBe(states);
+  });
+
+  it.each([
     ['/spec/type', '2 matched'],
     ['/spec/selector/app', '2 notChecked, overlay'],
   ])('counts selectors if Flux patches %s', async (path, states) => {
