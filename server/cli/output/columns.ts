@@ -5,7 +5,7 @@ import { thousands } from '../../common/text/numbers';
 import { printAge } from '../../common/text/time';
 import { keyText } from '../../kube/print/keyText';
 import type { TableColumns } from '../../kube/columns/tableColumns';
-import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
+import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '../../kube/print/printable';
 import { storageCells } from '../../lists/targets/storedForm';
 import type { TableOptions } from '../args/plan';
 import { foreignEncoding } from './encoding';
@@ -45,9 +45,13 @@ export function columnsFor(choice: ColumnFlags, clock: Clock): TerminalColumn[] 
       ...labelColumns(choice, false),
     ];
   }
+  const nameColumn = (field: 'name' | 'namespace'): TerminalColumn => ({
+    header: field.toUpperCase(),
+    cell: (item) => storedText(item.object.object?.metadata[field] ?? '', item, choice.showSecrets),
+  });
   return [
-    ...(choice.namespaces ? [{ header: 'NAMESPACE', cell: namespaceText }] : []),
-    { header: 'NAME', cell: (item) => cellText(item.object.object?.metadata.name ?? '') },
+    ...(choice.namespaces ? [nameColumn('namespace')] : []),
+    nameColumn('name'),
     { header: 'AGE', cell: (item) => ageText(item, clock.now()) },
     ...shared,
     ...wideOnly(choice, labelsColumn(choice.showSecrets)),
@@ -63,10 +67,13 @@ function labelColumns({ table, showSecrets }: ColumnFlags, hasLabels: boolean): 
   if (table === undefined) return [];
   const single = table.labelColumns.map((label): TerminalColumn => ({
     header: cellText(label.slice(label.lastIndexOf('/') + 1).toUpperCase()),
-    cell: ({ key, object: { object } }) => {
+    cell: (item) => {
+      const { object } = item.object;
       const value = object?.metadata.labels.get(label);
       if (object === undefined || value === undefined) return '';
-      return !showSecrets && isMasked(object, key) ? MASK : cellText(value);
+      return !showSecrets && isMasked(object, item.key)
+        ? MASK
+        : storedText(value, item, showSecrets);
     },
   }));
   return table.showLabels && !hasLabels ? [...single, labelsColumn(showSecrets)] : single;
@@ -88,7 +95,7 @@ function resourceColumns(
   };
   return headers.map((header, i) => ({
     header: cellText(header),
-    cell: (item) => cellText(readCells(item)[i] ?? ''),
+    cell: (item) => storedText(readCells(item)[i] ?? '', item, showSecrets),
   }));
 }
 
@@ -110,8 +117,11 @@ const labelsColumn = (showSecrets: boolean): TerminalColumn => ({
   header: 'LABELS',
   cell: (item) => labelText(item, showSecrets),
 });
-const namespaceText = (item: PrintedItem): string =>
-  cellText(item.object.object?.metadata.namespace ?? '');
+
+export function storedText(text: string, item: PrintedItem, showSecrets: boolean): string {
+  const { object } = item.object;
+  return cellText(object && !showSecrets ? withoutSecretData(text, object, item.key) : text);
+}
 
 function wideOnly(choice: ColumnFlags, column: TerminalColumn): TerminalColumn[] {
   return choice.wide ? [column] : [];
@@ -123,9 +133,10 @@ function ageText(item: PrintedItem, now: number): string {
   return Number.isNaN(at) ? '<unknown>' : printAge(now - at);
 }
 
-function labelText({ key, object: { object } }: PrintedItem, showSecrets: boolean): string {
+function labelText(item: PrintedItem, showSecrets: boolean): string {
+  const { object } = item.object;
   const pairs = [...(object?.metadata.labels ?? [])];
   if (pairs.length === 0) return '<none>';
-  if (object !== undefined && !showSecrets && isMasked(object, key)) return MASK;
-  return cellText(pairs.map(([key, value]) => `${key}=${value}`).join(','));
+  if (object !== undefined && !showSecrets && isMasked(object, item.key)) return MASK;
+  return storedText(pairs.map(([key, value]) => `${key}=${value}`).join(','), item, showSecrets);
 }

@@ -1,16 +1,20 @@
 /** kubectl's `-o name`: `pod/web-1`, `deployment.apps/web`. */
-import { cellText } from '../../common/text/escape';
 import { namesOf } from '../../kube/decode/object';
 import { groupOf } from '../../kube/fields/selectableFields';
 import { keyText } from '../../kube/print/keyText';
+import { storedText } from './columns';
 import type { PrintedItem } from './rows';
 
 /** Events use `requestedGroup`, because the stored events of both groups look the same. */
-export function nameLine(item: PrintedItem, requestedGroup = ''): string {
+export function nameLine(item: PrintedItem, requestedGroup = '', showSecrets = false): string {
   const { object } = item.object;
   if (object === undefined) return keyText(item.key);
   const stored = groupOf(object.apiVersion);
   const name = object.kind === 'Event' && requestedGroup !== '' ? requestedGroup : stored;
   const group = name === '' ? '' : `.${name}`;
-  return cellText(`${object.kind.toLowerCase()}${group}/${namesOf(object).name}`);
+  return storedText(
+    `${object.kind.toLowerCase()}${group}/${namesOf(object).name}`,
+    item,
+    showSecrets,
+  );
 }

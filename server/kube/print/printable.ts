@@ -21,6 +21,7 @@ import {
   maskAllButNames,
   maskForeign,
   maskMetadata,
+  maskOverrun,
   maskSecret,
   printMasked,
   printSecretField,
@@ -135,6 +136,12 @@ export function isMasked(object: StoredObject, key: Uint8Array): boolean {
 /** Whether the resource's own columns could show masked values. Those of a built-in Secret cannot. */
 export function hasMaskedColumns(object: StoredObject, key: Uint8Array): boolean {
   return isSecret(object) ? object.apiVersion !== 'v1' : isMasked(object, key);
+}
+
+/** A name, label or cell of the object. In a damaged Secret, it may run on into the data. */
+export function withoutSecretData(text: string, object: StoredObject, key: Uint8Array): string {
+  const masked = maskOverrun(text);
+  return masked !== text && (isSecret(object) || isMasked(object, key)) ? masked : text;
 }
 
 function printProtobuf(object: StoredObject, options: PrintOptions): Printable {

@@ -3,7 +3,7 @@ import { toHex, utf8Strict } from '../../common/bytes';
 import { truncate } from '../../common/text/escape';
 import { detectEncoding } from '../../kube/decode/encoding';
 import { keyText } from '../../kube/print/keyText';
-import { hasMaskedColumns, isMasked, MASK } from '../../kube/print/printable';
+import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '../../kube/print/printable';
 import { mayBeSecret } from '../../kube/print/secrets';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import type { ListRow, KindNames } from '../../protocol/model';
@@ -47,7 +47,13 @@ export function toRow(
   }
   const { namespace, name, creationTimestamp } = object.metadata;
   const labels = shownLabels(object, key);
-  return { ...shared, namespace, name, labels, created: creationTimestamp ?? '' };
+  return {
+    ...shared,
+    namespace: withoutSecretData(namespace, object, key),
+    name: withoutSecretData(name, object, key),
+    labels,
+    created: creationTimestamp ?? '',
+  };
 }
 
 function shownValue(key: Uint8Array, value: Uint8Array): string {
@@ -57,12 +63,16 @@ function shownValue(key: Uint8Array, value: Uint8Array): string {
 }
 
 function shownCells(object: StoredObject, key: Uint8Array, cells: CellReader): readonly string[] {
-  return hasMaskedColumns(object, key) ? cells(object).map(() => MASK) : cells(object);
+  const isHidden = hasMaskedColumns(object, key);
+  return cells(object).map((text) => (isHidden ? MASK : withoutSecretData(text, object, key)));
 }
 
 function shownLabels(object: StoredObject, key: Uint8Array): ListRow['labels'] {
-  const labels = [...object.metadata.labels];
-  return isMasked(object, key) ? labels.map(([name]) => [name, MASK]) : labels;
+  const isHidden = isMasked(object, key);
+  return [...object.metadata.labels].map(([name, value]) => [
+    withoutSecretData(name, object, key),
+    isHidden ? MASK : withoutSecretData(value, object, key),
+  ]);
 }
 
 /** `Pod` and `Pods`. Undefined for a prefix, and for a custom resource without a definition. */

@@ -1,6 +1,7 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { describe, expect, it } from 'vitest';
 import { columnsFor } from '../../../server/cli/output/columns';
+import { nameLine } from '../../../server/cli/output/name';
 import { plainConverter } from '../../../server/cli/output/plain';
 import type { PrintedItem } from '../../../server/cli/output/rows';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
@@ -130,6 +131,28 @@ describe('rows of masked objects', () => {
     expect(lastCell(row, false)).toBe(shown);
     expect(lastCell(row, true)).toBe('hunter2');
     expect(toRow(row, createCellReader(columns, 0)).cells).toEqual([shown]);
+  });
+
+  const OVERRUN = 'db\u0012hunter2';
+  it.each([
+    { metadata: { name: OVERRUN } },
+    { metadata: { name: OVERRUN }, kind: 'ConfigMap' },
+    { metadata: { namespace: OVERRUN } },
+    { metadata: { labels: { app: OVERRUN } } },
+    { metadata: { labels: { [OVERRUN]: 'shop' } } },
+    { spec: { value: OVERRUN } },
+  ])('mask a text that runs on into the data of a damaged Secret: %j', (damage) => {
+    const row = item(KEY, json(damage));
+    const table = { labelColumns: ['app'], showLabels: true, hasHeaders: true };
+    const choice = { kind: 'objects', wide: true, namespaces: true, grouped: false } as const;
+    const line = (showSecrets: boolean): string =>
+      columnsFor({ ...choice, showSecrets, columns, table }, systemClock)
+        .map(({ cell }) => cell(row))
+        .join(' ');
+    expect(line(true)).toContain('hunter2');
+    expect.soft(line(false)).not.toContain('hunter2');
+    expect.soft(nameLine(row)).not.toContain('hunter2');
+    expect.soft(JSON.stringify(toRow(row, createCellReader(columns, 0)))).not.toContain('hunter2');
   });
 
   it("show a Secret's labels in the panel, but not those of another kind under its key", () => {
