@@ -33,8 +33,28 @@ export const FLAG_REMEDIES: Remedies = {
     plainPort:
       'if the port does not use TLS, write http:// instead of https:// and leave out the TLS flags',
   },
-  checkEndpoint: (endpoint) =>
-    endpoint === DEFAULT_ENDPOINT
-      ? 'name your etcd with --endpoints, ask an API server with --context, or start a demo here with "etcd-list demo --port 2379"'
-      : 'check --endpoints, or run "etcd-list doctor" to find the cause',
+  checkEndpoint: (endpoint) => endpointAdvice(endpoint, false),
 };
+
+/** These can use a context instead of the default endpoint. */
+const CONTEXT_COMMANDS: readonly string[] = [
+  'get',
+  'run',
+  'resources',
+  'usage',
+  'overview',
+  'explain',
+  'lint',
+];
+
+export function remediesFor(command = ''): Remedies {
+  const takesContext = CONTEXT_COMMANDS.includes(command);
+  return { ...FLAG_REMEDIES, checkEndpoint: (endpoint) => endpointAdvice(endpoint, takesContext) };
+}
+
+function endpointAdvice(endpoint: string, takesContext: boolean): string {
+  if (endpoint !== DEFAULT_ENDPOINT)
+    return 'check --endpoints, or run "etcd-list doctor" to find the cause';
+  const context = takesContext ? 'ask an API server with --context, ' : '';
+  return `name your etcd with --endpoints, ${context}or start a demo here with "etcd-list demo --port 2379"`;
+}
