@@ -7,7 +7,14 @@ import { commandPath } from '../../server/cli/args/parserErrors';
 const program = buildProgram({ env: {}, version: '', width: 100 }, [], () => undefined);
 
 /** These have no notes of their own, and share one part of the page. */
-const OTHERS: ReadonlySet<string> = new Set(['probe', 'doctor', 'resources', 'demo', 'completion']);
+const OTHERS: ReadonlySet<string> = new Set([
+  'probe',
+  'doctor',
+  'resources',
+  'lsp',
+  'demo',
+  'completion',
+]);
 
 /** The page describes their flags in full. Other commands refer to them. */
 const MAIN = program.commands.filter((command) => ['get', 'explain'].includes(command.name()));

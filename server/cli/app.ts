@@ -93,6 +93,8 @@ async function runCommand(plan: Plan, context: Context, version: string): Promis
       return (await import('./commands/serve')).runServe(plan, context);
     case 'lint':
       return (await import('./commands/lint')).runLint(plan, context, version);
+    case 'lsp':
+      return (await import('./commands/lsp')).runLsp(plan, context);
     case 'completion':
       return (await import('./commands/completion')).runCompletion(plan, context).then(done);
     case 'probe':

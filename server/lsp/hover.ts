@@ -3,6 +3,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { HoverText, TextPosition } from '../protocol/model';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { Router } from './router';
+import { withPlainPunctuation } from './standalone';
 import { hoverToken } from './tokens/tokenHover';
 
 /** Documents by URI; undefined for one that is not open. */
@@ -26,19 +27,29 @@ export function registerHover(
   documents: HoverDocuments,
   holder: ConnectionHolder,
   other: HoverOther,
+  hasExtension = true,
 ): void {
-  router.handle('textDocument/hover', async (params, { signal }) => {
-    const { textDocument, position } = params;
-    const document = documents.get(textDocument.uri);
-    if (document === undefined) return null;
+  const findHover: HoverOther = async (document, position, signal) => {
     const { text, offset } = lineAround(document, position);
     const character = position.character - offset;
     const before = linesAbove(document, position);
-    const hover = await hoverToken({ line: text, character, before }, holder.current, signal);
+    const hover = await hoverToken(
+      { line: text, character, before },
+      holder.current,
+      signal,
+      hasExtension,
+    );
     if (hover === null) return other(document, position, signal);
     const at = (end: number): TextPosition => ({ line: position.line, character: offset + end });
     const range = { start: at(hover.start), end: at(hover.end) };
     return { contents: { kind: 'markdown', value: hover.markdown }, range };
+  };
+  router.handle('textDocument/hover', async ({ textDocument, position }, { signal }) => {
+    const document = documents.get(textDocument.uri);
+    const hover = document ? await findHover(document, position, signal) : null;
+    if (hover === null || hasExtension) return hover;
+    const value = withPlainPunctuation(hover.contents.value);
+    return { ...hover, contents: { kind: 'markdown', value } };
   });
 }
 

@@ -33,6 +33,7 @@ process.on('disconnect', () => process.exit(0));
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
 
+const runsHelm = process.argv.includes('--helm');
 const startWorker = startEarly(workerStarter(join(__dirname, 'worker.js')));
 
 // The thread loads its code while this one loads the server's.
@@ -42,5 +43,6 @@ void import('./server').then(({ startServer }) => {
     startDemo: demoStarter(join(__dirname, '..', 'demo', 'main.js')),
     startWorker,
     version: productVersion(__dirname),
+    standalone: process.argv.includes('--standalone') ? { runsHelm } : undefined,
   });
 });

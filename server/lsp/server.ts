@@ -50,6 +50,7 @@ import { progressStarter } from './progress';
 import { registerResources } from './resources';
 import { createRouter } from './router';
 import { isTrusted, ServerSettings } from './settings';
+import { createDocument, permissions, standardRequestsOnly, type Standalone } from './standalone';
 import { statusLogger } from './connections/statusLog';
 import { registerToken } from './tokens/token';
 import { registerUsage } from './usage';
@@ -66,9 +67,12 @@ export interface ServerParts {
   readonly startDemo: StartDemo;
   readonly startWorker: StartThread;
   readonly version: string;
+  readonly standalone?: Standalone | undefined;
 }
 
-export function startServer({ connection, startDemo, startWorker, version }: ServerParts): void {
+export function startServer(parts: ServerParts): void {
+  const { connection, startDemo, startWorker, standalone } = parts;
+  const hasExtension = standalone === undefined;
   const send: Send = (method, value) => connection.sendNotification(method, value);
   const notify: Notify = (method, value) => void send(method, value).catch(() => undefined);
   const log: Log = connection.console;
@@ -82,7 +86,8 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     notify('etcdList/statusChanged', status);
   }, systemClock.now());
   const fault = (text: string): void => connection.console.error(text);
-  const router = createRouter(connection, { fault, failure: warn });
+  const allRequests = createRouter(connection, { fault, failure: warn });
+  const router = hasExtension ? allRequests : standardRequestsOnly(allRequests);
   const startProgress = progressStarter(() => connection.window.createWorkDoneProgress());
   const metrics = createStoreMetrics();
   const caches = new WatchCacheManager({
@@ -125,7 +130,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerMetrics(router, systemClock, metrics);
   registerAudit(router, shared, notify);
   registerCompare(router, shared, notify);
-  const documents = new TextDocuments(TextDocument);
+  const documents = new TextDocuments({ create: createDocument, update: TextDocument.update });
   documents.listen(connection);
   const stored = new LabelStore(shared);
   const worker = new DocumentWorker({ startThread: startWorker, after, fault });
@@ -135,7 +140,8 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
     documents,
     stored,
     after,
-    isTrusted: () => holder.isTrusted,
+    hasExtension,
+    ...permissions(holder, standalone),
     severities: () => settings.current['diagnostics.severity'],
     settings: () => settings.current,
     schemaCompletes: () => settings.current.schemaCompletion,
@@ -147,8 +153,14 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   });
   const facts = (): Promise<KnownServer> =>
     Promise.resolve(connectionFacts(holder, settings.current));
-  const explaining = { worker, documents, stored, facts };
-  registerHover(router, documents, holder, withQueryHover(explaining, language.hover));
+  const explaining = { worker, documents, stored, facts, hasExtension };
+  registerHover(
+    router,
+    documents,
+    holder,
+    withQueryHover(explaining, language.hover),
+    hasExtension,
+  );
   registerFileQueries(router, documents, worker);
   registerPastedRequest(router, worker);
   registerObjectAt(router, documents);
@@ -158,7 +170,7 @@ export function startServer({ connection, startDemo, startWorker, version }: Ser
   registerExplain(router, explaining);
   registerExplainList(router, shared);
   const port = metricsPort(connection, metrics, log);
-  registerLifecycle(connection, { holder, worker, settings, port }, version, () => {
+  registerLifecycle(parts, { holder, worker, settings, port }, () => {
     stored.settingsChanged();
     language.settingsChanged();
   });
@@ -188,9 +200,8 @@ interface LifecycleParts {
 }
 
 function registerLifecycle(
-  connection: Connection,
+  { connection, version, standalone }: ServerParts,
   { holder, worker, settings, port }: LifecycleParts,
-  version: string,
   onSettingsChanged: () => void,
 ): void {
   const applySettings = (value: unknown): void => {
@@ -200,6 +211,7 @@ function registerLifecycle(
     onSettingsChanged();
   };
   const trust = (): void => {
+    if (standalone) return;
     holder.trust();
     port.trust();
     onSettingsChanged();
@@ -216,6 +228,10 @@ function registerLifecycle(
         hoverProvider: true,
         ...languageCapabilities,
         ...forQueries.initial,
+        // Not every editor lets a server register for these later.
+        ...(standalone && {
+          workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
+        }),
       },
       serverInfo: { name: 'etcd-list-explorer', version },
     };

@@ -86,7 +86,7 @@ const rpcs = (paths: Iterable<string>): string[] =>
 it('covers every command', async () => {
   const { stdout } = await runCommand([]);
   const names = stdout.split('\n').flatMap((line) => /^ {2}(\w+)/.exec(line)?.[1] ?? []);
-  const withoutEtcd = ['demo', 'completion'];
+  const withoutEtcd = ['demo', 'completion', 'lsp'];
   // `mcp` needs a client, so mcp.test.ts checks its calls.
   expect(new Set([...commands.map(([args]) => args[0]), ...withoutEtcd, 'mcp'])).toEqual(
     new Set(names),

@@ -27,7 +27,7 @@ export const program = {
 
 export const commands = words(`
   get token probe resources lint run explain metrics compare demo help doctor usage audit
-  completion overview mcp serve`);
+  completion overview mcp serve lsp`);
 
 /** Flags with sample values. Not all flags of a command can be combined. */
 export const flags = {
@@ -67,6 +67,7 @@ export const flags = {
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
+  lsp: words('--helm --stdio'),
   serve: words('--show-secrets --skip-unreadable --stream=auto --receipt=json'),
   overview: words('--interval=10s --anonymize -o json --output=json'),
 };

@@ -32,6 +32,7 @@ it('npm pack makes a small package with only the command line', () => {
   expect(statSync(tarball).size).toBeLessThan(2_200_000);
   const files = runs('tar', '-tzf', tarball).trim().split('\n');
   expect(files).toContain('package/dist/cli/main.js');
+  expect(files).toContain('package/dist/server/main.js');
   for (const notice of ['LICENSE', 'NOTICE', 'SECURITY.md', 'dist/THIRD-PARTY-NOTICES.txt']) {
     expect(files).toContain(`package/${notice}`);
   }

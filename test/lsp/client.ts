@@ -88,8 +88,9 @@ export async function startProcess(
   options: StartOptions = {},
   nodeArgs: readonly string[] = [],
   program = programs.languageServer,
+  args: readonly string[] = ['--stdio'],
 ): Promise<ProcessClient> {
-  const child = spawn(process.execPath, [...nodeArgs, program, '--stdio'], { stdio: 'pipe' });
+  const child = spawn(process.execPath, [...nodeArgs, program, ...args], { stdio: 'pipe' });
   const exited = new Promise<number | NodeJS.Signals | null>((resolve) => {
     child.on('exit', (code, signal) => {
       resolve(code ?? signal);

@@ -5,6 +5,7 @@ import type { DemoPlan } from './demo';
 import type { ExplainPlan } from './explain';
 import type { HistoryPlan } from './history';
 import type { LintPlan } from './lint';
+import type { LspPlan } from './lsp';
 import type { MetricsPlan } from './metrics';
 import type { OverviewPlan } from './overview';
 import type { ResourcesPlan } from './resources';
@@ -25,6 +26,7 @@ export type Plan =
   | ServerUsagePlan
   | DemoPlan
   | LintPlan
+  | LspPlan
   | RunPlan
   | ServePlan
   | ExplainPlan

@@ -10,20 +10,20 @@ export const programHelp: HelpText = {
   # Try it without a cluster
   etcd-list demo -- get pods -l app=nginx --limit=100
 
-  # Find out in half a minute what slows your cluster
-  etcd-list overview --context .
-
   # List pods from your etcd, and show every request
   etcd-list get pods -l app=nginx --limit=100 --endpoints 127.0.0.1:2379
 
   # Without access to etcd: list through your current kubeconfig context
   etcd-list get pods -l app=nginx --limit=100 --context .
 
-  # Find out whether an API server would ask etcd for a list
-  etcd-list explain pods -l app=nginx
+  # Check the selectors in a folder of manifests
+  etcd-list lint ./manifests
 
-  # Find expensive lists in an API server's metrics
-  kubectl get --raw /metrics | etcd-list metrics -`,
+  # Use kubectl on a backup
+  etcd-list serve --snapshot backup.db -- kubectl get pods -A
+
+  # Find out in half a minute what slows your cluster
+  etcd-list overview --context .`,
   notes: `
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 expired (410 Gone), 130 interrupted.
 Rows go to standard output, everything else to standard error. etcd is never written to.`,
@@ -333,6 +333,14 @@ export const overviewHelp: HelpText = {
   notes: `
 It shows the verdicts of metrics and usage, the most urgent first. On a context it reads /metrics,
 and samples /debug/api_priority_and_fairness/dump_requests twice a second to name the client.`,
+};
+
+export const lspHelp: HelpText = {
+  examples: `
+  # The command for your editor's configuration
+  etcd-list lsp`,
+  notes: `
+It speaks the Language Server Protocol on standard input and output, and contacts no cluster.`,
 };
 
 export const mcpHelp: HelpText = {

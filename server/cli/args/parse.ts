@@ -21,6 +21,7 @@ import { getCommand } from './get';
 import * as help from './help';
 import { historyCommand } from './history';
 import { lintCommand } from './lint';
+import { lspCommand } from './lsp';
 import { mcpCommand } from './mcp';
 import { metricsCommand } from './metrics';
 import { overviewCommand } from './overview';
@@ -122,6 +123,7 @@ export function buildProgram(options: ParseOptions, printed: string[], accept: A
   add('history', historyCommand);
   add('serve', serveCommand);
   add('lint', lintCommand);
+  add('lsp', lspCommand);
   add('run', runCommand);
   add('explain', explainCommand);
   add('audit', auditCommand);
@@ -160,11 +162,10 @@ function helpWith(examples: string, command: Command, helper: Help): string {
 }
 
 const QUESTIONS: readonly (readonly [question: string, commands: readonly string[]])[] = [
-  ['What is wrong with my cluster?', ['overview', 'mcp']],
   ['What does this list cost?', ['get', 'explain', 'compare', 'run']],
-  ['Who loads my cluster?', ['audit', 'metrics']],
-  ['What fills my etcd?', ['usage', 'resources', 'history', 'serve']],
-  ['Is this selector or token right?', ['lint', 'token']],
+  ['Is this token or selector right?', ['token', 'lint', 'lsp']],
+  ['What is in my etcd or its backup?', ['serve', 'history', 'resources', 'usage']],
+  ['What is wrong with my cluster?', ['overview', 'audit', 'metrics', 'mcp']],
   ['How do I get started?', ['demo', 'doctor', 'probe', 'completion', 'help']],
 ];
 

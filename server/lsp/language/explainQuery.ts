@@ -30,6 +30,8 @@ import { contains } from '../../common/sourceText/span';
 import { countMatches } from '../../language/stored/selectorHover';
 
 export interface ExplainParts {
+  /** False if the editor shows no Explain above a query. */
+  readonly hasExtension?: boolean;
   readonly worker: DocumentWorker;
   readonly documents: HoverDocuments;
   /** What is known of the API server; sends no request. */
@@ -126,13 +128,15 @@ export async function hoverQuery(
   if (query?.request === undefined) return null;
   const asked = explainRequestOfQuery(query.request);
   const stored = isAboutOpenCluster(query.request, parts.stored) ? parts.stored : undefined;
-  return hoverAt(document, query.anchor, hoverText(asked, await parts.facts(), stored));
+  const explainer = parts.hasExtension === false ? '`etcd-list explain`' : '_Explain_ above it';
+  return hoverAt(document, query.anchor, hoverText(asked, await parts.facts(), stored, explainer));
 }
 
 function hoverText(
   asked: ExplainRequest,
   facts: ServerFacts,
   stored: ExplainParts['stored'] | undefined,
+  explainer: string,
 ): string {
   if (whyNotStored(asked.resource) !== undefined) {
     return 'Served by another server: neither etcd nor the watch cache is read.';
@@ -142,7 +146,7 @@ function hoverText(
   const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });
   const texts = [summary.answer, summary.basis, ...summary.toTheEnd].filter((text) => text !== '');
   const escaped = texts.map((text) => escapeMarkdown(withoutWebTokens(text)));
-  return `${escaped.join(' ')} _Explain_ above it shows the costs.`;
+  return `${escaped.join(' ')} ${explainer} shows the costs.`;
 }
 
 /** Counts a query's keys from the labels that were already read; undefined without them. */

@@ -26,7 +26,7 @@ export interface ChartParts {
     'helm.enabled' | 'helm.valuesFiles' | 'diagnostics.closedFiles'
   >;
   readonly projects: ProjectSettings;
-  readonly isTrusted: () => boolean;
+  readonly whyNoHelm: () => string | undefined;
   readonly after: After;
   readonly folders: () => Promise<string[]>;
   /** Receives the open documents that a new result concerns, and all files of it and of the last. */
@@ -176,7 +176,8 @@ export class OpenCharts {
   }
 
   private async check(chart: string, open: OpenChart, signal: AbortSignal): Promise<CheckedChart> {
-    if (!this.parts.isTrusted()) return failedChart('trust this workspace to let Helm render it');
+    const refusal = this.parts.whyNoHelm();
+    if (refusal !== undefined) return failedChart(refusal);
     const folders = await this.parts.folders();
     if (!folders.some((folder) => isBelow(folder, chart)))
       return failedChart(`${join(chart, 'Chart.yaml')} is outside the folders of this workspace`);

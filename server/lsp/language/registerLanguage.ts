@@ -16,6 +16,7 @@ import type { ConnectionStatus } from '../../protocol/status';
 import type { HoverOther } from '../hover';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { StartProgress } from '../progress';
+import type { Permissions } from '../standalone';
 import { AnalysisCache } from './analysisCache';
 import type { WorkspaceChecks } from './checkWorkspace';
 import { ClosedProblems } from './closedProblems';
@@ -53,14 +54,16 @@ export const languageCapabilities = {
   inlayHintProvider: true,
 } as const satisfies ServerCapabilities;
 
-export interface LanguageParts extends Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
+export interface LanguageParts
+  extends Permissions, Omit<CompletionParts, 'analyses' | 'readWorkspace'> {
   readonly documents: TextDocuments<TextDocument>;
   readonly stored: LabelStore;
   /** The user's own. */
   readonly severities: () => Severities;
   readonly settings: () => Settings;
   readonly startProgress: StartProgress;
-  readonly isTrusted: () => boolean;
+  /** False in an editor that cannot run the commands of VS Code and our extension. */
+  readonly hasExtension: boolean;
   readonly after: After;
   /** Makes the editor ask for code lenses and inlay hints again. */
   readonly refresh: () => void;
@@ -81,7 +84,7 @@ export interface Language {
 }
 
 export function registerLanguage(port: Connection, parts: LanguageParts): Language {
-  const { worker, documents, refresh } = parts;
+  const { worker, documents, refresh, hasExtension } = parts;
   const counts = new MatchCounts();
   const checks = startChecks(port, parts, counts);
   const { analyses, diagnostics, closed, charts, objects, readWorkspace } = checks;
@@ -97,18 +100,24 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
   };
   const answer = answering(documents);
   port.onCompletion(
-    answer((document, { position }, signal) => complete(all, document, position, signal)),
+    answer(async (document, { position }, signal) => {
+      const list = await complete(all, document, position, signal);
+      if (!hasExtension) for (const item of list.items) delete item.command;
+      return list;
+    }),
   );
   port.onCodeAction(
-    answer((document, { range, context }, signal) =>
-      codeActions({ ...all, severities: checks.severities }, { document, range, context, signal }),
-    ),
+    answer(async (document, { range, context }, signal) => {
+      const request = { document, range, context, signal };
+      const actions = await codeActions({ ...all, severities: checks.severities }, request);
+      return actions.filter(({ command }) => hasExtension || command === undefined);
+    }),
   );
   port.onCodeLens(
     answer(async (document, _, signal) => {
       // Counting selectors also finds the custom resources that the queries name.
       const [ofQueries, ofSelectors, ofChart, ofCluster] = await Promise.all([
-        queryLenses(worker, document, signal),
+        hasExtension ? queryLenses(worker, document, signal) : [],
         selectorLenses(all, document),
         chartLens(all, document),
         clusterLens(all, document),
@@ -155,11 +164,11 @@ interface Checks extends Workspace, WorkspaceChecks {
 
 /** Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
 function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts): Checks {
-  const { worker, documents, stored, isTrusted, startProgress } = parts;
+  const { worker, documents, stored, mayReadKustomizations, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => {
     diagnostics.refresh(uris);
     closed.refresh();
-  }, isTrusted);
+  }, mayReadKustomizations);
   objects.awaitSearch();
   const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
   const projects = new ProjectSettings({
@@ -223,6 +232,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       charts,
       definitionsChanged,
       filesChanged,
+      onSave: parts.hasExtension ? undefined : documents.onDidSave,
     }).catch((error: unknown): undefined => {
       port.console.debug(`Cannot watch the workspace: ${String(error)}`);
     });

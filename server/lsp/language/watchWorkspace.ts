@@ -3,6 +3,7 @@ import {
   DidChangeWatchedFilesNotification,
   WatchKind,
   type Connection,
+  type Event,
 } from 'vscode-languageserver/node';
 import { isProjectFile } from '../../checks/project/projectFile';
 import { localPath } from '../../common/localPath';
@@ -29,15 +30,14 @@ export interface WatchParts {
   readonly charts: OpenCharts;
   /** Receives the paths that have changed, or none if the workspace's folders have. */
   readonly filesChanged: (paths?: readonly string[]) => void;
+  /** Set for an editor that may not watch files, as Neovim on Linux does not. */
+  readonly onSave?: Event<{ readonly document: { readonly uri: string } }> | undefined;
 }
 
-/**
- * Resolves when the workspace is read. Rejects if the editor does not support workspace folders or
- * file watchers.
- */
+/** Resolves when the workspace is read. Rejects if the editor does not support workspace folders. */
 export async function watchWorkspace(
   port: Connection,
-  { worker, objects, closed, charts, definitionsChanged, filesChanged }: WatchParts,
+  { worker, objects, closed, charts, definitionsChanged, filesChanged, onSave }: WatchParts,
 ): Promise<WorkspaceFiles> {
   // The worker limits the time and memory that a file may take.
   const files: WorkspaceFiles = new WorkspaceFiles({
@@ -72,14 +72,20 @@ export async function watchWorkspace(
     filesChanged();
     void readFolders();
   });
-  port.onDidChangeWatchedFiles(({ changes }) => {
-    filesChanged(localPaths(changes));
-    charts.refresh(localPaths(changes));
-    void readAgain(localPaths(changes));
-  });
+  const changed = (paths: readonly string[]): void => {
+    filesChanged(paths);
+    charts.refresh(paths);
+    void readAgain(paths);
+  };
+  port.onDidChangeWatchedFiles(({ changes }) => changed(localPaths(changes)));
+  onSave?.(({ document }) => changed(localPaths([document])));
   objects.readAgain = (path) => void readAgain([path]);
   // Watch first, so that no change during the search is missed.
-  await port.client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
+  await port.client
+    .register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS })
+    .catch((error: unknown) => {
+      if (onSave === undefined) throw error;
+    });
   await readFolders();
   return files;
 }

@@ -51,7 +51,7 @@ export class WorkspaceObjects {
   /** `changed` receives the open documents whose diagnostics may be outdated. */
   constructor(
     private readonly changed: (uris: readonly string[]) => void = () => undefined,
-    private readonly isTrusted: () => boolean = () => false,
+    private readonly mayReadKustomizations: () => boolean = () => false,
   ) {}
 
   /** Call `flush` after the last of several files. */
@@ -90,7 +90,7 @@ export class WorkspaceObjects {
     return [place.index.version, this.served === undefined, this.isServed(place.path)].join();
   }
 
-  /** What `checkFile` can know of the other files. Without trust, it reads none outside the workspace. */
+  /** What `checkFile` can know of the other files. Only kustomizations lead outside the workspace. */
   knownAt(place: IndexedPath): Known {
     const isFile = place.path !== NO_PATH;
     const readSoFar = !isFile || this.isServed(place.path) ? 'folder' : 'nothing';
@@ -98,7 +98,7 @@ export class WorkspaceObjects {
       place,
       workspace: this.placesFrom(place)[1],
       readSoFar: this.isComplete ? undefined : readSoFar,
-      kustomize: isFile && this.isTrusted() ? this.kustomize : undefined,
+      kustomize: isFile && this.mayReadKustomizations() ? this.kustomize : undefined,
       builds: isFile ? this.builds : undefined,
       onNeedsOthers: () => this.dependent.add(place.path),
     };

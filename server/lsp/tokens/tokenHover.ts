@@ -35,6 +35,7 @@ export async function hoverToken(
   { line, character, before }: HoveredText,
   connection: OpenConnection | undefined,
   signal: AbortSignal,
+  hasInspector = true,
 ): Promise<HoverToken | null> {
   const isHovered = ({ start, end }: Pick<FoundToken, 'start' | 'end'>): boolean =>
     start <= character && character <= end;
@@ -46,6 +47,7 @@ export async function hoverToken(
     const { token, start, end } = found;
     const around = listAround(found, line, before);
     const markdown = await explain(token, around, connection, signal);
+    if (!hasInspector) return { markdown, start, end, token };
     const link = inspectLink(token, findOrigin(token, around, connection));
     return { markdown: `${markdown}\n\n${link}`, start, end, token };
   }

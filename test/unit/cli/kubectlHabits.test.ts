@@ -39,7 +39,7 @@ describe('arguments as kubectl takes them', () => {
   it('prints every command under its question when there are no arguments', async () => {
     const { code, stdout } = await runCommand([]);
     expect(code).toBe(2);
-    expect(stdout).toMatch(/^Who loads my cluster\?\n {2}audit +\w/m);
+    expect(stdout).toMatch(/^What does this list cost\?\n {2}get +\w/m);
     const listed = [...stdout.matchAll(/^ {2}(\w+) {2,}\w/gm)].map(([, name]) => name);
     expect(listed.toSorted()).toEqual(
       [...program.commands.map((each) => each.name()), 'help'].toSorted(),

@@ -1,0 +1,50 @@
+/** What differs when `etcd-list lsp` starts the server, for an editor without our extension. */
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import type { Router } from './router';
+
+export interface Standalone {
+  readonly runsHelm: boolean;
+}
+
+export interface Permissions {
+  readonly mayReadKustomizations: () => boolean;
+  /** Undefined if Helm may run. */
+  readonly whyNoHelm: () => string | undefined;
+}
+
+/** The command line decides for a standalone server, and the workspace's trust in VS Code. */
+export function permissions(holder: ConnectionHolder, standalone?: Standalone): Permissions {
+  const remedy = standalone ? 'start "etcd-list lsp" with --helm' : 'trust this workspace';
+  return {
+    mayReadKustomizations: () => standalone !== undefined || holder.isTrusted,
+    whyNoHelm: () =>
+      (standalone?.runsHelm ?? holder.isTrusted) ? undefined : `${remedy} to let Helm render it`,
+  };
+}
+
+/** Leaves out the extension's requests, which are the only way to open a connection. */
+export function standardRequestsOnly(router: Router): Router {
+  return {
+    handle(method, handler) {
+      if (method.startsWith('textDocument/')) router.handle(method, handler);
+    },
+  };
+}
+
+/** Neovim and Helix have their own names for two languages. */
+export const createDocument: typeof TextDocument.create = (uri, language, version, text) => {
+  const id = language.replace(/^(sh|bash)$/, 'shellscript').replace(/^make$/, 'makefile');
+  return TextDocument.create(uri, id, version, text);
+};
+
+/**
+ * Neovim shows `&#47;` as it is. Restores the punctuation of names and sentences, but no character
+ * that starts a link, HTML or emphasis, and not the colon of a URL.
+ */
+export function withPlainPunctuation(markdown: string): string {
+  return markdown.replace(/(?!&#58;&#47;)&#(\d\d);/g, (entity, code: string) => {
+    const character = String.fromCharCode(Number(code));
+    return `./-:!()"'`.includes(character) ? character : entity;
+  });
+}

@@ -1,0 +1,12 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { startProcess } from '../lsp/client';
+import { programs } from '../support/programs';
+import * as contract from './contract';
+
+it('lsp takes its flags, answers on standard output, and exits with 0', async () => {
+  const client = await startProcess({}, [], programs.cli, ['lsp', ...contract.flags.lsp]);
+  onTestFinished(() => client.stop());
+  await client.rpc.sendRequest('shutdown');
+  await client.rpc.sendNotification('exit');
+  expect(await client.exited).toBe(0);
+});
