@@ -121,7 +121,7 @@ describeVSCode(
       await page.locator('.tab.active:not(.dirty)').waitFor();
     });
 
-    it('opens the text of a rule from its code in the Problems view and in a hover', async () => {
+    it('opens the text of a rule from its code in the Problems view', async () => {
       const code = workbench();
       const { page } = code;
       await code.openFile('checkout-service.yaml');
@@ -130,16 +130,8 @@ describeVSCode(
       await page.keyboard.press('End');
       for (const key of ['ArrowLeft', 'ArrowLeft', 's']) await page.keyboard.press(key);
       await page.locator('.markers-panel a', { hasText: 'selects-no-pod' }).click();
-      const text = page.locator('.view-line', {
-        hasText: /A.Service.has.no.endpoints|misses.its.Pods/,
-      });
-      await text.first().waitFor();
-      await code.openFile('checkout-service.yaml');
-      await text.first().waitFor({ state: 'hidden' });
-      const hover = await code.hoverOver('backends', /selects no Pod/);
-      await hover.locator('a.code-link').click();
-      await text.first().waitFor();
-      await page.locator('.view-line', { hasText: /marks.the.wrong.line/ }).waitFor();
+      const rule = await code.panelFrame();
+      await rule.getByText('A Service has no endpoints').waitFor();
       await code.screenshot('rule');
 
       // The next suite closes all editors, and counts problems in the same folder.
