@@ -2,12 +2,13 @@
 import { groupBy } from '../common/groupBy';
 import { contains, type Span } from '../common/sourceText/span';
 import type { Coverage, SelectorState } from '../common/text/coverageText';
-import type { CheckedTemplate, RenderedSelector } from '../helm/model';
+import type { CheckedTemplate, Finding, RenderedSelector } from '../helm/model';
 import { findSelected } from '../language/across/checkAcross';
 import type { IndexedObject } from '../language/across/objectIndex';
 import { Distance, Search, some, unlessTooMany } from '../language/across/search';
 import { chosenLevel, totalCount, type Diagnostic, type Severities } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { withoutIgnored } from '../language/ignoreComments';
 import { touchesKey } from '../language/kustomize/overlays';
 import { CONTROLLER_LABEL } from '../language/manifest/roles';
 import { isTarget, type ObjectSelection } from '../language/manifest/summary';
@@ -83,6 +84,15 @@ export function coverSelectors(
   for (let i = checked.selectors.length; i < checked.selectorCount; i++)
     covered.push({ selector: undefined, offset, state: 'notChecked', reason: 'tooMany' });
   return covered;
+}
+
+/** The findings that parent charts report about a dependency's template, at their places in it. */
+export function foundByParents(path: string, parents: readonly CheckedTemplate[]): Diagnostic[] {
+  return parents.flatMap(({ text, diagnostics }) => {
+    const own = diagnostics.filter(({ inDependency }) => inDependency?.path === path);
+    const shown: readonly Finding[] = own.length > 0 ? withoutIgnored(text, own) : [];
+    return shown.flatMap((it) => (it.inDependency ? { ...it, span: it.inDependency.span } : []));
+  });
 }
 
 /** One line of a template may print several selectors, which count as one. */

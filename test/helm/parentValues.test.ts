@@ -39,6 +39,14 @@ describeHelm('a file:// dependency', (helm) => {
     ]);
   });
 
+  it.each([
+    [[], 1],
+    [['--ignore=selects-no-pod'], 0],
+  ])("counts a selector that its parent's values break, with %j", async (flags, withFinding) => {
+    const root = ovenWith(withTier('hot'), parent('shop', 'oven', '../oven', COLD));
+    expect(await lintHelm(helm, [root, ...flags])).toMatchObject({ coverage: { withFinding } });
+  });
+
   it('has its own fault reported once', async () => {
     const root = ovenWith(withTier('cold'), parent('shop', 'oven', '../oven'));
     const { found, notes } = await lintHelm(helm, [root]);

@@ -1,6 +1,6 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
-import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isBelow } from '../../common/localPath';
 import { atOrigins } from '../../helm/atOrigins';
@@ -24,6 +24,8 @@ export interface LintedCharts {
   readonly charts: readonly LintedChart[];
   /** By absolute path. */
   readonly templates: ReadonlyMap<string, CheckedTemplate>;
+  /** The results for the Chart.yaml files. */
+  readonly parents: readonly CheckedTemplate[];
   /** Whether an absolute path is among the templates of a chart that Helm has rendered. */
   readonly isRendered: (path: string) => boolean;
 }
@@ -101,7 +103,8 @@ export async function lintCharts(
     templates.set(path, { ...each, diagnostics: each.diagnostics.filter(isNew) });
   const isRendered = (path: string): boolean =>
     isTemplate(path) && charts.get(chartToRender(path, folders) ?? '')?.failure === null;
-  return { charts: [...charts.values()], templates, isRendered };
+  const parents = [...charts.keys()].flatMap((at) => templates.get(join(at, 'Chart.yaml')) ?? []);
+  return { charts: [...charts.values()], templates, parents, isRendered };
 }
 
 /** Reads the kubeconfig, and contacts no server. */

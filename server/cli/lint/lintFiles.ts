@@ -1,7 +1,7 @@
 /** Checks the files of a `lint` run, or else the objects of its cluster. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { checkFile, withComments } from '../../checks/checkFile';
-import { coverSelectors, type CoveredSelector } from '../../checks/coverage';
+import { coverSelectors, foundByParents, type CoveredSelector } from '../../checks/coverage';
 import type { ProjectFiles } from '../../checks/project/projectFiles';
 import { isBelow } from '../../common/localPath';
 import type { CheckedTemplate } from '../../helm/model';
@@ -172,7 +172,9 @@ async function lintFile(
     cluster: cluster?.view.findingsOf(resolve(nameOf(path))),
   };
   const built = await checkFile(alone, known);
-  const cover: Cover = (kept, severities) => coverSelectors(built, known, kept, severities);
+  const inParents = foundByParents(known.place.path, helm?.parents ?? []);
+  const more = inParents.filter(({ code }) => !plan.ignore.includes(code));
+  const cover: Cover = (kept, levels) => coverSelectors(built, known, [...kept, ...more], levels);
   const { omitted, selectorCount, summary, buildFolders } = built;
   const file = { name: nameOf(path), text: isText(text) ? text : '', omitted };
   const diagnostics = withComments(file.text, resolve(path), built);

@@ -1,5 +1,5 @@
 /** Finds the files that the kustomizations of the checked folders build from other folders. */
-import { lstatSync, readdirSync, type Stats } from 'node:fs';
+import { lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { isBelow } from '../../common/localPath';
 import type { ObjectIndex } from '../../language/across/objectIndex';
@@ -12,6 +12,7 @@ import { findFiles, unreadable, type FoundFile } from './files';
 export async function* findFilesAndBases(
   paths: readonly string[],
   index: ObjectIndex,
+  onLink: (listed: string, listedBy: string) => void,
   mayEnter: (path: string) => boolean = () => true,
 ): AsyncGenerator<FoundFile | UnreadableFileError> {
   const waiting: string[] = [];
@@ -25,41 +26,48 @@ export async function* findFilesAndBases(
     const { resources = [], patches = [] } = index.summaryOf(resolve(listedBy))?.overlay ?? {};
     const shown = (path: string): string => (isAbsolute(listedBy) ? path : relative('', path));
     for (const listed of [...resources, ...patches]) {
-      if (given.some((each) => isBelow(each, listed)) || !mayEnter(listed)) continue;
+      if (index.summaryOf(listed) || given.includes(listed) || !mayEnter(listed)) continue;
+      const searched = given.find((each) => isBelow(each, listed));
       try {
-        const file = localFile(listed, resolve(listedBy));
+        const top = searched ?? sharedFolder(listed, resolve(listedBy));
+        const stats = top === undefined ? undefined : statBelow(top, listed);
+        if (stats?.isSymbolicLink()) onLink(shown(listed), listedBy);
+        const file = stats && !searched ? localFile(listed, resolve(listedBy), stats) : undefined;
         if (file === undefined || seen.has(file)) continue;
         seen.add(file);
         waiting.push(shown(file));
         yield { path: shown(file), isNamed: false };
       } catch (error) {
-        yield unreadable({ folder: shown(listed), error });
+        if (!searched) yield unreadable({ folder: shown(listed), error });
       }
     }
   }
 }
 
-/** The listed file, or the kustomization of the listed folder, if it is in the repository of `listedBy`. */
-function localFile(listed: string, listedBy: string): string | undefined {
-  const { tops, isRepository } = foldersAbove(listedBy);
-  const shared = tops.find((top) => isBelow(top, listed));
+/** The nearest folder that holds both, in the repository of `listedBy`. */
+function sharedFolder(listed: string, listedBy: string): string | undefined {
+  const shared = foldersAbove(listedBy).tops.find((top) => isBelow(top, listed));
   // A URL has a colon.
-  if (shared === undefined || relative(shared, listed).includes(':')) return undefined;
-  const stats = statBelow(shared, listed);
+  return shared === undefined || relative(shared, listed).includes(':') ? undefined : shared;
+}
+
+/** The listed file, or the kustomization of the listed folder. */
+function localFile(listed: string, listedBy: string, stats: Stats): string | undefined {
   // Without a repository, Kustomize's own rule is the boundary: a file is below its kustomization.
-  if (stats?.isFile()) return isRepository || shared === dirname(listedBy) ? listed : undefined;
-  const isFolder = listed === shared || stats?.isDirectory();
-  const entries = isFolder ? readdirSync(listed, { withFileTypes: true }) : [];
+  const isAllowed = isBelow(dirname(listedBy), listed) || foldersAbove(listedBy).isRepository;
+  if (stats.isFile()) return isAllowed ? listed : undefined;
+  const entries = stats.isDirectory() ? readdirSync(listed, { withFileTypes: true }) : [];
   const found = entries.find((each) => each.isFile() && isKustomization(each.name));
   return found && join(listed, found.name);
 }
 
-/** Follows no link below `top`, since one may lead anywhere. */
+/** Stops at the first link below `top`, since one may lead anywhere. */
 function statBelow(top: string, path: string): Stats | undefined {
   let folder = top;
   for (const name of relative(top, path).split(sep).slice(0, -1)) {
     folder = join(folder, name);
-    if (!lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+    const stats = lstatSync(folder, { throwIfNoEntry: false });
+    if (!stats?.isDirectory()) return stats?.isSymbolicLink() ? stats : undefined;
   }
-  return lstatSync(path, { throwIfNoEntry: false });
+  return path === top ? statSync(top) : lstatSync(path, { throwIfNoEntry: false });
 }

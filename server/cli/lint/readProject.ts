@@ -9,7 +9,7 @@ import { mergeDefinitions } from '../../language/knownResources';
 import { customDefinitions } from '../../language/manifest/customDefinitions';
 import { openDocument } from '../../language/openDocument';
 import type { KnownCustomResource } from '../../language/query/options';
-import type { Context } from '../context';
+import { note, type Context } from '../context';
 import { interruptible } from '../interruptible';
 import { STDIN, UnreadableFileError } from '../readText';
 import { readManifest, type FoundFile } from './files';
@@ -38,7 +38,11 @@ export async function readProject(
   const definitions: KnownCustomResource[][] = [];
   const index = new ObjectIndex();
   const analyses = new Map<string, DocumentAnalysis>();
-  for await (const file of findFilesAndBases(paths, index, context.confinement?.mayEnter)) {
+  const onLink = (listed: string, by: string): void => {
+    if (setups.of(resolve(by)) !== 'excluded')
+      note(context, `${by} is checked without ${listed}: symbolic links are not followed`);
+  };
+  for await (const file of findFilesAndBases(paths, index, onLink, context.confinement?.mayEnter)) {
     context.signal.throwIfAborted();
     if (setups.isSkipped(resolve(file.path))) continue;
     // The search yields an error only for a folder, which a pattern such as `data/` may exclude.

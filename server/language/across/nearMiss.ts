@@ -1,6 +1,7 @@
 /** Finds the object that a selector was probably meant for. */
 import { dirname } from 'node:path';
 import { sum } from '../../common/sum';
+import { hasLabelledFields } from '../kustomize/buildSteps';
 import { isJob } from '../manifest/roles';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, NAME_KEYS } from '../selectors/typos';
@@ -30,7 +31,7 @@ export function findNearMiss(
   selection: ObjectSelection,
 ): NearMiss | undefined {
   const misses = [...candidates(search, owner, selection)].flatMap((written) => {
-    if (written.object.role !== selection.target || written.object.isFragment) return [];
+    if (written.object.role !== selection.target || mayBePatch(search, written)) return [];
     if (!search.mayWatch(selection, written)) return [];
     const built = search.withAddedLabels(written, selection.requirements);
     const isStillMissed = selection.requirements.some((each) => !mayBeMet(each, built));
@@ -58,6 +59,12 @@ export function findNearMiss(
   if (closest) return { ...closest, bestLikeness: meant.likeness };
   // A mere neighbor is not meant if another object has more of the labels.
   return meant.likeness === Likeness.file && closer.length > 0 ? undefined : meant;
+}
+
+/** A workload without labels looks like a patch, unless a kustomization builds and labels it. */
+function mayBePatch(search: Search, entry: IndexedObject): boolean {
+  const { isFragment, kind } = entry.object;
+  return isFragment && !(hasLabelledFields(kind) && search.addedLabels(entry).length > 0);
 }
 
 /** A typo counts as half a difference, and another namespace as one. */

@@ -166,6 +166,7 @@ export class ObjectIndex {
     if (unknownKeys?.length !== 0) keys.push(`${role} uncertain`);
     for (const [key, value] of labels) keys.push(`${role} label ${key}=${value}`);
     for (const key of object.toolChanges?.flatMap((it) => it.keys) ?? []) keys.push(`adds ${key}`);
+    if (object.installs) keys.push(`installs ${object.installs}`);
     if (object.toolChanges) keys.push('applies');
     if (object.formerLabels !== undefined) keys.push(`${role} relabelled`);
     if (object.scales) keys.push(`scales ${object.scales.kind} ${object.scales.name}`);

@@ -236,10 +236,12 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
   const unknownKeys =
     labels && source.object.unknownKeys?.filter((key) => !labels.has(key)).concat(unknown);
   const renaming = role !== 'namespaces' && { name: name && id.name.at(-1), namespace };
+  const getsFirstLabels = written.size === 0 && labels !== undefined && labels.size > 0;
   const object = {
     ...source.object,
     ...renaming,
     labels: labels ? textsOf(labels) : written,
+    isFragment: source.object.isFragment && !getsFirstLabels,
     unknownKeys,
     selections,
     podPorts: isSilenced(built, 'selects-extra-pods') ? undefined : source.object.podPorts,

@@ -129,6 +129,13 @@ export class Overlays {
     });
   }
 
+  /** Whether a build, Flux or Argo CD may write a label with this key to the file's objects. */
+  mayRelabel(path: string, key: string): boolean {
+    return this.changesTo(path).some(
+      (it) => touchesKey(it, key) || it.patches.some(({ ownLabels }) => ownLabels?.has(key)),
+    );
+  }
+
   /** Whether a build of the file has objects that we cannot see, such as remote ones. */
   hasUnreadParts(path: string): boolean {
     const parts = new Set([...this.above(path)].map((each) => dirname(each)));
@@ -177,9 +184,9 @@ export class Overlays {
   /** What one kustomization and its components change. */
   changesBy(kustomization: string): Changes {
     return cached(this.knownChanges, kustomization, () => {
-      const resources = this.at(kustomization)?.resources ?? [];
-      const components = resources.flatMap((folder) => this.components.get(folder) ?? []);
-      const own = [kustomization, ...components];
+      const own = this.withComponents(kustomization)
+        .map(([at]) => at)
+        .reverse();
       const patches = own.flatMap((each) => this.at(each)?.patches ?? []);
       const summaries = [...own, ...patches].flatMap((each) => this.files.get(each)?.summary ?? []);
       return {

@@ -48,6 +48,7 @@ export function summarizeObject(
   const name = untemplatedTextAt(tree, value, 'metadata.name');
   const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
+  const installs = role === 'operator' && readRelease(tree, value, kind);
   const summary = {
     role,
     kind,
@@ -68,6 +69,7 @@ export function summarizeObject(
     ...(isNode && { isNode }),
     ...(nodes.length > 0 && { requiredNodes: nodes }),
     ...gitOps,
+    ...(installs && { installs }),
     ...(kind === 'StatefulSet' && { claims: readClaims(tree, value) }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
     ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
@@ -81,6 +83,13 @@ export function summarizeObject(
 
 export function metadataLabels(tree: YamlTree, object: YamlValue): ReadonlyMap<string, string> {
   return readLabels(tree, object, '').labels;
+}
+
+function readRelease(tree: YamlTree, value: YamlValue, kind: string): string | undefined {
+  const read = (path: string): string | undefined => untemplatedTextAt(tree, value, path);
+  if (kind !== 'HelmRelease') return read('spec.source.helm.releaseName');
+  const defaultParts = [read('spec.targetNamespace'), read('metadata.name')];
+  return read('spec.releaseName') ?? defaultParts.filter(Boolean).join('-');
 }
 
 function readPorts(tree: YamlTree, value: YamlValue, kind: string): string[] {

@@ -154,6 +154,8 @@ export interface DocumentObject {
   readonly toolChanges?: readonly ToolChange[];
   /** Folders such as `/apps/prod/` in which Flux or Argo CD replaces namespaces; `/` for any. */
   readonly movedFolders?: readonly string[];
+  /** The Helm release that Flux or Argo CD installs for it. */
+  readonly installs?: string;
   /** In a rendered chart, the text that stands for the name of any release. */
   readonly anyRelease?: string;
   /** In a rendered chart, the template's lines for `selectorKeys`. Calls end in `nindent 0`. */

@@ -2,7 +2,12 @@
 import { pathToFileURL } from 'node:url';
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { countStates, coverSelectors, type CoveredSelector } from '../../checks/coverage';
+import {
+  countStates,
+  coverSelectors,
+  foundByParents,
+  type CoveredSelector,
+} from '../../checks/coverage';
 import { systemClock } from '../../common/clock';
 import { localPath } from '../../common/localPath';
 import type { Coverage } from '../../common/text/coverageText';
@@ -31,6 +36,8 @@ export async function workspaceCoverage(
   const open = new Map(parts.documents.all().map((each) => [localPath(each.uri), each]));
   const selectors: CoveredSelector[][] = [];
   const turns = new Turns(systemClock);
+  const chartFiles = paths.filter((path) => path.endsWith('Chart.yaml'));
+  const parents = chartFiles.flatMap((path) => parts.charts.renderedAt(path) ?? []);
   for (const path of paths) {
     if (turns.due()) await turns.give();
     signal.throwIfAborted();
@@ -40,7 +47,8 @@ export async function workspaceCoverage(
       : parts.closed.checkSaved(path));
     if (file === undefined) continue;
     const severities = await parts.projects.severities(pathToFileURL(path).href);
-    const reported = withoutIgnored(file.text, file.analysis.diagnostics);
+    const own = withoutIgnored(file.text, file.analysis.diagnostics);
+    const reported = [...own, ...foundByParents(path, parents)];
     selectors.push(coverSelectors(file.analysis, file.known, reported, severities));
   }
   return countStates(selectors.flat());

@@ -3,7 +3,14 @@ import { symlinkSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, write, type LintResult } from '../../support/overlayTrees';
+import {
+  codes,
+  lint,
+  withOverlay,
+  write,
+  type Files,
+  type LintResult,
+} from '../../support/overlayTrees';
 import { deployment, object, service } from '../language/across/support';
 
 const REFUSED = deployment('oven', 'app: oven', 'app: stove');
@@ -65,6 +72,9 @@ describe('lint of an overlay alone', () => {
     symlinkSync(outside, join(root, 'link'), 'junction');
     const { stderr } = await runCommand(['lint', join(root, 'prod')]);
     expect(stderr).toContain('1 file, 0 selectors');
+    const note = `is checked without ${join(root, path)}: symbolic links are not followed`;
+    expect(stderr).toContain(note);
+    expect((await runCommand(['lint', root])).stderr).toContain(note);
   });
 });
 
@@ -134,6 +144,75 @@ spec:
       );
     },
   );
+});
+
+describe('a workload that gets all its labels from a kustomization', () => {
+  const tree = (app: string, overlay = ''): Files => ({
+    'base/kustomization.yaml': 'resources: [all.yaml]\ncommonLabels: {app: bakery}',
+    'base/all.yaml': object(
+      'apps/v1',
+      'Deployment',
+      'oven',
+      'template: {spec: {containers: [{name: a}]}}',
+    ),
+    'safe/kustomization.yaml': 'kind: Component\nresources: [budget.yaml]',
+    'safe/budget.yaml': object(
+      'policy/v1',
+      'PodDisruptionBudget',
+      'oven',
+      `selector: {matchLabels: {app: ${app}}}`,
+    ),
+    'prod/kustomization.yaml': `resources: [../base]\ncomponents: [../safe]\n${overlay}`,
+  });
+
+  it.each([
+    ['bakrey', '', ['selects-no-pod']],
+    ['bakery', '', []],
+    ['bakrey', 'commonLabels: {app: shop}', []],
+  ])('is compared with a budget for %s, given %j', async (app, overlay, expected) => {
+    expect(await codes(tree(app, overlay))).toEqual(expected);
+  });
+});
+
+describe('the rules that compare whole objects', () => {
+  const monitoring = (metadata: string): string =>
+    object(
+      'monitoring.coreos.com/v1',
+      'Prometheus',
+      'main, namespace: a',
+      'ruleSelector: {matchLabels: {team: bakers}}',
+    ) + object('monitoring.coreos.com/v1', 'PrometheusRule', `oven, ${metadata}`);
+  const NODES =
+    object('v1', 'Node', 'first, labels: {team: bakres}') +
+    object('v1', 'Pod', 'oven', 'nodeSelector: {team: bakers}, containers: [{name: a}]');
+  const LABEL = 'labels: [{pairs: {team: bakers}}]';
+
+  it.each([
+    ['no-prometheus', LABEL, monitoring('namespace: a')],
+    ['no-prometheus', 'namespace: c', monitoring('namespace: b, labels: {team: bakers}')],
+    ['selects-no-node', LABEL, NODES],
+  ])('report no %s that %j repairs', async (code, setting, base) => {
+    const nested = {
+      'outer/kustomization.yaml': 'kind: Component\ncomponents: [../inner]',
+      'inner/kustomization.yaml': `kind: Component\n${setting}`,
+    };
+    expect(await codes(withOverlay(base, ''))).toEqual([code]);
+    expect(await codes(withOverlay(base, setting))).toEqual([]);
+    expect(await codes(withOverlay(base, 'components: [../outer]', nested))).toEqual([]);
+  });
+});
+
+it.each([
+  ['releaseName: shop-main', []],
+  ['targetNamespace: shop', []],
+  ['releaseName: other', ['selects-no-pod']],
+])('compares a selector for a release with a HelmRelease that has %s', async (spec, expected) => {
+  const files = {
+    'east/oven.yaml': deployment('oven', 'app: oven'),
+    'west/oven.yaml': service('oven', 'app: oven, app.kubernetes.io/instance: shop-main'),
+    'flux/main.yaml': object('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'main', spec),
+  };
+  expect(await codes(files)).toEqual(expected);
 });
 
 it('keeps the static Pods of one Node apart in a dump', async () => {

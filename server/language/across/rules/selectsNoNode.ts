@@ -9,7 +9,6 @@ import { wantedValues } from '../../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../../model';
 import { unlessInvalid } from '../../selectors/copySelector';
 import type { IndexedObject } from '../objectIndex';
-import { touchesKey } from '../../kustomize/overlays';
 import { describeEntry, relatedTo, storedName } from '../places';
 import { Distance, isMet, type Search } from '../search';
 
@@ -21,10 +20,11 @@ export function checkNodes(search: Search, { object }: IndexedObject): Diagnosti
   const nodes = [...search.scan([[search.index.get('nodes')]])].filter(
     (node) => storedName(node.object) !== undefined || search.distance(node) < Distance.far,
   );
+  const { overlays } = search.index;
   return object.requiredNodes
     .filter((selector) => nodes.length > 0 && matchesNone(selector, nodes))
     .flatMap(({ requirements }) => requirements)
-    .filter(({ key }) => !touchesKey(search.index.overlays.anywhere, key))
+    .filter(({ key }) => !nodes.some(({ path }) => overlays.mayRelabel(path, key)))
     .flatMap((requirement) => checkRequirement(search, requirement, nodes));
 }
 

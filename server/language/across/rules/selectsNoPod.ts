@@ -207,6 +207,8 @@ function mayComeFromElsewhere(
   // The monitor has the labels of its Service's Pods, whatever else has their name.
   const isPair = miss.distance === Distance.file && miss.entry.object.name === owner.object.name;
   if (isPair && selection.target === 'services' && isOnPods(search, selection)) return false;
+  const releases = miss.failing.filter(({ key }) => RELEASE_KEYS.includes(key));
+  if (releases.flatMap(wantedValues).some((it) => index.get('installs', it).size > 0)) return true;
   const words = [owner.object.name ?? '', ...miss.failing.flatMap(({ values }) => values)];
   const names = words.slice(0, requirements.length + 1).flatMap(nameParts);
   const named = names.map((name) => index.get('operator', 'named', nameStem(name)));
