@@ -82,7 +82,7 @@ export function analyzeYamlDocument(
 }
 
 /** A selector is incomplete because of a template, a mistake that is reported, or a pattern. */
-function templatedSelectors(found: ReturnType<typeof runRules>): SelectorInfo[] {
+function templatedSelectors(found: ReturnType<typeof checkObjects>): SelectorInfo[] {
   const { tree, diagnostics, summaries } = found;
   // In flow style, `}}` only closes two maps.
   const selectors = found.selectors.filter(
