@@ -25,7 +25,7 @@ export function planForQuery(query: QueryRequest, token: string, plan: RunPlan):
     gates,
     connection,
     showManagedFields: true,
-    table: { hasHeaders: true, showLabels: false, labelColumns: [] },
+    table: { hasHeaders: true, showLabels: false, showStorage: false, labelColumns: [] },
     serveFrom: { kind: 'etcd' },
     metricsFile: undefined,
     explain: false,

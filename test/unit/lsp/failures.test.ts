@@ -146,9 +146,10 @@ describe('the sentence of a failure', () => {
     },
   );
 
-  it('asks for a password only after an authentication error', () => {
+  it('asks for a password or a user only if etcd missed that', () => {
+    const needs: Record<string, string> = { authentication: 'password', userEmpty: 'user' };
     for (const [code, , error] of etcdErrors) {
-      expect(failureOf(error).needs).toBe(code === 'authentication' ? 'password' : undefined);
+      expect(failureOf(error).needs).toBe(needs[code]);
     }
   });
 

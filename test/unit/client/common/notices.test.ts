@@ -171,5 +171,6 @@ it('the extension shows messages only through the notices module', () => {
     'connections/importPrompts.ts',
     'metrics/choice.ts',
     'objects/clusterProblems.ts',
+    'terminal/kubectlTerminal.ts',
   ]);
 });

@@ -52,7 +52,9 @@ it('ends with one line, and keeps the problems until another cluster is connecte
   expect(vscode.showInformationMessage.mock.calls.flat()).toEqual([
     'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
   ]);
-  expect(vscode.shown.get('etcd-list:/a')).toMatchObject([{ code: { target: { path: '/x.md' } } }]);
+  expect(vscode.shown.get('etcd-list:/a')).toMatchObject([
+    { code: { target: { path: '/docs/x@checks.md' } } },
+  ]);
   changed.fire();
   expect([...vscode.shown.keys()]).toEqual(['etcd-list:/a']);
   status.connectionNumber = 2;
