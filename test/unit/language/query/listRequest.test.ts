@@ -55,11 +55,7 @@ describe('list', () => {
       '"pods,svc" names several resources: each list reads one, so write a block for each.',
     ],
     ['list config/', 'config/', 'To list etcd keys, use --prefix. A resource has no slash.'],
-    [
-      'list /',
-      '/',
-      'Enter a prefix such as /registry/pods/: an empty one would read every key.',
-    ],
+    ['list /', '/', 'Enter a prefix such as /registry/pods/: an empty one would read every key.'],
     ['list /registry/../x', '/registry/../x', 'invalid key: "/registry/../x"'],
     [
       'list pods --chunk-size=5',
