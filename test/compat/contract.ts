@@ -27,7 +27,7 @@ export const program = {
 
 export const commands = words(`
   get token probe resources lint run explain metrics compare demo help doctor usage audit
-  completion overview mcp serve lsp`);
+  completion overview mcp serve lsp history`);
 
 /** Flags with sample values. Not all flags of a command can be combined. */
 export const flags = {
@@ -38,7 +38,7 @@ export const flags = {
     --feature-gates=EtcdRangeStream=true --serve-from=etcd --watch-cache-limit=64MiB
     --skip-unreadable --show-secrets --receipt=json --explain --metrics=get.prom
     --show-managed-fields=false --no-headers --show-labels -L app --label-columns=app
-    -w --watch --watch-only --output-watch-events --prefix=config/ --show-storage`),
+    -w --watch --watch-only --output-watch-events --prefix=config/ --show-storage --revision=1`),
   run: words(`
     -n web --namespace=web -o json --output=json --keep-going --skip-unreadable --show-secrets
     --feature-gates=EtcdRangeStream=true --receipt=json --metrics=run.prom`),
@@ -93,6 +93,7 @@ export const connectingCommands = [
   'overview',
   'mcp',
   'serve',
+  'lint',
 ] as const;
 
 export const contextFlags = words('--context=prod --kubeconfig=kubeconfig');
@@ -108,6 +109,7 @@ export const contextCommands = {
   metrics: words('--command-timeout=30s --byte-budget=64MiB'),
   overview: [],
   mcp: [],
+  lint: words('--live -n web --namespace=web -A --all-namespaces -y --yes'),
   'token check': [],
 };
 
@@ -240,7 +242,7 @@ export const totalError: Shape = { error };
 /** After 410 Expired, it also has a token that continues at a newer revision. */
 export const expiredError: Shape = { error: { ...error, continue: 'string' } };
 
-export const helmFlags = words('--helm --values=queries.etcdlist.yaml --set=a=b');
+export const helmFlags = words('--helm --values=queries.etcdlist.yaml --set=a=b --release=till');
 
 /** Needs Helm, so `test/helm` checks it. `failure` is null for a chart that was checked. */
 export const lintedCharts: Shape = { charts: [each('string', 'chart failure')] };
@@ -255,6 +257,20 @@ export const lint: Shape = {
   coverage: each('number', 'matched withFinding unmatched formOnly notChecked'),
   hidden: { selectors: 'number', commands: 'array' },
 };
+
+/** What `lint --live` adds. */
+export const liveLint: Shape = {
+  cluster: {
+    ...each('string', 'name namespace'),
+    ...each('array', 'notChecked notCompared'),
+    read: each('number', 'lists objects pods bytes'),
+    undecided: 'number',
+  },
+  findings: [{ cluster: 'string', object: each('string', 'resource kind namespace name') }],
+};
+
+/** Repositories name this id in their `.pre-commit-config.yaml`. */
+export const hook = 'etcd-list-lint';
 
 /** A finding that names objects in other places. */
 export const findingAcross: Shape = {
@@ -472,7 +488,7 @@ export const vscodeCommands = words(`
   checkCluster openStoredObject`).map((name) => `etcdList.${name}`);
 
 /** VS Code keeps people's layout and progress by these ids. */
-export const viewContainer = 'etcdList';
+export const viewContainers = words('etcdList etcdListHistory');
 export const views = words(
   'etcdList.connectionsView etcdList.queriesView etcdList.recentView etcdList.historyView etcdList.clientListsView',
 );

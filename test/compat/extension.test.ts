@@ -101,7 +101,9 @@ describe('commands, keys and files', () => {
   it('keeps the ids of the views and the walkthrough', () => {
     const ids = (all: readonly { id: string }[]) => all.map(({ id }) => id);
     const { viewsContainers, views, walkthroughs } = contributes;
-    expect(ids(Object.values(viewsContainers).flat())).toContain(contract.viewContainer);
+    expect(ids(Object.values(viewsContainers).flat())).toEqual(
+      expect.arrayContaining(contract.viewContainers),
+    );
     expect(ids(Object.values(views).flat())).toEqual(expect.arrayContaining(contract.views));
     expect(ids(walkthroughs)).toContain(contract.walkthrough);
     const steps = walkthroughs.flatMap((one) => ids(one.steps));

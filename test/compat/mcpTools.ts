@@ -49,8 +49,8 @@ export const mcpTools = {
     answer: each('string', 'json revision start'),
   },
   lint: {
-    takes: { paths: 'array' },
-    required: ['paths'],
+    takes: { paths: 'array', cluster: 'boolean', namespace: 'string' },
+    required: [],
     answer: {
       counts: { error: 'number' },
       findings: [each('string', 'file code severity message')],

@@ -1,10 +1,11 @@
-/** The JSON of `history` and `resources --storage` on a live etcd. */
+/** Revisions, watches, prefixes and storage details on a live etcd. */
+import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
 import { each, expectShape } from './shape';
-import { jsonOf } from './support';
+import { jsonOf, lines } from './support';
 
 const time = '2026-01-01T10:00:00Z';
 const secret = {
@@ -13,7 +14,7 @@ const secret = {
   metadata: { name: 'db', namespace: 'shop', managedFields: [{ manager: 'helm', time }] },
 };
 
-async function readJson(...args: string[]): Promise<unknown> {
+async function startEtcd(): ReturnType<typeof startDemoEtcd> {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());
   const put = (key: string, value: string) => etcd.store.put(utf8(`/registry/${key}`), utf8(value));
@@ -22,6 +23,11 @@ async function readJson(...args: string[]): Promise<unknown> {
   put('secrets/shop/db', 'k8s:enc:aescbc:v1:key1:abc');
   put('secrets/shop/plain', JSON.stringify(secret));
   for (let i = 0; i < 600; i++) put('masterleases/a', '');
+  return etcd;
+}
+
+async function readJson(...args: string[]): Promise<unknown> {
+  const etcd = await startEtcd();
   return jsonOf(await cli.run([...args, '-ojson', `--endpoints=${etcd.endpoint}`]));
 }
 
@@ -49,4 +55,42 @@ it('resources --storage counts versions and keys, and names unreadable objects',
     resources: [{ unreadable: { count: 'number', items: [each('string', 'key reason')] } }],
     cost: each('number', 'requests keys bytes'),
   });
+});
+
+it.each([
+  ['--prefix=flags/', 'flags/dark'],
+  ['/registry/ -n web', '/registry/secrets/web/db'],
+])('get %s lists only %s', async (args, key) => {
+  const { store, endpoint } = await startEtcd();
+  const metadata = { name: 'db', namespace: 'web' };
+  store.put(utf8(key), utf8(JSON.stringify({ ...secret, metadata })));
+  const result = await cli.run(['get', ...args.split(' '), `--endpoints=${endpoint}`]);
+  expect(result.code, result.stderr).toBe(0);
+  expect(lines(result.stdout).map((row) => row.split(' ')[0])).toEqual(['KEY', key]);
+});
+
+it('get -w prints one line of JSON for each event, and masks Secrets', async () => {
+  const { store, endpoint } = await startEtcd();
+  const metadata = { name: 'db', namespace: 'web' };
+  const put = (pin: string) =>
+    store.put(
+      utf8('/registry/secrets/web/db'),
+      utf8(JSON.stringify({ ...secret, metadata, data: { pin } })),
+    );
+  put('Zmlyc3Qx');
+  const watch = ['get', 'secrets', '-n', 'web', '-w', '--output-watch-events', '-ojson'];
+  const { stdout } = await cli.run([...watch, `--endpoints=${endpoint}`], {
+    whileRunning: async (child) => {
+      onTestFinished(() => void child.kill());
+      await once(child.stdout!, 'data');
+      put('c2Vjb25k');
+      await once(child.stdout!, 'data');
+      child.kill('SIGINT');
+    },
+  });
+  expect(lines(stdout).map((line): unknown => JSON.parse(line))).toMatchObject([
+    { type: 'ADDED', object: { metadata } },
+    { type: 'MODIFIED', object: { metadata } },
+  ]);
+  expect(stdout).not.toMatch(/Zmlyc3Qx|c2Vjb25k/);
 });

@@ -1,0 +1,76 @@
+/** What repositories and their CI rely on in `lint`. Its output formats are in `offline.test.ts`. */
+import { once } from 'node:events';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { parse } from 'yaml';
+import { cli } from '../cli/process';
+import * as contract from './contract';
+import { expectShape } from './shape';
+import { copySamples, jsonOf, outcome } from './support';
+
+const { exitCodes } = contract;
+
+const dir = copySamples();
+
+const lint = (args: readonly string[], env: Record<string, string> = {}) =>
+  cli.run(['lint', ...args], { cwd: dir, env });
+
+it('keeps the id of the hook for pre-commit', () => {
+  const hooks = readFileSync(join(import.meta.dirname, '../../.pre-commit-hooks.yaml'), 'utf8');
+  expect(parse(hooks)).toContainEqual(expect.objectContaining({ id: contract.hook }));
+});
+
+it('--explain prints the text of a rule', async () => {
+  const result = await lint(['--explain', 'label-value']);
+  expect(outcome(result)).toBe(0);
+  expect(result.stdout).toContain('label-value');
+});
+
+it('--live names the cluster, and the stored object of each finding', async () => {
+  const result = await cli.run(['demo', '--pods=2000', 'lint', '--live', '-A', '-y', '-ojson']);
+  expectShape(jsonOf(result), contract.liveLint);
+});
+
+it('--helm exits with 2 if Helm is not installed', async () => {
+  const { code, stderr } = await lint(['--helm', 'project/chart'], { PATH: dir });
+  expect(code).toBe(exitCodes.usage);
+  expect(stderr).toMatch(/\shelm\b/i);
+});
+
+it('checks a script and a Makefile, and does not contact the etcd in the environment', async () => {
+  const onConnection = vi.fn((socket: Socket) => void socket.destroy());
+  const etcd = createServer(onConnection).listen(0, '127.0.0.1');
+  onTestFinished(() => void etcd.close());
+  await once(etcd, 'listening');
+  const command = "kubectl get services -l 'tier notin (db'\n";
+  writeFileSync(join(dir, 'status.sh'), command);
+  writeFileSync(join(dir, 'Makefile'), `status:\n\t${command}`);
+  const { code, stdout } = await lint(['Makefile', 'status.sh', '-ojson'], {
+    ETCDCTL_ENDPOINTS: `127.0.0.1:${(etcd.address() as AddressInfo).port}`,
+  });
+  expect(code).toBe(exitCodes.failed);
+  expect(JSON.parse(stdout)).toMatchObject({
+    findings: ['Makefile', 'status.sh'].map((file) => ({ file, code: 'label-selector' })),
+  });
+  expect(onConnection).not.toHaveBeenCalled();
+});
+
+it('reads .etcd-list.yml, the severity remark, and a name to exclude at any depth', async () => {
+  cpSync(join(dir, 'project/generated'), join(dir, 'team'), { recursive: true });
+  cpSync(join(dir, 'project/generated'), join(dir, 'team/shop/drafts'), { recursive: true });
+  writeFileSync(
+    join(dir, 'team/.etcd-list.yml'),
+    'severity: { label-value: remark }\nexclude: [drafts]\n',
+  );
+  expect(jsonOf(await lint(['team', '--severity=remark', '-ojson']))).toMatchObject({
+    findings: [{ file: join('team', 'map.yaml'), severity: 'information' }],
+  });
+});
+
+it('skips a code that a comment at the end of the line names', async () => {
+  const invalid = readFileSync(join(dir, 'project/map.yaml'), 'utf8').trimEnd();
+  writeFileSync(join(dir, 'comment.yaml'), `${invalid} # etcd-list-ignore label-value\n`);
+  expect(jsonOf(await lint(['comment.yaml', '-ojson']))).toMatchObject({ files: 1, findings: [] });
+});
