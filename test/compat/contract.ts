@@ -67,7 +67,7 @@ export const flags = {
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
-  lsp: words('--helm --stdio'),
+  lsp: words('--helm'),
   serve: words('--show-secrets --skip-unreadable --stream=auto --receipt=json'),
   overview: words('--interval=10s --anonymize -o json --output=json'),
 };
