@@ -19,7 +19,7 @@ import { recordedError } from '../store/receipt';
 import { codeFrame, positionText } from './codeFrame';
 import type { Context } from './context';
 import { CliError, ExitCode, StoppedError } from './exit';
-import { FLAG_REMEDIES, remediesFor } from './remedies';
+import { FLAG_REMEDIES } from './remedies';
 import { refusalAdvice, SELECTOR_FLAGS } from './requestAdvice';
 import { continueCommand } from './shell';
 import { whyUnwritable } from './unwritableFile';
@@ -32,17 +32,13 @@ interface ErrorDescription {
 
 export type ContinueHint = (token: string) => string;
 
-export function describeError(
-  thrown: unknown,
-  continueHint?: ContinueHint,
-  command?: string,
-): ErrorDescription {
+export function describeError(thrown: unknown, continueHint?: ContinueHint): ErrorDescription {
   const error = thrown instanceof ListFailedError ? thrown.cause : thrown;
   if (error instanceof CliError) return { text: error.message, exitCode: error.exitCode };
   if (error instanceof StoppedError) {
     return { text: error.by === 'pipe' ? '' : error.message, exitCode: error.exitCode };
   }
-  const { failure, text } = describeFailure(error, remediesFor(command));
+  const { failure, text } = describeFailure(error, FLAG_REMEDIES);
   const exitCode = chooseExitCode(error, failure.code);
   if (exitCode === ExitCode.interrupted) return { text: 'interrupted', exitCode };
   const risks = `may miss changes to the earlier pages${repeatsText(thrown)}`;
@@ -164,8 +160,7 @@ export function reportError(error: unknown, context: Context): ExitCode {
   const { notes, style, signal, invocation } = context;
   const reason: unknown = signal.reason;
   const actual = signal.aborted && reason instanceof Error ? reason : error;
-  const hint: ContinueHint = (token) => continueCommand(invocation, token);
-  const { text, exitCode } = describeError(actual, hint, invocation.argv[0]);
+  const { text, exitCode } = describeError(actual, (token) => continueCommand(invocation, token));
   notes.clearStatus();
   // Messages repeat arguments, which may contain terminal control sequences.
   const message = exitCode === ExitCode.expired ? text : shortened(withoutWebTokens(text));

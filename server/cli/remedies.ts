@@ -33,28 +33,8 @@ export const FLAG_REMEDIES: Remedies = {
     plainPort:
       'if the port does not use TLS, write http:// instead of https:// and leave out the TLS flags',
   },
-  checkEndpoint: (endpoint) => endpointAdvice(endpoint, false),
+  checkEndpoint: (endpoint) =>
+    endpoint === DEFAULT_ENDPOINT
+      ? 'name your etcd with --endpoints, or start a demo here with "etcd-list demo --port 2379". Some commands, such as get and overview, can ask an API server instead, with --context'
+      : 'check --endpoints, or run "etcd-list doctor" to find the cause',
 };
-
-/** These can use a context instead of the default endpoint. */
-const CONTEXT_COMMANDS: readonly string[] = [
-  'get',
-  'run',
-  'resources',
-  'usage',
-  'overview',
-  'explain',
-  'lint',
-];
-
-export function remediesFor(command = ''): Remedies {
-  const takesContext = CONTEXT_COMMANDS.includes(command);
-  return { ...FLAG_REMEDIES, checkEndpoint: (endpoint) => endpointAdvice(endpoint, takesContext) };
-}
-
-function endpointAdvice(endpoint: string, takesContext: boolean): string {
-  if (endpoint !== DEFAULT_ENDPOINT)
-    return 'check --endpoints, or run "etcd-list doctor" to find the cause';
-  const context = takesContext ? 'ask an API server with --context, ' : '';
-  return `name your etcd with --endpoints, ${context}or start a demo here with "etcd-list demo --port 2379"`;
-}

@@ -352,5 +352,5 @@ it.each([
   ['10.0.0.5:2379', false],
 ])('suggests --context if nothing listens at %s: %s', (endpoint, suggests) => {
   const error = new EtcdError({ code: 'unavailable', fault: 'noListener', message: '', endpoint });
-  expect(describeError(error, undefined, 'get').text.includes('--context')).toBe(suggests);
+  expect(describeError(error).text.includes('--context')).toBe(suggests);
 });
