@@ -38,13 +38,16 @@ export const createDocument: typeof TextDocument.create = (uri, language, versio
   return TextDocument.create(uri, id, version, text);
 };
 
-/**
- * Neovim shows `&#47;` as it is. Restores the punctuation of names and sentences, but no character
- * that starts a link, HTML or emphasis, and not the colon of a URL.
- */
+/** A word between our own Markdown. A backtick stays apart and escaped: it would end a code span. */
+const ESCAPED_WORD = /&#96;|(?:(?!&#96;)[^\s*_`])+/g;
+/** What could start a link, HTML or emphasis. An underscore inside a name cannot. */
+const MARKUP = /[&<>\\*[\]#|~@$]|:\/|www\.|(?<![a-z\d])_|_(?![a-z\d])/i;
+
+/** Neovim shows `&#47;` as it is. Restores each word, in a code span if it could act as Markdown. */
 export function withPlainPunctuation(markdown: string): string {
-  return markdown.replace(/(?!&#58;&#47;)&#(\d\d);/g, (entity, code: string) => {
-    const character = String.fromCharCode(Number(code));
-    return `./-:!()"'`.includes(character) ? character : entity;
+  return markdown.replace(ESCAPED_WORD, (word) => {
+    if (word === '&#96;') return word;
+    const text = word.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
+    return text !== word && MARKUP.test(text) ? `\`${text}\`` : text;
   });
 }

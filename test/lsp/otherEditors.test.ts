@@ -116,9 +116,15 @@ it('offers no command or link that needs VS Code', async () => {
   }
 });
 
-it('keeps links and HTML in a hover escaped', () => {
-  const text = withPlainPunctuation(escapeMarkdown('![a](b) <i> `c` https://example.com &#60;'));
-  expect(text).not.toMatch(/[[\]<>`]|:\/\//);
+it.each([
+  ['example.com/my_app (v1+2)', 'example.com/my_app (v1+2)'],
+  ['{{ .Release.Name }}-web', '{{ .Release.Name }}-web'],
+  ['_helpers.tpl hosts[0]', '`_helpers.tpl` `hosts[0]`'],
+  ['![a](b) <i> *c* &#60;', '`![a](b)` `<i>` `*c*` `&#60;`'],
+  ['https://example.com www.example.com', '`https://example.com` `www.example.com`'],
+  ['\\`[a](b)`', '`\\`&#96;`[a](b)`&#96;'],
+])('shows %s as text in a hover', (text, shown) => {
+  expect(withPlainPunctuation(`- **${escapeMarkdown(text)}**`)).toBe(`- **${shown}**`);
 });
 
 it("has none of the extension's requests, even if the editor claims trust", async () => {
