@@ -303,6 +303,12 @@ describe("the state of the panel's tab", () => {
     const saved = { ...state, run: { ...run, entry: { ...run.entry, skipped: 3 } } };
     expect(open(saved).run?.skipped).toBe(3);
   });
+
+  it('of 0.8.0 restores the program that sent the list', () => {
+    const { run, ...state } = panelStates['0.4.0'];
+    const saved = { ...state, run: { ...run, entry: { ...run.entry, sentBy: 'k9s' } } };
+    expect(open(saved).run?.sentBy).toBe('k9s');
+  });
 });
 
 describe('exported files', () => {

@@ -33,6 +33,18 @@ it('--live names the cluster, and the stored object of each finding', async () =
   expectShape(jsonOf(result), contract.liveLint);
 });
 
+it('--verbose names the selectors that match nothing or were not checked', async () => {
+  const service = (name: string, app: string) =>
+    `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {selector: {app: '${app}'}}\n`;
+  writeFileSync(join(dir, 'gaps.yaml'), `${service('db', 'db')}---\n${service('web', '{{ a }}')}`);
+  expect(jsonOf(await lint(['gaps.yaml', '--verbose', '-ojson']))).toMatchObject({
+    gaps: [
+      { file: 'gaps.yaml', start: { line: 4 }, state: 'unmatched', selector: 'app=db' },
+      { state: 'notChecked', reason: 'template' },
+    ],
+  });
+});
+
 it('--helm exits with 2 if Helm is not installed', async () => {
   const { code, stderr } = await lint(['--helm', 'project/chart'], { PATH: dir });
   expect(code).toBe(exitCodes.usage);
