@@ -44,7 +44,7 @@ interface ChartProps {
 /** Stacked bars over time. Dragging selects buckets. */
 export function StackedChart(props: ChartProps): VNode {
   const container = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot | undefined>(undefined);
   const latest = useRef(props);
   latest.current = props;
   useLayoutEffect(() => {
@@ -80,7 +80,7 @@ export function StackedChart(props: ChartProps): VNode {
     <div
       ref={container}
       class="chart"
-      style={{ height: props.height }}
+      style={{ height: `${props.height}px` }}
       role="img"
       aria-label={props.label}
       onClick={clickBand}

@@ -17,7 +17,7 @@ function dropColumns(container: HTMLElement): void {
 }
 
 /** Returns the ref for the element around a table. */
-export function useFittingColumns(): RefObject<HTMLDivElement> {
+export function useFittingColumns(): RefObject<HTMLDivElement | null> {
   const container = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const fit = (): void => {

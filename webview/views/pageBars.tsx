@@ -142,7 +142,7 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
 }
 
 /** The width of an element that stays in the page; 0 while it is hidden. */
-export function useWidth(element: RefObject<Element>): number {
+export function useWidth(element: RefObject<Element | null>): number {
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([entry]) =>

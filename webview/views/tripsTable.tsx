@@ -51,7 +51,7 @@ function TripsTable<R extends { readonly n: number }>({ kind, state }: TripsProp
   const isShown = tab === 'roundTrips' && requests.length > 0;
   const lengths = useMemo(() => (isShown && kind.lengthsOf?.(requests)) || {}, [isShown, requests]);
   const [scroller, body] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
-  const rows = useRef<VirtualRows<R>>();
+  const rows = useRef<VirtualRows<R> | undefined>(undefined);
   const shown = useRef<{ requests: readonly R[]; request: typeof request }>({
     requests: [],
     request: null,

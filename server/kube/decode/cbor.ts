@@ -43,7 +43,7 @@ const OPTIONS = {
   allowNaN: false,
   allowInfinity: false,
   rejectDuplicateMapKeys: true,
-  strictUtf8: true,
+  rejectInvalidUtf8: true,
 };
 
 /** Reads byte strings as text, since Kubernetes writes text that way. Ignores all other tags. */
