@@ -61,8 +61,9 @@ export function compareOf({ column, cell }: GridSort): Compare {
 }
 
 /** Whether the row has each word of the filter, and no `!word`, without regard to case. */
-export function matchesFilter(row: ListRow, lowerCaseText: string): boolean {
-  const { namespace, name, cells = [], value = '' } = row;
+export function matchesFilter(row: ListRow, lowerCaseText: string, withValues: boolean): boolean {
+  const { namespace, name, cells = [] } = row;
+  const value = withValues ? row.value : '';
   const text = [namespace, name, ...cells, firstLabels(row), value].join(' ').toLowerCase();
   return lowerCaseText.split(/\s+/).every((word) => {
     // The word after it is not typed yet.
@@ -82,20 +83,18 @@ export function* arrange(
   rows: readonly ListRow[],
   filter: string,
   sort: GridSort | null,
+  withValues = false,
 ): Generator<void, Uint32Array | null> {
   if (filter === '' && !sort) return null;
-  const kept = yield* filtered(rows, filter.toLowerCase());
-  return sort ? yield* sorted(rows, kept, sort) : kept;
-}
-
-function* filtered(rows: readonly ListRow[], text: string): Generator<void, Uint32Array> {
+  const text = filter.toLowerCase();
   const kept = new Uint32Array(rows.length);
   let count = 0;
   for (const [index, row] of rows.entries()) {
-    if (text === '' || matchesFilter(row, text)) kept[count++] = index;
+    if (text === '' || matchesFilter(row, text, withValues)) kept[count++] = index;
     if (index % step === step - 1) yield;
   }
-  return kept.subarray(0, count);
+  const order = kept.subarray(0, count);
+  return sort ? yield* sorted(rows, order, sort) : order;
 }
 
 /** A bottom-up merge sort: stable, and interruptible after any merge step. */

@@ -27,6 +27,8 @@ export class RowModel {
   /** Sorted rows mix the snapshots; a mark in the row then tells them apart. */
   private divided = true;
 
+  constructor(private readonly showsValues: () => boolean = () => false) {}
+
   clear(): void {
     this.rows.length = 0;
     this.order = null;
@@ -38,14 +40,14 @@ export class RowModel {
   append(chunk: readonly ListRow[], filter: string): void {
     const from = this.rows.length;
     for (const row of chunk) this.rows.push(row);
-    if (this.order) this.order = joined(this.order, this.rows, from, filter);
+    if (this.order) this.order = joined(this.order, this.rows, from, filter, this.showsValues());
   }
 
   /** Takes the rows of a watch. Sorts and filters only the changed ones, and returns them. */
   replace(rows: readonly ListRow[], filter: string, sort: GridSort | null): ListRow[] {
     const known = new Set(this.rows);
     const changed = rows.filter((row) => !known.has(row));
-    const work = arrange(changed, filter, sort);
+    const work = arrange(changed, filter, sort, this.showsValues());
     let step = work.next();
     while (!step.done) step = work.next();
     const added = step.value && [...step.value].flatMap((index) => changed[index] ?? []);
@@ -63,7 +65,7 @@ export class RowModel {
 
   /** @param covered Rows that the order was made from; later ones are appended. */
   setOrder(order: Uint32Array | null, covered: number, filter: string, divided: boolean): void {
-    this.order = order && joined(order, this.rows, covered, filter);
+    this.order = order && joined(order, this.rows, covered, filter, this.showsValues());
     this.divided = divided;
     this.placeDividers();
   }
@@ -154,12 +156,13 @@ function joined(
   rows: readonly ListRow[],
   from: number,
   filter: string,
+  withValues: boolean,
 ): Uint32Array {
   const text = filter.toLowerCase();
   const more: number[] = [];
   for (let index = from; index < rows.length; index++) {
     const row = rows[index];
-    if (row && (text === '' || matchesFilter(row, text))) more.push(index);
+    if (row && (text === '' || matchesFilter(row, text, withValues))) more.push(index);
   }
   if (more.length === 0) return order;
   const all = new Uint32Array(order.length + more.length);

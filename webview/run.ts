@@ -18,6 +18,7 @@ import type {
   ListRow,
   UnreadableEntry,
 } from '../server/protocol/model';
+import { isOn, type WatchState } from './watchState';
 
 export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';
 
@@ -313,7 +314,8 @@ export function withTokens(
   ];
 }
 
-export const hasNextPage = (run: Run, status: ConnectionStatus): boolean =>
+export const hasNextPage = (run: Run, status: ConnectionStatus, watch: WatchState): boolean =>
+  !(isOn(watch) || watch.rows) &&
   !isElsewhere(run, status) &&
   run.phase === 'done' &&
   !run.past &&

@@ -59,7 +59,7 @@ export type Message =
   | { readonly type: 'counting'; readonly on: boolean }
   | { readonly type: 'events'; readonly events: readonly ListEvent[] }
   | { readonly type: 'stopping' }
-  | { readonly type: 'watch'; readonly patch: Partial<WatchState> }
+  | { readonly type: 'watch'; readonly patch: Partial<WatchState>; readonly run?: Run }
   | { readonly type: 'done'; readonly listId: string; readonly done: ListDone }
   | { readonly type: 'refused'; readonly listId: string; readonly failure: Failure }
   | { readonly type: 'past'; readonly entry: HistoryEntry }
@@ -174,7 +174,11 @@ function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMe
     case 'counting':
       return { ...state, counting: message.on };
     case 'watch':
-      return { ...state, watch: { ...state.watch, ...message.patch } };
+      return {
+        ...state,
+        run: message.run ?? state.run,
+        watch: { ...state.watch, ...message.patch },
+      };
     case 'watchCaches':
       return { ...state, watchCaches: message.watchCaches };
     case 'history':

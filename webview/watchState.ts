@@ -12,7 +12,7 @@ export interface WatchState extends Omit<WatchUpdate, 'steps'> {
     | Exclude<WatchStep, { row: ListRow }>
     | { readonly kind: 'starting' | 'off' }
     | { readonly kind: 'failed'; readonly reason: string };
-  /** Absent until the run has all its pages. They stay when the watch is turned off. */
+  /** Absent until the run or a new list is complete. They stay when the watch is turned off. */
   readonly rows?: readonly WatchedRow[];
   /** The rows of a new list that is not complete yet. */
   readonly incoming: readonly ListRow[];

@@ -20,12 +20,21 @@ export class Watcher {
     const { token } = this.watching;
     const isWanted = (): boolean => !token.isCancellationRequested;
     this.change({ ...noWatch, status: { kind: 'starting' } });
-    if (this.store.state.run?.total?.continue) await this.fetchAllPages();
+    const { run: before, watch } = this.store.state;
+    if (before?.total?.continue && !watch.rows) await this.fetchAllPages();
     if (!isWanted()) return;
     const { run } = this.store.state;
     try {
-      if (run?.phase === 'done' && run.total?.continue === '') await this.follow(run, token);
-      else this.stop();
+      if (before && run?.failure?.status === 410) {
+        // The watch lists again, so the run goes back to the pages that it had.
+        const status = { kind: 'expired', retryInMs: 0 } as const;
+        const patch = { status, expiredAt: Date.now(), resumeAfter: '0' };
+        this.store.dispatch({ type: 'watch', patch, run: before });
+        await this.follow(before, token);
+      } else if (run?.phase === 'done' && (watch.rows || run.total?.continue === '')) {
+        this.change({ rows: watch.rows ?? run.rowChunks.flat() });
+        await this.follow(run, token);
+      } else this.stop();
     } catch (error) {
       if (isWanted()) this.stop({ kind: 'failed', reason: failureOfError(error).sentence });
     }
@@ -40,8 +49,7 @@ export class Watcher {
     // Rows of several revisions, or with gaps, must be listed again.
     const isConsistent = run.snapshots.length === 0 && run.lost === 0;
     const listed = isConsistent ? run.total?.resourceVersion : undefined;
-    const { rows = run.rowChunks.flat(), resumeAfter = listed } = this.store.state.watch;
-    this.change({ rows });
+    const { resumeAfter = listed } = this.store.state.watch;
     const watchId = crypto.randomUUID();
     const connectionNumber = run.connectionNumber ?? 0;
     const params = { watchId, query: run.query, revision: resumeAfter ?? '0', connectionNumber };

@@ -7,16 +7,12 @@ import type { Grid } from './grid';
 
 export function FilterExtras({ run, grid }: { readonly run: Run; readonly grid: Grid }): VNode {
   const { columns, model } = grid;
-  const note = coverageNote(run, grid);
-  const toggleValues = (): void => {
-    columns.toggleValues();
-    grid.onChange?.();
-  };
+  const note = grid.watchedRows ? '' : coverageNote(run, grid);
   return (
     <>
       {note !== '' && <span class="coverage">{note}</span>}
       {(columns.showsValues || model.rows.some(isPlainValue)) && (
-        <Button title="Values may contain passwords" onClick={toggleValues}>
+        <Button title="Values may contain passwords" onClick={() => grid.toggleValues()}>
           {columns.showsValues ? 'Hide values' : 'Show values'}
         </Button>
       )}

@@ -1,6 +1,7 @@
 /** How many rows there are, whether more follow, and what to do with them. */
 import type { VNode } from 'preact';
 import { UNCOUNTED_REST } from '../../server/common/text/laterPages';
+import { rowCountText } from '../../server/common/text/rows';
 import { asSentence } from '../../server/common/text/sentences';
 import type { ExportFormat, PanelTab } from '../../server/protocol/panel';
 import type { QueryCommands, ListRow } from '../../server/protocol/model';
@@ -51,9 +52,9 @@ export function Footer({ state, controller, shownRows }: FooterProps): VNode | n
   if (run === null) return null;
   const { outputs } = controller;
   const elsewhere = isElsewhere(run, status);
-  const isLast = !hasNextPage(run, status);
+  const isLast = !hasNextPage(run, status, watch);
   const isUncounted = !isLast && selectorsOf(run).length > 0;
-  const rowCount = watch.rows?.length ?? run.rowCount;
+  const count = watch.rows ? rowCountText(watch.rows.length, 0, false) : rowsText(run);
   const copyEntries = (): MenuEntry[] =>
     copies
       .filter(([which]) => hasCommand(run, which))
@@ -70,7 +71,7 @@ export function Footer({ state, controller, shownRows }: FooterProps): VNode | n
     <section class="footer" aria-label="Row count and actions" hidden={!ofLists.has(tab)}>
       <span>
         <span class="rows-text" title={isUncounted ? asSentence(UNCOUNTED_REST) : undefined}>
-          {rowsText({ ...run, rowCount }) + (elsewhere ? originOf(run, nameOf(status)) : '')}
+          {count + (elsewhere ? originOf(run, nameOf(status)) : '')}
         </span>
         {freshnessText(state)}
       </span>

@@ -29,11 +29,13 @@ export interface Point {
 /** Builds its own elements, and reuses them while 20,000 rows scroll by. `Results` shows it. */
 export class Grid {
   readonly element: HTMLElement;
-  readonly model = new RowModel();
+  readonly model = new RowModel(() => this.columns.showsValues);
   readonly keys: GridKeys;
   readonly columns: GridColumns;
   filter = '';
   sort: GridSort | null = null;
+  /** The rows of the watch that the model has. */
+  watchedRows: WatchState['rows'];
   /** Called when the rows, the filter or the order have changed. */
   onChange: (() => void) | undefined;
   onMenu: ((at: Point) => void) | undefined;
@@ -46,8 +48,6 @@ export class Grid {
   private arranging = 0;
   private isArranging = false;
   private watch = noWatch;
-  /** The rows of the watch that the model has. */
-  private watchedRows: WatchState['rows'];
   private filterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly controller: Controller) {
@@ -203,6 +203,12 @@ export class Grid {
     }, filterDelayMs);
   }
 
+  toggleValues(): void {
+    this.columns.toggleValues();
+    if (this.filter !== '') this.arrange();
+    this.onChange?.();
+  }
+
   private sortBy({ id, cell }: GridColumn): void {
     const same = this.sort?.column === id ? this.sort : null;
     // Up, down, and back to the order of the list.
@@ -225,7 +231,7 @@ export class Grid {
     const number = ++this.arranging;
     const covered = this.model.rows.length;
     const { filter, sort } = this;
-    const work = arrange(this.model.rows.slice(), filter, sort);
+    const work = arrange(this.model.rows.slice(), filter, sort, this.columns.showsValues);
     const go = (): void => {
       if (number !== this.arranging) return;
       const until = performance.now() + sliceMs;

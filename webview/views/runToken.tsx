@@ -33,7 +33,7 @@ function answerText(answer: RunTokenAnswer, run: Run): string {
 }
 
 export function RunToken({ state, controller }: ViewProps): VNode | null {
-  const { run, token, status } = state;
+  const { run, token, status, watch } = state;
   if (!run) return null;
   const index = shownIndex(run, token);
   const text = run.tokens[index]?.token;
@@ -72,7 +72,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
         <h2>{run.past ? 'This run ended here.' : `Page ${thousands(index + 1)} ends here.`}</h2>
         <Button onClick={() => controller.outputs.copy(text, 'token')}>Copy token</Button>
         <Button
-          disabled={!isLast || !hasNextPage(run, status)}
+          disabled={!isLast || !hasNextPage(run, status, watch)}
           onClick={() => controller.nextPage(false)}
         >
           Next page

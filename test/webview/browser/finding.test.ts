@@ -105,6 +105,27 @@ describe.skipIf(noBrowser)('finding a row', () => {
     await panel.page.getByRole('menuitem', { name: 'Open value' }).waitFor();
   });
 
+  it('filters by plain values only while they are shown', async () => {
+    panel = await openPanel(browser);
+    panel.host.list = plainValues;
+    const count = () => panel.page.locator('.grid-tools .count').innerText();
+    await panel.press('Run');
+    await panel.textbox('Filter').fill('hunter');
+    await expect.poll(count).toContain('of 2 rows');
+    expect(await count()).toBe('0 of 2 rows');
+    await panel.press('Show values');
+    await expect.poll(count).toBe('1 of 2 rows');
+    await panel.press('Hide values');
+    await expect.poll(count).toBe('0 of 2 rows');
+    await panel.textbox('Filter').fill('!hunter');
+    await expect.poll(count).toBe('2 of 2 rows');
+    await panel.press('Show values');
+    await expect.poll(count).toBe('1 of 2 rows');
+    await panel.textbox('resource').fill('/other/');
+    await panel.page.keyboard.press('Enter');
+    await expect.poll(count).toBe('2 of 2 rows');
+  });
+
   it('offers no kubectl command for an object in the list of all keys', async () => {
     panel = await openPanel(browser);
     await panel.textbox('resource').fill('""');

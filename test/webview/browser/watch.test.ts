@@ -103,6 +103,64 @@ describe.skipIf(noBrowser)('Watch', () => {
     expect(panel.host.called('watch')).toEqual([]);
   });
 
+  it.each(['expired', 'expiredWithContinue'] as const)(
+    'asks about the size, and lists again if the other pages fail as %s',
+    async (code) => {
+      await list(10_000_000);
+      const { host, page } = panel;
+      const totals = page.getByRole('region', { name: 'Totals' });
+      const before = await totals.innerText();
+      host.list = data.failing({ ...data.expired, code });
+      host.handlers.confirmUnlimited = () => Promise.resolve({ yes: true });
+      await page.locator('.name .head-button').click();
+      await toggle().click();
+      await page.locator('.failure, .watch-line.stale').waitFor();
+      expect(await totals.innerText()).toBe(before);
+      await panel.says(/^410 Gone.*Listing again/);
+      expect(await footer()).toMatch(/^100 of 10,000,100 rows · not current/);
+      expect(await panel.button('Next page').isDisabled()).toBe(true);
+
+      await send({ kind: 'listing' }, { kind: 'row', row: data.row(13) });
+      await send({ kind: 'listed', revision: '90000' }, { kind: 'watching' });
+      await panel.says('listed again after 410 Gone');
+      expect(await footer()).toMatch(/^1 row · complete · watching/);
+      expect(await rowOf(13).count()).toBe(1);
+      expect(await page.locator('.coverage').count()).toBe(0);
+
+      await toggle().click();
+      await panel.settled();
+      expect(await panel.button('Next page').isDisabled()).toBe(true);
+      await toggle().click();
+      await expect
+        .poll(() => host.called('watch'))
+        .toMatchObject([{ revision: '0' }, { revision: '90000' }]);
+      expect(host.called('confirmUnlimited')).toHaveLength(1);
+      expect(host.called('list')).toHaveLength(2);
+    },
+  );
+
+  it('does not call the first page complete if the watch ends before its new list', async () => {
+    await list();
+    panel.host.list = data.failing(data.expired);
+    await toggle().click();
+    await send({ kind: 'listing' }, { kind: 'row', row: data.row(13) });
+    await toggle().click();
+    await expect.poll(footer).toMatch(/^100 of 200 rows · read at/);
+    await toggle().click();
+    await expect
+      .poll(() => panel.host.called('watch'))
+      .toMatchObject([{ revision: '0' }, { revision: '0' }]);
+  });
+
+  it('stays off if the other pages fail for another reason', async () => {
+    await list();
+    panel.host.list = data.failing(data.overBudget);
+    await toggle().click();
+    await panel.page.locator('.failure').waitFor();
+    expect(await toggle().isChecked()).toBe(false);
+    expect(panel.host.called('watch')).toEqual([]);
+  });
+
   it('opens each row at its own revision, and exports the rows shown', async () => {
     await watch();
     const open = (number: number) => rowOf(number).locator('.name').click();

@@ -39,6 +39,13 @@ it.each<[string, GridSort | null]>([
   }
 });
 
+it.each([false, true])('filters later rows by value only if values are shown: %s', (isShown) => {
+  const model = new RowModel(() => isShown);
+  model.replace([row(1, { value: 'hunter2' })], 'hunter', null);
+  model.append([row(2, { value: 'hunter3' })], 'hunter');
+  expect(model.rowCount).toBe(isShown ? 2 : 0);
+});
+
 it('keeps the old rows and their time until a new list is complete', () => {
   const old = after({ ...noWatch, rows: rows(0, 3) }, [{ kind: 'watching' }], 1);
   const partial = after(old, [{ kind: 'listing' }, { kind: 'row', row: row(7) }], 2);
