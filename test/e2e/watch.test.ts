@@ -87,5 +87,16 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.footerSays(/^3 rows · complete · watching/);
       expect(code.panelErrors).toEqual([]);
     });
+
+    it('lists again if the remaining pages were compacted before Watch', async () => {
+      const panel = await ListPanel.find(workbench());
+      await panel.run({ limit: '2' });
+      await panel.footerSays(/^2 rows/);
+      await etcd.writer.put(...checkoutPod(OLD[0]!));
+      await etcd.writer.compact(await etcd.writer.revision());
+      await panel.frame.getByRole('switch', { name: 'Watch' }).click();
+      await panel.frame.getByText('listed again after 410 Gone').waitFor();
+      await panel.footerSays(/^4 rows · complete · watching/);
+    });
   });
 });
