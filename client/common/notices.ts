@@ -82,11 +82,16 @@ export async function askText({
     return found === undefined ? undefined : notificationText(found);
   };
   const options = { ...rest, prompt: notificationText(prompt), ignoreFocusOut: true };
-  return rest.password
-    ? askPassword(options, validateInput)
-    : window.showInputBox({ ...options, validateInput });
+  if (rest.password) return askPassword(options, validateInput);
+  await new Promise((resolve) => setTimeout(resolve, PAGE_FOCUS_MS));
+  return window.showInputBox({ ...options, validateInput });
 }
 
+/**
+ * About 50 ms after a prompt closes, VS Code gives the focus back to the page below, even if the
+ * next prompt is open. Taking it back as `askPassword` does would deselect a suggested value.
+ */
+const PAGE_FOCUS_MS = 150;
 const HOLD_FOCUS_MS = 2000;
 const FOCUS_PAUSE_MS = 50;
 /** VS Code moves a selection past the end of the text to its end. */

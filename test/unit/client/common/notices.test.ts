@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as notices from '../../../../client/common/notices';
 
 interface Box {
@@ -31,6 +31,17 @@ const link = /\[[^\]]+\]\(\s*(?:command|https?|file):/i;
 
 beforeEach(() => {
   vi.clearAllMocks();
+});
+
+it('opens a text prompt after VS Code has given the focus back to a page', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const focusPage = vi.fn();
+  setTimeout(focusPage, 50);
+  const answer = notices.askText({ title: 'Add connection', prompt: 'Name' });
+  await vi.runAllTimersAsync();
+  await answer;
+  expect(window.showInputBox).toHaveBeenCalledAfter(focusPage);
 });
 
 describe('a password prompt', () => {
