@@ -1,5 +1,5 @@
 /** Announces progress and results to screen readers. */
-import { counted, thousands } from '../../server/common/text/numbers';
+import { counted } from '../../server/common/text/numbers';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { listCost } from '../../server/protocol/listCost';
 import { isServed } from '../../server/protocol/served';
@@ -21,7 +21,7 @@ export function announcement(run: Run): string {
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
   const more = total.continue === '' ? '' : ' More rows are available.';
-  const keys = isServed(total) ? '' : ` from ${thousands(total.fetched)} keys`;
+  const keys = isServed(total) ? '' : ` from ${counted(total.fetched, 'key')}`;
   return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}`;
 }
 
