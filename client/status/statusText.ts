@@ -164,7 +164,7 @@ function stateSentences(status: Connected): readonly string[] {
   if (unreachable) return [outageSentence(unreachable)];
   return [
     answerSentences(status),
-    'With RangeStream, etcd sends a list without a limit in parts, and not as one huge reply.',
+    'If a list has no limit, RangeStream sends it in chunks instead of one huge reply.',
     probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
     replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
   ];
