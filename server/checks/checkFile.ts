@@ -2,7 +2,7 @@
  * The one check of a file, for `lint`, MCP, and open and closed files in the editor. It starts from
  * the analysis of the file alone, and adds and removes diagnostics by what else is known.
  */
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { isRenderedFrom } from '../helm/find';
 import type { CheckedTemplate } from '../helm/model';
 import { withRendered } from '../helm/withRendered';
@@ -14,9 +14,14 @@ import {
   withoutFilledIn,
   type KustomizeContext,
 } from '../language/kustomize/kustomizeContext';
-import { totalCount, type Diagnostic, type LimitedDiagnostics } from '../language/diagnostics';
+import {
+  sortByPosition,
+  totalCount,
+  type Diagnostic,
+  type LimitedDiagnostics,
+} from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { inTemplate, withCluster, type ClusterFindings } from './cluster/withCluster';
+import { inTemplate, isSame, withCluster, type ClusterFindings } from './cluster/withCluster';
 import { withoutIgnored } from '../language/ignoreComments';
 import { runRules } from '../language/across/runRules';
 
@@ -40,7 +45,7 @@ export interface Known {
 }
 
 export async function checkFile(alone: DocumentAnalysis, known: Known): Promise<DocumentAnalysis> {
-  const built = withBuilds(await withKustomize(withWorkspace(alone, known), known), known);
+  const built = await withBuilds(await withKustomize(withWorkspace(alone, known), known), known);
   const { rendered, cluster } = known;
   let { diagnostics } = built;
   if (rendered) diagnostics = withRendered(diagnostics, rendered).concat(rendered.note ?? []);
@@ -77,12 +82,21 @@ function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis 
   return { ...checked, diagnostics: checked.diagnostics.filter(isProven) };
 }
 
-function withBuilds(analysis: DocumentAnalysis, known: Known): DocumentAnalysis {
+async function withBuilds(analysis: DocumentAnalysis, known: Known): Promise<DocumentAnalysis> {
   const { place, builds, readSoFar } = known;
   // A file may become a patch later.
   if (analysis.summary !== undefined) known.onNeedsOthers?.();
   if (builds === undefined || readSoFar !== undefined) return analysis;
-  return { ...analysis, diagnostics: builds.apply(analysis.diagnostics, place.path) };
+  const diagnostics = builds.apply(analysis.diagnostics, place.path);
+  for (const { top, found = [] } of builds.verdictsOn(place.path)) {
+    const added = found.filter((it) => !diagnostics.some((old) => isSame(old, it)));
+    // An overlay outside the checked folder may repair this build.
+    const onDisk = added[0] && (await known.kustomize?.overlaysNear([top], place.index));
+    if (onDisk?.usersOf(top).length) continue;
+    const advice = `In the build of ${relative(dirname(place.path), top)}:`;
+    diagnostics.push(...added.map((it) => ({ ...it, advice })));
+  }
+  return { ...analysis, diagnostics: sortByPosition(diagnostics) };
 }
 
 function withKustomize(

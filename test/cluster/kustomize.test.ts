@@ -7,7 +7,7 @@ import { runCommand } from '../cli/inProcess';
 import { write, type Files, type LintResult } from '../support/overlayTrees';
 import { ApiClient } from './apiServer';
 import { kubectl } from './kubectl';
-import { KINDS, randomBuild } from './randomBuilds';
+import { KINDS, randomBuild, randomBuildWithNodes } from './randomBuilds';
 
 const cluster = inject('cluster');
 
@@ -30,8 +30,8 @@ async function isAccepted(api: ApiClient, text: string): Promise<boolean> {
   return status === 201;
 }
 
-async function lint(path: string, input = ''): Promise<LintResult> {
-  const { stdout } = await runCommand(['lint', '-o', 'json', path], { input });
+async function lint(path: string, input = '', ...flags: string[]): Promise<LintResult> {
+  const { stdout } = await runCommand(['lint', '-o', 'json', ...flags, path], { input });
   return JSON.parse(stdout) as LintResult;
 }
 
@@ -81,6 +81,30 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
       const built = results.flatMap((result) => result ?? []);
       expect(built.filter(({ wrong }) => wrong.length > 0)).toEqual([]);
       expect(built.map(({ isValid }) => isValid)).toEqual(expect.arrayContaining([true, false]));
+    },
+  );
+
+  it(
+    'finds what lacks a Prometheus or a Node, or else names the build in the closing lines',
+    { timeout: BUILDS * MS_PER_BUILD },
+    async () => {
+      const found: string[] = [];
+      for (const files of fc.sample(randomBuildWithNodes, BUILDS)) {
+        const root = write(files);
+        const { code, stdout } = await kubectl(cluster!, ['kustomize', join(root, 'overlay')]);
+        if (code !== 0) continue;
+        // This rule compares spellings as they are written, and does not follow builds.
+        const flag = '--ignore=probably-misspelled';
+        const [source, built] = [await lint(root, '', flag), await lint('-', stdout, flag)];
+        const tree = JSON.stringify({ source: codes(source), built: codes(built), files });
+        found.push(...codes(built));
+        expect.soft(onlyIn(source, built), tree).toEqual([]);
+        expect.soft(codes(source), tree).toEqual([...new Set(codes(source))]);
+        if (onlyIn(built, source).length === 0) continue;
+        const text = await runCommand(['lint', root]);
+        expect.soft(text.stdout + text.stderr, tree).toContain('kubectl kustomize');
+      }
+      expect(found).not.toEqual([]);
     },
   );
 });

@@ -35,7 +35,8 @@ const nested = (path: string, value: unknown): Fields =>
   path.split('/').reduceRight((inner, key) => ({ [key]: inner }), value) as Fields;
 
 function head(kind: string, metadata: Fields = {}): Fields {
-  const [apiVersion = 'monitoring.coreos.com/v1'] = KINDS[kind] ?? [];
+  const other = kind === 'Node' || kind === 'Namespace' ? 'v1' : 'monitoring.coreos.com/v1';
+  const [apiVersion = other] = KINDS[kind] ?? [];
   return { apiVersion, kind, metadata: { name: 'web', ...metadata } };
 }
 
@@ -162,25 +163,27 @@ function patch(kind: string): fc.Arbitrary<Change> {
   if (!kind.endsWith('Job')) maps.push(selectorOf(kind), selectorOf(kind));
   if (WORKLOADS.includes(kind))
     maps.push(...Array<string>(3).fill(`${templateOf(kind)}/metadata/labels`));
-  const content = fc
-    .tuple(
-      fc.constantFrom(...maps),
-      mostly('app', 'tier', 'team'),
-      fc.constantFrom('web', 'web', 'new', 'x'),
-    )
-    .chain(([map, key, value]) =>
-      fc.constantFrom<Fields | Fields[]>(
-        nested(`${map}/${key}`, value),
-        nested(`${map}/${key}`, value),
-        nested(`${map}/${key}`, null),
-        nested(map, { $patch: 'replace', [key]: value }),
-        { $patch: 'delete' },
-        [{ op: 'add', path: `/${map}/${key}`, value }],
-        [{ op: 'replace', path: `/${map}/${key}`, value }],
-        [{ op: 'remove', path: `/${map}/${key}` }],
-        [{ op: 'add', path: `/${map}`, value: { [key]: value } }],
-      ),
-    );
+  const values = fc.constantFrom('web', 'web', 'new', 'x');
+  return patchOf(kind, fc.tuple(fc.constantFrom(...maps), mostly('app', 'tier', 'team'), values));
+}
+
+function patchOf(
+  kind: string,
+  label: fc.Arbitrary<[map: string, key: string, value: string]>,
+): fc.Arbitrary<Change> {
+  const content = label.chain(([map, key, value]) =>
+    fc.constantFrom<Fields | Fields[]>(
+      nested(`${map}/${key}`, value),
+      nested(`${map}/${key}`, value),
+      nested(`${map}/${key}`, null),
+      nested(map, { $patch: 'replace', [key]: value }),
+      { $patch: 'delete' },
+      [{ op: 'add', path: `/${map}/${key}`, value }],
+      [{ op: 'replace', path: `/${map}/${key}`, value }],
+      [{ op: 'remove', path: `/${map}/${key}` }],
+      [{ op: 'add', path: `/${map}`, value: { [key]: value } }],
+    ),
+  );
   const form = fc.constantFrom('inline', 'file', 'old');
   return fc
     .tuple(content, target(kind), fc.boolean(), form, fc.nat())
@@ -271,25 +274,90 @@ export const randomBuild: fc.Arbitrary<Files> = fc
   .tuple(fc.constantFrom(...WORKLOADS), fc.subarray(Object.keys(SELECTING)))
   .chain(([kind, others]) => {
     const patches = fc.constantFrom(kind, kind, ...others).chain(patch);
-    const layer = (maxLength: number) =>
-      fc.array(fc.oneof(patches, otherChange(kind)), { maxLength });
     const selecting = others.map((other) =>
       // The API server of the tests cannot refuse a monitor, since it lacks that kind.
       labels
         .filter(({ app }) => other in KINDS || app !== 1)
         .map((it) => ({ ...head(other, OWN), spec: SELECTING[other]!(it) })),
     );
-    return fc.record({
-      objects: fc.tuple(workload(kind), ...selecting),
-      more: neighbours(kind),
-      base: layer(1),
-      middle: fc.option(layer(2), { freq: 2 }),
-      part: fc.option(layer(2), { freq: 2 }),
-      overlay: layer(3),
-    });
+    return fc
+      .record({
+        objects: fc.tuple(workload(kind), ...selecting),
+        more: neighbours(kind),
+      })
+      .chain(({ objects, more }) =>
+        tree([...objects, ...more], fc.oneof(patches, otherChange(kind))),
+      );
+  });
+
+const teamLabels = mostly('bakers', 'bakres', 'cooks').map((team) => ({ team }));
+
+/** A rule that needs a Prometheus, and a workload that needs a Node. */
+const placedObjects = fc
+  .record({
+    rule: teamLabels,
+    node: teamLabels,
+    space: teamLabels,
+    nodeSelector: fc.option(teamLabels, { nil: undefined }),
+    ruleSelector: mostly<Fields | undefined>({ matchLabels: { team: 'bakers' } }, {}, undefined),
+    ruleNamespaceSelector: fc.constantFrom<Fields | undefined>(
+      undefined,
+      {},
+      { matchLabels: { team: 'bakers' } },
+      { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
+    ),
   })
-  .map(({ objects: own, more, base, middle, part, overlay }) => {
-    const objects = [...own, ...more];
+  .map(({ rule, node, space, nodeSelector, ...selectors }): Fields[] => {
+    const spec = { nodeSelector, containers: [{ name: 'main', image: 'web' }] };
+    const template = { metadata: { labels: WEB }, spec };
+    return [
+      { ...head('Prometheus', { namespace: 'default' }), spec: { replicas: 1, ...selectors } },
+      head('PrometheusRule', { namespace: 'default', labels: rule }),
+      head('Namespace', { name: 'default', labels: space }),
+      head('Node', { labels: node }),
+      { ...head('Deployment'), spec: { selector: { matchLabels: WEB }, template } },
+    ];
+  });
+
+const newTeam = fc.constantFrom('bakers', 'bakres');
+
+const placingChange: fc.Arbitrary<Change> = fc.oneof(
+  fc
+    .constantFrom<[string, string]>(
+      ['Prometheus', 'spec/ruleSelector/matchLabels'],
+      ['PrometheusRule', 'metadata/labels'],
+      ['Namespace', 'metadata/labels'],
+      ['Node', 'metadata/labels'],
+      ['Deployment', 'spec/template/spec/nodeSelector'],
+    )
+    .chain(([kind, map]) =>
+      patchOf(kind, fc.tuple(fc.constant(map), mostly('team', 'tier'), newTeam)),
+    ),
+  newTeam.chain((team) =>
+    fc.constantFrom<Change>(
+      { fields: { labels: [{ pairs: { team } }] } },
+      { fields: { commonLabels: { team } } },
+      { fields: { namespace: 'shop' } },
+      { fields: { namePrefix: 'a-' } },
+      setField('Prometheus', '/spec/replicas', 2),
+      setField('PrometheusRule', '/metadata/namespace', 'shop'),
+    ),
+  ),
+);
+
+export const randomBuildWithNodes: fc.Arbitrary<Files> = placedObjects.chain((objects) =>
+  tree(objects, placingChange),
+);
+
+function tree(objects: readonly Fields[], change: fc.Arbitrary<Change>): fc.Arbitrary<Files> {
+  const layer = (maxLength: number) => fc.array(change, { maxLength });
+  const layers = fc.record({
+    base: layer(1),
+    middle: fc.option(layer(2), { freq: 2 }),
+    part: fc.option(layer(2), { freq: 2 }),
+    overlay: layer(3),
+  });
+  return layers.map(({ base, middle, part, overlay }) => {
     const names = objects.map(({ kind }: Fields, i) => `${String(kind).toLowerCase()}-${i}.yaml`);
     const top = {
       resources: [middle ? '../middle' : '../base'],
@@ -303,3 +371,4 @@ export const randomBuild: fc.Arbitrary<Files> = fc
       ...folder('overlay', top, overlay),
     };
   });
+}

@@ -66,7 +66,7 @@ const planted = examples
 
 const PATCHES = `patches:
   - {target: {kind: Deployment}, path: replicas.yaml}
-  - {target: {name: '.*'}, patch: '[{op: add, path: /metadata/annotations, value: {note: a}}]'}`;
+  - {target: {name: '.*'}, patch: '- {op: add, path: /metadata/annotations, value: {note: a}}'}`;
 const REPLICAS =
   'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 3}';
 

@@ -10,7 +10,7 @@ export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span
 export const isMiss = ({ code }: Diagnostic): boolean =>
   ruleOf(code).misses !== undefined && ruleOf(code).explainsNoMatch === true;
 
-const isSame = (a: Diagnostic, b: Diagnostic): boolean =>
+export const isSame = (a: Diagnostic, b: Diagnostic): boolean =>
   a.code === b.code && startOf(a) === startOf(b);
 
 /** Each with the offset of its anchor in the file. */

@@ -178,13 +178,16 @@ async function lintFile(
   const { omitted, selectorCount, summary, buildFolders } = built;
   const file = { name: nameOf(path), text: isText(text) ? text : '', omitted };
   const diagnostics = withComments(file.text, resolve(path), built);
-  const builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths, project.index);
+  const unknown = project.builds.verdictsOn(known.place.path).filter(({ found }) => !found);
+  let builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths, project.index);
+  if (unknown.length > 0) builds = [...unknown.map(({ top }) => dirname(top)), ...(builds ?? [])];
   return {
     ...(await reportOn({ ...file, diagnostics, cover }, path, plan, context, state)),
     hidden:
       helm?.isRendered(resolve(path)) === true
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }
         : await hiddenSelectors(path, selectorCount, summary, builds, state),
+    needsBuild: unknown.length > 0,
     isFullyChecked: isText(text) && !built.diagnostics.some(isUnchecked),
   };
 }

@@ -46,6 +46,8 @@ export interface LintedFile {
   readonly gaps: readonly Gap[];
   /** `chart` is set for a template, and says whether Helm has rendered its chart. */
   readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
+  /** Only Kustomize's output shows whether its objects have a Prometheus or a Node. */
+  readonly needsBuild?: boolean;
   /** False if it got `not-checked`, even if that is hidden or ignored. */
   readonly isFullyChecked: boolean;
   /** The lowest severity at which the file fails the run. */

@@ -104,7 +104,7 @@ export function hiddenLines(files: readonly LintedFile[], hasHelm: boolean): str
   const unchecked = files.filter(({ selectors }) => selectors.some(({ reason }) => reason));
   const { commands } = totalHidden([
     ...unchecked,
-    ...files.filter(({ counts }) => counts.warning > 0),
+    ...files.filter(({ counts, needsBuild }) => counts.warning > 0 || needsBuild),
   ]);
   const lines = commands.slice(0, MAX_COMMANDS).map((command) => `  ${command}`);
   const more = commands.length > MAX_COMMANDS ? ` (-o json lists all commands)` : '';

@@ -174,6 +174,7 @@ export class ObjectIndex {
     if (object.movedFolders !== undefined) keys.push('moves');
     if (role === 'operator' || object.monitoring || object.kind === WORKLOAD_ENTRY)
       keys.push(`kind ${object.kind}`);
+    if (object.monitoring?.selects) keys.push('servers');
     if (object.isNode === true) keys.push('nodes');
     for (const selection of selections) {
       const { purpose } = selection;

@@ -59,7 +59,13 @@ export class Search {
     readonly index: ObjectIndex,
     readonly path: string,
     readonly folder = index.folderOf(path),
+    private readonly built?: ReadonlyMap<IndexedObject, readonly IndexedObject[]>,
   ) {}
+
+  /** Servers, Nodes or Namespaces. In a build, its final objects replace their sources. */
+  applied(set: IndexedObjects): IndexedObject[] {
+    return [...this.scan([[set]])].flatMap((entry) => this.built?.get(entry) ?? entry);
+  }
 
   distance({ path, folder }: IndexedObject): number {
     if (path === this.path) return Distance.file;

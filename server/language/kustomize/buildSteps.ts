@@ -40,8 +40,8 @@ export function firstId(
 }
 
 export function renamed<T extends ObjectId>(id: T, { affixes, namespace }: Renaming): T {
-  const name = [...id.name, affixes.join(id.name.at(-1))];
-  return { ...id, name, namespace: id.namespace.concat(namespace ?? []) };
+  const name = id.kind[0] === 'Namespace' ? (namespace ?? []) : affixes.join(id.name.at(-1));
+  return { ...id, name: id.name.concat(name), namespace: id.namespace.concat(namespace ?? []) };
 }
 
 export const ID_FIELDS = [NAME_PATH, ['metadata', 'namespace'], ['kind']];
@@ -85,6 +85,7 @@ export function selects(target: PatchTarget, object: ObjectId): number {
   };
   const [kind = 0, ...rest] = ID_PARTS.map((part) => matches(target[part] ?? '', object[part]));
   if (kind === Reach.none && object.kind[0] !== '') return kind;
+  if (target.namespace && /^(?:Node|Namespace)$/.test(object.kind[0] ?? '')) return Reach.maybe;
   const { labels } = object;
   const hasLabels = !labels || requirements.every((each) => requirementMatcher(each)(labels));
   const found = hasLabels ? Math.min(kind, ...rest) : Reach.none;

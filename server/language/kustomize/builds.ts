@@ -22,6 +22,7 @@ import {
 } from './buildIndex';
 import { ownSteps } from './buildSteps';
 import { afterSteps, finalObjects, unbuilt, type BuiltObject } from './builtObject';
+import { checkObjects, type Verdict } from './checkObjects';
 import { editReader } from './editReader';
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 import { LOCAL_FILE, MAX_OVERLAYS, touchesKey } from './overlays';
@@ -44,6 +45,7 @@ type Outcome = 'reported' | 'unmatched' | 'unknown' | 'matched' | 'deleted';
 const WORST_FIRST = ['reported', 'unmatched', 'unknown', undefined, 'matched', 'deleted'] as const;
 
 interface CheckedBuild {
+  readonly verdicts: readonly Verdict[];
   /** By the file that wrote the label. */
   readonly marks: ReadonlyMap<string, readonly Diagnostic[]>;
   /** By the anchor of a selector, and by the position of a deleted object. */
@@ -115,6 +117,13 @@ export class Builds {
       }
     }
     return [...all.values()];
+  }
+
+  /** On the file's monitors and workloads, in each build that also has a Prometheus or a Node. */
+  verdictsOn(path: string): Verdict[] {
+    const hasMonitor = this.index.entriesOf(path).some(({ object }) => object.monitoring);
+    const builds = hasMonitor || this.index.get('nodes').size > 0 ? this.buildsOf(path) : [];
+    return builds.flatMap(({ verdicts }) => verdicts.filter((it) => it.path === path));
   }
 
   /** The worst that a build does to the selector with this anchor. Undefined if the files show it. */
@@ -207,7 +216,8 @@ export class Builds {
     const all = this.objectsOf(top);
     const outcomes = new Map<object, Outcome>();
     const marks = new Map<string, Diagnostic[]>();
-    if (keepsAllMatches(all)) return { outcomes, marks };
+    const verdicts = checkObjects(all, top, this.index);
+    if (keepsAllMatches(all)) return { outcomes, marks, verdicts };
     const objects = finalObjects(all);
     const build = new BuildIndex(objects, top);
     const selections = objects.flatMap(({ object }) => object.selections);
@@ -229,7 +239,7 @@ export class Builds {
         own.flatMap((it) => markOf(it, top)),
       );
     }
-    return { marks, outcomes };
+    return { marks, outcomes, verdicts };
   }
 
   /** False if Flux or Argo CD may repair the selector, or if it is marked in its own file. */

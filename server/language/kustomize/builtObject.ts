@@ -18,6 +18,7 @@ import {
 } from './buildSteps';
 import type { ObjectId, Renaming } from './buildSteps';
 import type { IndexedObject } from '../across/objectIndex';
+import { TEMPLATED_NAME } from '../across/search';
 import type { DiagnosticCode } from '../rules';
 
 export interface PlacedStep<T = FieldEdit | AddedLabel> {
@@ -161,6 +162,15 @@ export function finalObjects(all: readonly BuiltObject[]): FinalObject[] {
   return kept.map((it) => finalObject(it, kept));
 }
 
+/** Undefined if we cannot work it out. It has no path, so that no guess about overlays applies. */
+export function wholeObject(built: BuiltObject): IndexedObject | undefined {
+  const [{ object, isUnsure }, labels] = [finalObject(built, []), ownLabels(built)];
+  if (isUnsure || !labels || TEMPLATED_NAME.test(built.id.namespace.at(-1) ?? '')) return undefined;
+  if (object.monitoring?.selects && isSilenced(built, 'no-prometheus')) return undefined;
+  if (object.role === 'pods' && isSilenced(built, 'selects-no-node')) return undefined;
+  return { path: '', folder: '', object: { ...object, ownLabels: labels } };
+}
+
 function isSilenced({ steps }: BuiltObject, code: DiagnosticCode): boolean {
   return steps.some(({ step }) => 'path' in step && silences(step, code));
 }
@@ -235,11 +245,11 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
   const unknown = [...(labels ?? [])].flatMap(([key, { text }]) => (text === null ? key : []));
   const unknownKeys =
     labels && source.object.unknownKeys?.filter((key) => !labels.has(key)).concat(unknown);
-  const renaming = role !== 'namespaces' && { name: name && id.name.at(-1), namespace };
   const getsFirstLabels = written.size === 0 && labels !== undefined && labels.size > 0;
   const object = {
     ...source.object,
-    ...renaming,
+    name: name && id.name.at(-1),
+    ...(role !== 'namespaces' && { namespace }),
     labels: labels ? textsOf(labels) : written,
     isFragment: source.object.isFragment && !getsFirstLabels,
     unknownKeys,

@@ -32,7 +32,7 @@ export function summarizeFile(
   const editsAnyFile = GITOPS_OBJECT.test(text) && /^[ \t]+patches:/m.test(text);
   const isPatch = editsAnyFile || JSON_PATCH.test(text) || DELETES.test(text);
   const editedKeys = isPatch && text.length <= MAX_HANDWRITTEN_LENGTH ? findEditedKeys(text) : [];
-  if (objects.length + editedKeys.length === 0) return undefined;
+  if (objects.length + editedKeys.length === 0 && !editsAnyFile) return undefined;
   return { objects, editedKeys, ...(editsAnyFile && { editsAnyFile }) };
 }
 

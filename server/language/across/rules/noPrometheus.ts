@@ -1,16 +1,11 @@
 /** Reports a monitor or rule that no Prometheus selects, by the rules of prometheus-operator. */
 import { diagnostic, type Diagnostic } from '../../diagnostics';
 import { NAMESPACE_NAME_LABEL } from '../../manifest/roles';
-import {
-  MONITORED_KINDS,
-  SERVER_KINDS,
-  type ServerSelector,
-} from '../../manifest/summarizeMonitoring';
+import { MONITORED_KINDS, type ServerSelector } from '../../manifest/summarizeMonitoring';
 import { wantedValues, type ObjectSummary } from '../../manifest/summary';
 import type { SelectorRequirement } from '../../model';
 import type { IndexedObject } from '../objectIndex';
-import { touchesKey } from '../../kustomize/overlays';
-import { describeEntry, relatedTo, storedName } from '../places';
+import { describeEntry, fileOf, relatedTo, storedName } from '../places';
 import { costOf, Distance, isMet, mayBeMet, some, type Search } from '../search';
 
 /** Why one server does not select the object. */
@@ -25,7 +20,8 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   const { object } = owner;
   const monitored = object.monitoring?.monitored;
   if (monitored === undefined) return [];
-  const misses = ofKinds(search, [...SERVER_KINDS.keys()])
+  const misses = search
+    .applied(search.index.get('servers'))
     .filter((server) => server.object.monitoring?.selects?.has(object.kind))
     .map((server) => findMiss(search, owner, server));
   if (!misses.every((miss) => miss !== undefined)) return [];
@@ -37,7 +33,7 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   if (nearest === undefined || mayHaveOtherReader(search, [object, nearest.server.object]))
     return [];
   const { server } = nearest;
-  const message = `No ${server.object.kind} here selects this ${object.kind}. ${describeEntry(server, search.path)} ${describeMiss(nearest, object)}.`;
+  const message = `No ${server.object.kind} here selects this ${object.kind}. ${describeEntry(server, fileOf(owner))} ${describeMiss(nearest, object)}.`;
   const omission = {
     isNamespace: misses.some((miss) => miss.isOutside),
     patchedKeys: misses.flatMap(({ unmet = [] }) => unmet.map(({ key }) => key)),
@@ -45,10 +41,6 @@ export function checkMonitored(search: Search, owner: IndexedObject): Diagnostic
   const found = diagnostic('no-prometheus', message, monitored.span);
   return [{ ...found, omission, related: [relatedTo(server, 'Selectors')] }];
 }
-
-const ofKinds = (search: Search, kinds: readonly string[]): IndexedObject[] => [
-  ...search.scan([kinds.map((kind) => search.index.get('kind', kind))]),
-];
 
 /** A server without a selector for the kind is the least likely to be meant. */
 const differences = ({ unmet, isOutside }: Miss): number =>
@@ -74,12 +66,11 @@ function findMiss(search: Search, owner: IndexedObject, server: IndexedObject): 
 }
 
 const mayBeAdded = ({ index }: Search, { path }: IndexedObject, key: string): boolean =>
-  index.get('adds', key).size > 0 ||
-  index.overlays.changesTo(path).some((changes) => touchesKey(changes, key));
+  index.get('adds', key).size > 0 || index.overlays.mayRelabel(path, key);
 
 function mayLookIn(
   search: Search,
-  { object: { namespace, stored } }: IndexedObject,
+  { object: { namespace, stored, writtenIn } }: IndexedObject,
   server: IndexedObject,
   selector: ServerSelector,
 ): boolean {
@@ -88,12 +79,15 @@ function mayLookIn(
   if (namespace === undefined || selector === 'unknown' || isMoved) return true;
   if (selector === 'missing') return search.mayShareNamespace(namespace, server);
   const labels = new Map([[NAMESPACE_NAME_LABEL, namespace]]);
-  const known = [...index.get('namespaces', 'label', `${NAMESPACE_NAME_LABEL}=${namespace}`)];
+  const named = index.get('namespaces', 'label', `${NAMESPACE_NAME_LABEL}=${namespace}`);
+  const candidates = search.applied(writtenIn ? index.get('namespaces', 'all') : named);
+  const known = candidates.filter(({ object }) => object.name === namespace);
+  const isPatched = known.some(({ path }) => index.overlays.maySilence('no-prometheus', path));
   return selector.every((each) => {
     if (each.key === NAMESPACE_NAME_LABEL) return isMet(each, { labels });
     const mayMeet = (entry: IndexedObject): boolean =>
       mayBeMet(each, entry.object) || mayBeAdded(search, entry, each.key);
-    return known.length === 0 || known.some(mayMeet);
+    return known.length === 0 || isPatched || known.some(mayMeet);
   });
 }
 
@@ -114,13 +108,14 @@ function mayHaveOtherReader(search: Search, compared: readonly ObjectSummary[]):
   const runs = (name: string): boolean =>
     index.get('pods', 'label', `app.kubernetes.io/name=${name}`).size > 0 ||
     index.get('pods', 'named', name).size > 0;
-  if (ofKinds(search, OTHER_READERS).length > 0 || READER_APPS.some(runs)) return true;
+  const ofKinds = (kinds: string[]) => search.scan([kinds.map((kind) => index.get('kind', kind))]);
+  if (some(ofKinds(OTHER_READERS)) || READER_APPS.some(runs)) return true;
   // A cluster shows which servers were installed.
   if (compared.some(({ stored }) => stored)) return false;
   const isHidden = (entry: IndexedObject): boolean =>
     entry.object.role === 'unread' || index.overlays.at(entry.path)?.hasCharts === true;
   return (
-    some(ofKinds(search, INSTALLERS), ({ object }) => object.stored === undefined) ||
+    some(ofKinds(INSTALLERS), ({ object }) => object.stored === undefined) ||
     some(search.scan([search.near('unread')]), isHidden) ||
     some(search.scan([search.near('operator')]), isHidden)
   );

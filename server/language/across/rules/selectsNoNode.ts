@@ -9,23 +9,25 @@ import { wantedValues } from '../../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../../model';
 import { unlessInvalid } from '../../selectors/copySelector';
 import type { IndexedObject } from '../objectIndex';
-import { describeEntry, relatedTo, storedName } from '../places';
+import { describeEntry, fileOf, relatedTo, storedName } from '../places';
 import { Distance, isMet, type Search } from '../search';
 
 const labelsOf = ({ object }: IndexedObject): ReadonlyMap<string, string> =>
   object.ownLabels ?? new Map();
 
-export function checkNodes(search: Search, { object }: IndexedObject): Diagnostic[] {
-  if (object.requiredNodes === undefined) return [];
-  const nodes = [...search.scan([[search.index.get('nodes')]])].filter(
+export function checkNodes(search: Search, owner: IndexedObject): Diagnostic[] {
+  if (owner.object.requiredNodes === undefined) return [];
+  const known = search.applied(search.index.get('nodes'));
+  const nodes = known.filter(
     (node) => storedName(node.object) !== undefined || search.distance(node) < Distance.far,
   );
   const { overlays } = search.index;
-  return object.requiredNodes
+  if (nodes.some(({ path }) => overlays.maySilence('selects-no-node', path))) return [];
+  return owner.object.requiredNodes
     .filter((selector) => nodes.length > 0 && matchesNone(selector, nodes))
     .flatMap(({ requirements }) => requirements)
     .filter(({ key }) => !nodes.some(({ path }) => overlays.mayRelabel(path, key)))
-    .flatMap((requirement) => checkRequirement(search, requirement, nodes));
+    .flatMap((requirement) => checkRequirement(search, requirement, nodes, fileOf(owner)));
 }
 
 /** The terms of an affinity are alternatives. Their fields count as met. */
@@ -38,6 +40,7 @@ function checkRequirement(
   search: Search,
   requirement: SelectorRequirement,
   nodes: readonly IndexedObject[],
+  file: string,
 ): Diagnostic[] {
   const { key, valueLocations } = requirement;
   search.count(nodes.length * requirement.values.length);
@@ -46,7 +49,7 @@ function checkRequirement(
     const node = nodes.find((each) => isMeant(wanted, labelsOf(each).get(key)));
     const value = node && labelsOf(node).get(key);
     if (node === undefined || value === undefined) return [];
-    const message = `No Node matches now, so these Pods cannot run until one does: ${describeEntry(node, search.path)} has ${key}="${value}" instead of "${wanted}". Their pool may be scaled to zero.`;
+    const message = `No Node matches now, so these Pods cannot run until one does: ${describeEntry(node, file)} has ${key}="${value}" instead of "${wanted}". Their pool may be scaled to zero.`;
     const span = valueLocations?.[i]?.span ?? requirement.span;
     const found = diagnostic('selects-no-node', message, span);
     const omission = { patchedKeys: [] };
