@@ -14,12 +14,8 @@ import {
   withoutFilledIn,
   type KustomizeContext,
 } from '../language/kustomize/kustomizeContext';
-import {
-  sortByPosition,
-  totalCount,
-  type Diagnostic,
-  type LimitedDiagnostics,
-} from '../language/diagnostics';
+import { sortByPosition, totalCount } from '../language/diagnostics';
+import type { Diagnostic, LimitedDiagnostics } from '../language/diagnostics';
 import type { DocumentAnalysis } from '../language/documentAnalysis';
 import { inTemplate, isSame, withCluster, type ClusterFindings } from './cluster/withCluster';
 import { withoutIgnored } from '../language/ignoreComments';

@@ -56,8 +56,15 @@ async function compare(api: ApiClient, files: Files) {
   const faults: string[] = [];
   if (isValid && hasError) faults.push('false error');
   if (!isValid && !hasError) faults.push('lost error');
+  // A prefix hides from `lint -` that an anti-affinity term names its own workload.
+  const extra = onlyIn(source, built);
+  const unprefixed =
+    extra.length > 0 ? await lint('-', stdout.replace(/name: (?:a-)+/g, 'name: ')) : built;
+  const unproven = extra.filter(
+    (code) => code !== 'selects-no-pod' || !codes(unprefixed).includes(code),
+  );
   // A refused object has its error first, and `lint -` does not compare its invalid labels.
-  if (isValid) faults.push(...onlyIn(source, built).map((code) => `false ${code}`));
+  if (isValid) faults.push(...unproven.map((code) => `false ${code}`));
   const lost = isValid ? onlyIn(built, source) : [];
   // Sharing a file makes an object a near miss, and the tree has a file for each.
   const apart = Object.fromEntries(documents.map((text, i) => [`${i}.yaml`, text]));

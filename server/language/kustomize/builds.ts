@@ -147,7 +147,9 @@ export class Builds {
     const { start } = found.anchor ?? found.span;
     const anchorsAt = ({ object: { selections, offset } }: IndexedObject): Span[] =>
       selections.flatMap(({ anchor }) => (offset + anchor.start === start ? anchor : []));
-    const [anchor] = isError(found) ? [] : this.index.entriesOf(path).flatMap(anchorsAt);
+    const entries = isError(found) ? [] : this.index.entriesOf(path);
+    const owner = entries.findLast(({ object }) => object.offset <= start)?.object.position;
+    const anchor = found.code === 'empty-selector' ? owner : entries.flatMap(anchorsAt)[0];
     const builds = anchor ? this.buildsOf(path) : [];
     const isMiss = Object.values(TARGETS).some(({ code }) => code === found.code);
     const isGone = ({ outcomes }: CheckedBuild): boolean =>

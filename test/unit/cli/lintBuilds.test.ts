@@ -225,6 +225,13 @@ describe('a Service with a typo in a base', () => {
   const TYPO = `${OVEN}---\n${service('app: bakery, room: bcak')}`;
   const DELETE = `patches: [{patch: '{$patch: delete, apiVersion: v1, kind: Service, metadata: {name: oven}}'}]`;
 
+  it('gets no remark on an empty selector if every build deletes it', async () => {
+    const found = async (overlay: string) =>
+      (await lint(withOverlay(service(''), overlay))).findings;
+    expect(await found('')).toMatchObject([{ code: 'empty-selector' }]);
+    expect(await found(DELETE)).toEqual([]);
+  });
+
   it.each([
     ['deletes it', DELETE],
     ['deletes its workload', DELETE.replace('v1, kind: Service', 'apps/v1, kind: Deployment')],
