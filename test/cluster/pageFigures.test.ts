@@ -12,6 +12,7 @@ import {
   pagedObjects,
   pagings,
   SELECTORS,
+  type PagedObject,
 } from '../support/pagedRun';
 import { ApiClient, startApiServer } from './apiServer';
 import { findControlPlane } from './programs.mjs';
@@ -32,6 +33,14 @@ async function ownCluster(): Promise<ApiClient> {
   const api = new ApiClient(apiServer);
   server.after(() => api.close());
   return api;
+}
+
+type Example = [PagedObject[], { labelSelector: string; limit: number; followFrom: number }];
+
+/** Some seeds draw no list with a second page for one kind of figure. */
+function twoPages(labelSelector: string): Example {
+  const object = { app: 'web', isCanary: false } as const;
+  return [[object, object], { labelSelector, limit: 1, followFrom: 2 }];
 }
 
 it.skipIf(inject('cluster') === undefined)(
@@ -74,7 +83,7 @@ it.skipIf(inject('cluster') === undefined)(
           }
         },
       ),
-      { numRuns: 20 },
+      { numRuns: 22, examples: [twoPages(''), twoPages('app')] },
     );
     expect([...seen].sort()).toEqual(['exact', 'unknown']);
   },

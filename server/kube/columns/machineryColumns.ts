@@ -42,7 +42,7 @@ function poolStatusCells(request: JsonObject, now: number): (string | number)[] 
     sum(pools.map((pool) => numberAt(pool, `${state}Devices`))),
   );
   const errors = pools.filter((pool) => printedValueAt(pool, 'validationError') !== undefined);
-  const counts = [...devices, errors.length, poolCount];
+  const counts = [...devices.map(String), String(errors.length), poolCount];
   if (!complete) return [...counts, 'Pending', NONE];
   const part = poolCount > pools.length ? ` (${pools.length}/${poolCount} pools)` : '';
   return [...counts, `Complete${part}`, sinceAt(complete, 'lastTransitionTime', now)];

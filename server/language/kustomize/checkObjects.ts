@@ -10,7 +10,11 @@ import { wholeObject, type BuiltObject } from './builtObject';
 /** `top` is the build's kustomization. `found` is undefined if we cannot tell. */
 export type Verdict = Readonly<{ path: string; top: string; found?: Diagnostic[] }>;
 
-export function checkObjects(all: readonly BuiltObject[], top: string, index: ObjectIndex) {
+export function checkObjects(
+  all: readonly BuiltObject[],
+  top: string,
+  index: ObjectIndex,
+): Verdict[] {
   const having = (test: (object: IndexedObject['object']) => unknown): BuiltObject[] =>
     all.filter(({ source, isDeleted }) => !isDeleted && test(source.object));
   const [servers, nodes] = [having((it) => it.monitoring?.selects), having((it) => it.isNode)];
