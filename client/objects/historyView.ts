@@ -84,8 +84,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
       ...historyNotes(history),
     ];
     if (history.unsearched) notes.push(unsearchedText(history.unsearched));
-    this.view.message = notes.map(asSentence).join(' ');
+    // VS Code delays the second of two updates. The rows go first, since an old row ignores clicks.
     this.changed.fire();
+    this.view.message = notes.map(asSentence).join(' ');
     await vscodeCommands.executeCommand('setContext', hasHistoryContext, true);
     await vscodeCommands.executeCommand(`${views.history}.focus`);
   }
