@@ -46,7 +46,7 @@ export interface LintedFile {
   readonly gaps: readonly Gap[];
   /** `chart` is set for a template, and says whether Helm has rendered its chart. */
   readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
-  /** Only Kustomize's output shows whether its objects have a Prometheus or a Node. */
+  /** Only Kustomize's output shows whether its objects have a Prometheus, a Node or a changed label. */
   readonly needsBuild?: boolean;
   /** False if it got `not-checked`, even if that is hidden or ignored. */
   readonly isFullyChecked: boolean;

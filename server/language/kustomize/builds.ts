@@ -21,7 +21,13 @@ import {
   type LabelUses,
 } from './buildIndex';
 import { ownSteps } from './buildSteps';
-import { afterSteps, finalObjects, unbuilt, type BuiltObject } from './builtObject';
+import {
+  afterSteps,
+  finalObjects,
+  hasSharedChange,
+  unbuilt,
+  type BuiltObject,
+} from './builtObject';
 import { checkObjects, type Verdict } from './checkObjects';
 import { editReader } from './editReader';
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
@@ -119,10 +125,11 @@ export class Builds {
     return [...all.values()];
   }
 
-  /** On the file's monitors and workloads, in each build that also has a Prometheus or a Node. */
+  /** The verdicts of each build on the file's monitors and workloads, or on the kustomization itself. */
   verdictsOn(path: string): Verdict[] {
     const hasMonitor = this.index.entriesOf(path).some(({ object }) => object.monitoring);
-    const builds = hasMonitor || this.index.get('nodes').size > 0 ? this.buildsOf(path) : [];
+    const mayHaveAny = hasMonitor || this.index.get('nodes').size > 0 || this.mayWriteLabels(path);
+    const builds = mayHaveAny ? this.buildsOf(path) : [];
     return builds.flatMap(({ verdicts }) => verdicts.filter((it) => it.path === path));
   }
 
@@ -150,8 +157,8 @@ export class Builds {
     const entries = isError(found) ? [] : this.index.entriesOf(path);
     const owner = entries.findLast(({ object }) => object.offset <= start)?.object.position;
     const anchor = found.code === 'empty-selector' ? owner : entries.flatMap(anchorsAt)[0];
-    const builds = anchor ? this.buildsOf(path) : [];
     const isMiss = Object.values(TARGETS).some(({ code }) => code === found.code);
+    const builds = anchor || isMiss ? this.buildsOf(path) : [];
     const isGone = ({ outcomes }: CheckedBuild): boolean =>
       outcomes.get(anchor) === 'matched'
         ? isMiss
@@ -231,6 +238,10 @@ export class Builds {
     }
     for (const [anchor, copies] of groupBy(selections, (it) => it.anchor))
       outcomes.set(anchor, copies.every((it) => build.hasMatch(it)) ? 'matched' : 'unmatched');
+    const unsure = objects.filter(hasSharedChange);
+    for (const anchor of unsure.flatMap((it) => [...it.selectors.keys()]))
+      outcomes.set(anchor, 'unknown');
+    if (unsure.length > 0) verdicts.push({ path: top, top });
     for (const [file, breaks] of groupBy(build.breaks(), (it) => it.file)) {
       // A message names other files by their paths from the marked one.
       const seen = dirname(file) === dirname(top) ? breaks : new BuildIndex(objects, file).breaks();

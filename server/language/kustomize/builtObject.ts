@@ -82,6 +82,8 @@ function ownLabels(built: BuiltObject): ObjectId['labels'] {
 interface BuiltLabel {
   /** Undefined once it is removed, null if it is unknown. */
   readonly text?: string | null | undefined;
+  /** It may have changed along with the same label in another map. */
+  readonly isShared?: boolean;
   readonly writtenBy?: PlacedStep;
   readonly changedBy?: PlacedStep | undefined;
   /** What it was before its removal. A patch that replaces a map may write that again. */
@@ -122,8 +124,33 @@ function labelsAfter(
         return undefined;
       for (const each of key === undefined ? labels.keys() : [key]) write(each, step.text, placed);
     } else if (map.at(-1) !== 'labels' && changesSelectorOtherwise(step)) return undefined;
+    const [key = '', text] = sharedValueChange(step, source.object) ?? [];
+    const old = written.has(key) ? undefined : labels.get(key);
+    if (old?.writtenBy && 'key' in old.writtenBy.step && old.text !== text)
+      labels.set(key, { text: null, isShared: true });
   }
   return labels;
+}
+
+/**
+ * When Kustomize adds a new label to several maps of an object, they may share one value. A later
+ * label or merge patch for one map then changes them all. Returns the key and text of such a step.
+ */
+function sharedValueChange(
+  step: PlacedStep['step'],
+  { labels, ownLabels: own = labels, selections }: IndexedObject['object'],
+): readonly [string, BuiltLabel['text']] | undefined {
+  if ('key' in step) return [step.key, step.value];
+  if (step.isJsonPatch || step.text === undefined) return undefined;
+  const [map, key = ''] = step.path.slice(-2);
+  if (map !== 'labels' && map !== 'matchLabels' && map !== 'selector') return undefined;
+  const isWritten =
+    map === 'labels'
+      ? (step.path[0] === 'metadata' ? own : labels).has(key)
+      : selections.some(
+          (it) => it.purpose !== 'antiAffinity' && it.requirements.some((each) => each.key === key),
+        );
+  return isWritten ? undefined : [key, step.text];
 }
 
 /** Kustomize gives these kinds a selector if they have none. */
@@ -169,6 +196,11 @@ export function wholeObject(built: BuiltObject): IndexedObject | undefined {
   if (object.monitoring?.selects && isSilenced(built, 'no-prometheus')) return undefined;
   if (object.role === 'pods' && isSilenced(built, 'selects-no-node')) return undefined;
   return { path: '', folder: '', object: { ...object, ownLabels: labels } };
+}
+
+export function hasSharedChange({ labels, selectors }: FinalObject): boolean {
+  const all = [labels, ...selectors.values()].flatMap((map) => [...(map?.values() ?? [])]);
+  return all.some(({ isShared }) => isShared);
 }
 
 function isSilenced({ steps }: BuiltObject, code: DiagnosticCode): boolean {

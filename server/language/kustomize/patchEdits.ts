@@ -35,6 +35,7 @@ export interface FieldEdit {
   readonly mayBeInvalid?: boolean;
   /** The string that it writes. Undefined for a removal, null for anything else. */
   readonly text?: string | null | undefined;
+  readonly isJsonPatch?: boolean;
   /** Where it is written. */
   readonly span?: Span | undefined;
 }
@@ -140,7 +141,7 @@ function jsonPatchEdits(tree: YamlTree, item: YamlValue, target: PatchTarget): F
     const edits = fieldEdits(tree, target, [path, value], (value ?? tree.field(item, name))?.span);
     const unknown = field('from') === '' ? {} : { mayBeInvalid: true, text: null };
     const list = shifts && { target: { ...target, isUnsure: true }, path: path.slice(0, -1) };
-    return edits.map((edit) => ({ ...edit, ...unknown, ...list }));
+    return edits.map((edit) => ({ ...edit, ...unknown, ...list, isJsonPatch: true }));
   });
 }
 

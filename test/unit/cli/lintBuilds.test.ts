@@ -160,7 +160,8 @@ describe('a label in a patch', () => {
   });
 
   it('is compared with the selector that a kustomization writes', async () => {
-    const files = withPatch('shop: two', OVEN.replace(/ {2}selector.*\n/, ''), {
+    const base = OVEN.replace(/ {2}selector.*\n/, '').replace('room: back', 'shop: one');
+    const files = withPatch('shop: two', base, {
       'base/kustomization.yaml':
         'resources: [all.yaml]\nlabels: [{pairs: {shop: one}, includeSelectors: true}]',
     });
@@ -219,6 +220,38 @@ describe('a label in a kustomization', () => {
     });
     expect(await marks(files)).toEqual([]);
   });
+});
+
+describe('a label that a base adds, and an overlay changes in one map', () => {
+  const base = {
+    'base/kustomization.yaml':
+      'resources: [all.yaml]\nlabels: [{pairs: {env: dev}, includeSelectors: true}]',
+  };
+  const MOVE = 'op: replace, path: /spec/template/metadata/labels/env, value: prod';
+
+  it.each([
+    ['a merge patch', withPatch('env: prod', OVEN, base)],
+    ['labels', withOverlay(OVEN, 'labels: [{pairs: {env: prod}, includeTemplates: true}]', base)],
+  ])('is no error with %s, since Kustomize changes the selector too', async (_, files) => {
+    const { findings, hidden } = await lint(files);
+    expect([findings, hidden.commands]).toEqual([[], [expect.stringContaining('prod')]]);
+  });
+
+  it.each([
+    ['with a JSON patch', withOverlay(OVEN, `patches:\n${jsonPatch('Deployment', MOVE)}`, base)],
+    ['if the template had it', withPatch('env: prod', OVEN.replace('room:', 'env:'), base)],
+  ])('is an error %s', async (_, files) => {
+    expect(await codes(files)).toEqual(['template-labels']);
+  });
+});
+
+it('drops the anti-affinity warning of a workload that every build deletes', async () => {
+  const term = '{topologyKey: zone, labelSelector: {matchLabels: {app: bakrey}}}';
+  const affinity = `{podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [${term}]}}`;
+  const base = OVEN.replace('containers:', `affinity: ${affinity}, containers:`);
+  const patch = '{$patch: delete, apiVersion: apps/v1, kind: Deployment, metadata: {name: oven}}';
+  expect(await codes(withOverlay(base, ''))).toEqual(['selects-no-pod']);
+  expect(await codes(withOverlay(base, `patches: [{patch: '${patch}'}]`))).toEqual([]);
 });
 
 describe('a Service with a typo in a base', () => {
