@@ -45,6 +45,12 @@ interface Compared {
   readonly outcome: Outcome;
 }
 
+/** Of a cluster's findings, only what each selector matches there is needed. */
+interface KnownOutcomes extends Omit<Known, 'cluster'> {
+  readonly cluster?:
+    { readonly selectors: readonly { start: number; outcome: Outcome }[] } | undefined;
+}
+
 export function countStates(selectors: readonly Pick<CoveredSelector, 'state'>[]): Coverage {
   const counts = { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 };
   for (const { state } of selectors) counts[state] += 1;
@@ -54,7 +60,7 @@ export function countStates(selectors: readonly Pick<CoveredSelector, 'state'>[]
 /** `checked` is the result of `checkFile`, and `reported` what comments and flags leave of its diagnostics. */
 export function coverSelectors(
   checked: DocumentAnalysis,
-  known: Known,
+  known: KnownOutcomes,
   reported: readonly Diagnostic[],
   severities: Severities,
 ): CoveredSelector[] {
@@ -64,18 +70,20 @@ export function coverSelectors(
       (it) => it.code !== 'not-checked' && !['off', 'hint'].includes(chosenLevel(it, severities)),
     )
     .map(startOf);
-  const inCluster = groupBy(cluster?.selectors ?? [], ({ start }) => start);
+  const byStart = groupBy(cluster?.selectors ?? [], ({ start }) => start);
+  const inCluster = ({ start }: Span): Outcome | undefined =>
+    worstOf(byStart.get(start) ?? [])?.outcome;
   const compared =
     rendered && !rendered.isOrigin
       ? compareRendered(checked, rendered)
-      : compareWritten(checked, known);
+      : compareWritten(checked, known, inCluster);
   const covered = compared.map(({ anchor, span, labels, outcome: inFiles }): CoveredSelector => {
     const place = { selector: labels, offset: anchor.start };
     if (
       findings.some((start) => start === anchor.start || (span.start <= start && start < span.end))
     )
       return { ...place, state: 'withFinding' };
-    const outcome = worstOf(inCluster.get(anchor.start) ?? [])?.outcome ?? inFiles;
+    const outcome = inCluster(anchor) ?? inFiles;
     return isReason(outcome)
       ? { ...place, state: 'notChecked', reason: outcome }
       : { ...place, state: outcome };
@@ -121,7 +129,11 @@ function compareRendered({ selectors }: DocumentAnalysis, template: CheckedTempl
   return [...[...byKey.values()].flatMap((same) => worstOf(same) ?? []), ...unrendered];
 }
 
-function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Compared[] {
+function compareWritten(
+  checked: DocumentAnalysis,
+  { place, builds }: KnownOutcomes,
+  inCluster: (anchor: Span) => Outcome | undefined,
+): Compared[] {
   const { selectors, summary, buildFolders = [] } = checked;
   const { index, path, folder } = place;
   const search = new Search(index, path, folder);
@@ -155,7 +167,7 @@ function compareWritten(checked: DocumentAnalysis, { place, builds }: Known): Co
     anchor: selector.anchor,
     span: selector.span,
     labels: selector.alternatives?.[0]?.labels,
-    outcome: unlessTooMany(() => outcomeOf(selector)) ?? 'tooMany',
+    outcome: inCluster(selector.anchor) ?? unlessTooMany(() => outcomeOf(selector)) ?? 'tooMany',
   }));
 }
 

@@ -57,12 +57,14 @@ export async function readCluster(
   await reader.namespaceNames();
   await reader.readNamespaces(own, [...rare]);
   const first = view();
+  const firstCount = reader.stored.objects.length;
   const entries = first.entriesOf(subject);
   if (entries.some(({ object }) => object.requiredNodes)) await reader.readNodes();
   const selections = entries.flatMap(({ object }) => object.selections);
   await reader.readNamespaces(selections.flatMap(namespacesOf).filter((each) => each !== ALL));
   if (first.changesLabels(subject)) await reader.readOuterSelectors();
-  await reader.readPods(view().suspectNamespaces(subject));
+  const second = reader.stored.objects.length === firstCount ? first : view();
+  await reader.readPods(second.suspectNamespaces(subject));
   return view();
 }
 
@@ -137,12 +139,11 @@ export class ClusterView {
   ): CoveredSelector[] {
     const analysis = { ...EMPTY_ANALYSIS, selectors: object.stored?.selectors ?? [] };
     const place = { index: this.applied.index, path, folder };
-    return coverSelectors(
-      analysis,
-      { place, cluster: this.findingsOf(path) },
-      reported,
-      severities,
-    );
+    const selectors = selectionsOf(place.index.entriesOf(path)).map(({ selection, start }) => ({
+      start,
+      outcome: this.outcomeOf(path, selection),
+    }));
+    return coverSelectors(analysis, { place, cluster: { selectors } }, reported, severities);
   }
 
   /** For `checkFile`. */
