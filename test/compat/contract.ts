@@ -63,7 +63,9 @@ export const flags = {
     --metrics=scrape.txt --keys=pods=2000 --anonymize --top=20 -o json --output=json
     --since=2026-05-04T09:00 --until=0s --caller=reporter --verbose
     --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
-  history: words('--namespace=web --selector=app --deleted --diff --limit=5 --output=json --yes'),
+  history: words(`
+    -n web --namespace=web -A --all-namespaces -l app --selector=app --deleted --diff --limit=5
+    -o json --output=json -y --yes --show-secrets`),
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
@@ -158,6 +160,7 @@ export const tables = {
   get: 'NAMESPACE NAME AGE REVISION SIZE',
   getWide: 'NAMESPACE NAME AGE REVISION SIZE LABELS',
   getPrefix: 'KEY REVISION SIZE',
+  getStorage: 'NAMESPACE NAME AGE REVISION SIZE STORED AS ENCRYPTION',
   probe: 'ENDPOINT VERSION REVISION',
   resources: 'RESOURCE OBJECTS SCOPE PREFIX',
 };
@@ -225,6 +228,7 @@ export const receipt = {
   },
   query: { name: 'string', request: 'string', line: 'number' },
   run: { way: 'string', round: 'number' },
+  watch: each('number', 'read matched bytes'),
   estimate: {
     stored: { keys: 'number' },
     assumptions: ['string'],

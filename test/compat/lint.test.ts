@@ -38,6 +38,7 @@ it('--verbose names the selectors that match nothing or were not checked', async
     `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {selector: {app: '${app}'}}\n`;
   writeFileSync(join(dir, 'gaps.yaml'), `${service('db', 'db')}---\n${service('web', '{{ a }}')}`);
   expect(jsonOf(await lint(['gaps.yaml', '--verbose', '-ojson']))).toMatchObject({
+    coverage: { matched: 0, withFinding: 0, unmatched: 1, formOnly: 0, notChecked: 1 },
     gaps: [
       { file: 'gaps.yaml', start: { line: 4 }, state: 'unmatched', selector: 'app=db' },
       { state: 'notChecked', reason: 'template' },

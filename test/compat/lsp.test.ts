@@ -12,3 +12,15 @@ it('lsp takes its flags, answers on standard output, and exits with 0', async ()
   await client.rpc.sendNotification('exit');
   expect(await client.exited).toBe(0);
 });
+
+it('lsp publishes a finding with its code', async () => {
+  const client = await startProcess({}, [], programs.cli, ['lsp']);
+  onTestFinished(() => client.stop());
+  const published = new Promise((resolve) => {
+    client.rpc.onNotification('textDocument/publishDiagnostics', resolve);
+  });
+  const text = "kubectl get pods -l 'app in (web'\n";
+  const textDocument = { uri: 'untitled:status.sh', languageId: 'sh', version: 1, text };
+  await client.notify('textDocument/didOpen', { textDocument });
+  expect(await published).toMatchObject({ diagnostics: [{ code: 'label-selector', severity: 1 }] });
+});

@@ -58,6 +58,11 @@ describe('flags', () => {
     expect(names.filter((name) => !named.has(name))).toEqual([]);
   });
 
+  it('token check --help names those of a context', async () => {
+    const { stdout } = await run(['token', 'check', '--help']);
+    for (const flag of contract.contextFlags) expect(stdout).toContain(flag.split('=')[0]);
+  });
+
   it('help names every command', async () => {
     const { stdout } = await run(['help']);
     const named = lines(stdout).map((line) => /^ {2}([a-z]+)/.exec(line)?.[1]);

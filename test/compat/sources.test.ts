@@ -1,19 +1,32 @@
 /** Compares the command line with `contract.ts` when it reads a snapshot, or a cluster through a context. */
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { cli } from '../cli/process';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
 import { zipOf } from '../unit/reports/audit/log/support';
 import * as contract from './contract';
 import { expectShape } from './shape';
-import { copySamples, csvRows, htmlOf, jsonOf, outcome, recordsOf, type Listed } from './support';
+import {
+  copySamples,
+  csvRows,
+  htmlOf,
+  jsonOf,
+  lines,
+  outcome,
+  recordsOf,
+  type Listed,
+} from './support';
 
 const { exitCodes } = contract;
 
 const dir = copySamples();
+
+/** A client for `serve`, which prints the status of each path. */
+const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
 
 /** The value of every Secret in the snapshot and in the fake cluster. */
 const secret = 'aHVudGVyMg==';
@@ -75,6 +88,45 @@ describe('--snapshot', () => {
     expect((await read('get', 'secrets')).code).toBe(exitCodes.failed);
   });
 
+  it('get --show-storage adds the stored version and the encryption key', async () => {
+    const args = ['get', 'secrets', '--show-storage', '--snapshot=snapshot.db', decrypt];
+    const { stdout } = await cli.run(args, { cwd: dir });
+    const [header, first] = lines(stdout.replace(/ +/g, ' '));
+    expect(header).toBe(contract.tables.getStorage);
+    expect(first).toMatch(/ v1 aescbc \(sample\)$/);
+  });
+
+  it('history --deleted names the revision at which get finds the object', async () => {
+    expect(jsonOf(await read('history', 'cm', '-A', '--deleted'))).toMatchObject({
+      changes: [{ type: 'deleted', name: 'removed', revision: '5', before: '4' }],
+    });
+    const old = jsonOf(await read('get', 'cm', 'removed', '-n', 'shop', '--revision=4'));
+    expect(old).toMatchObject({ metadata: { name: 'removed' } });
+  });
+
+  it.each([
+    ['configmaps/removed', [], 404],
+    ['configmaps/removed', ['--revision=4'], 200],
+    ['secrets', [decrypt], 403],
+  ])('serve answers %s with %j by %i', async (path, flags, status) => {
+    const args = ['serve', '--snapshot=snapshot.db', ...flags, '--', ...client];
+    const result = await cli.run([...args, `/api/v1/namespaces/shop/${path}`], { cwd: dir });
+    expect([outcome(result), result.stdout]).toEqual([0, `${status}\n`]);
+  });
+
+  it('serve without a program prints one line that sets KUBECONFIG', async () => {
+    const { stdout } = await cli.run(['serve', '--snapshot=snapshot.db'], {
+      cwd: dir,
+      env: { ETCD_LIST_SHELL: 'bash' },
+      whileRunning: async (child) => {
+        onTestFinished(() => void child.kill());
+        await once(child.stdout!, 'data');
+        child.kill('SIGINT');
+      },
+    });
+    expect(stdout).toMatch(/^export KUBECONFIG=.+\n$/);
+  });
+
   it('exits with 2 for a truncated file', async () => {
     writeFileSync(join(dir, 'short.db'), snapshot.subarray(0, 3 * 4096));
     const result = await cli.run(['get', 'configmaps', '--snapshot=short.db'], { cwd: dir });
@@ -114,7 +166,6 @@ describe('a snapshot with history', () => {
 
   it('serve runs a program, prints its lists as JSON and returns its exit code', async () => {
     const serve = ['serve', '--snapshot=history.db.gz', ...contract.flags.serve];
-    const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
     const result = await run(...serve, '--', ...client, '/api/v1/namespaces/shop/secrets');
     expect([outcome(result), result.stdout]).toEqual([0, '200\n']);
     const records = recordsOf(result.stderr);
@@ -164,6 +215,14 @@ describe('a snapshot with history', () => {
     expect(old).toMatchObject({ metadata: { resourceVersion: before } });
     const flags = ['-A', '-l', 'app', '--deleted', '--yes', '--snapshot=history.db.gz', '-ojson'];
     expect(jsonOf(await run('history', 'cm', ...flags))).toMatchObject({ changes: [] });
+  });
+
+  it('get and query files list a key outside of the root with --prefix', async () => {
+    const from = ['--snapshot=history.db.gz', '-o', 'json'];
+    const items = [{ key: 'calico/block-1', modRevision: '11', size: 4, value: 'free' }];
+    expect(jsonOf(await run('get', '--prefix=cal', ...from))).toMatchObject({ items });
+    writeFileSync(join(dir, 'keys.etcdlist'), 'list --prefix cal\n');
+    expect(jsonOf(await run('run', 'keys.etcdlist', ...from))).toMatchObject([{ list: { items } }]);
   });
 
   it('usage reads zip, and reports on one resource in one namespace', async () => {

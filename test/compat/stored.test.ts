@@ -4,8 +4,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
+import * as contract from './contract';
 import { each, expectShape } from './shape';
-import { jsonOf, lines } from './support';
+import { jsonOf, lines, recordsOf } from './support';
 
 const time = '2026-01-01T10:00:00Z';
 const secret = {
@@ -69,7 +70,14 @@ it.each([
   expect(lines(result.stdout).map((row) => row.split(' ')[0])).toEqual(['KEY', key]);
 });
 
-it('get -w prints one line of JSON for each event, and masks Secrets', async () => {
+it('get --revision exits with 3 for a compacted revision', async () => {
+  const { store, endpoint } = await startEtcd();
+  store.compact(10n);
+  const result = await cli.run(['get', 'secrets', '--revision=9', `--endpoints=${endpoint}`]);
+  expect(result).toMatchObject({ code: contract.exitCodes.expired, stdout: '' });
+});
+
+it('get -w prints one line of JSON for each event, masks Secrets, and counts the changes', async () => {
   const { store, endpoint } = await startEtcd();
   const metadata = { name: 'db', namespace: 'web' };
   const put = (pin: string) =>
@@ -79,18 +87,23 @@ it('get -w prints one line of JSON for each event, and masks Secrets', async () 
     );
   put('Zmlyc3Qx');
   const watch = ['get', 'secrets', '-n', 'web', '-w', '--output-watch-events', '-ojson'];
-  const { stdout } = await cli.run([...watch, `--endpoints=${endpoint}`], {
-    whileRunning: async (child) => {
-      onTestFinished(() => void child.kill());
-      await once(child.stdout!, 'data');
-      put('c2Vjb25k');
-      await once(child.stdout!, 'data');
-      child.kill('SIGINT');
+  const { stdout, stderr } = await cli.run(
+    [...watch, '--receipt=json', `--endpoints=${endpoint}`],
+    {
+      whileRunning: async (child) => {
+        onTestFinished(() => void child.kill());
+        await once(child.stdout!, 'data');
+        put('c2Vjb25k');
+        await once(child.stdout!, 'data');
+        child.kill('SIGINT');
+      },
     },
-  });
+  );
   expect(lines(stdout).map((line): unknown => JSON.parse(line))).toMatchObject([
     { type: 'ADDED', object: { metadata } },
     { type: 'MODIFIED', object: { metadata } },
   ]);
   expect(stdout).not.toMatch(/Zmlyc3Qx|c2Vjb25k/);
+  // Windows ends the process at once, before its receipt.
+  if (process.platform !== 'win32') expectShape(recordsOf(stderr)['watch'], contract.receipt.watch);
 });
