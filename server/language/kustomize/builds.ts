@@ -1,6 +1,7 @@
 /** Works out the labels and selectors in each build, without running Kustomize, and checks them. */
 import { dirname, relative } from 'node:path';
 import { groupBy } from '../../common/groupBy';
+import { contains } from '../../common/sourceText/span';
 import type { Span } from '../../kube/selectors';
 import { cached } from '../cached';
 import {
@@ -25,6 +26,7 @@ import {
   afterSteps,
   finalObjects,
   hasSharedChange,
+  isRenamedNamespace,
   unbuilt,
   type BuiltObject,
 } from './builtObject';
@@ -155,7 +157,9 @@ export class Builds {
     const anchorsAt = ({ object: { selections, offset } }: IndexedObject): Span[] =>
       selections.flatMap(({ anchor }) => (offset + anchor.start === start ? anchor : []));
     const entries = isError(found) ? [] : this.index.entriesOf(path);
-    const owner = entries.findLast(({ object }) => object.offset <= start)?.object.position;
+    const owner = entries.find(
+      ({ object: { offset, extent } }) => extent && contains(extent, start - offset),
+    )?.object.position;
     const anchor = found.code === 'empty-selector' ? owner : entries.flatMap(anchorsAt)[0];
     const isMiss = Object.values(TARGETS).some(({ code }) => code === found.code);
     const builds = anchor || isMiss ? this.buildsOf(path) : [];
@@ -296,7 +300,7 @@ function keepsAllMatches(all: readonly BuiltObject[]): boolean {
       ? labelsPods && length === all.length && !used.has(step.key)
       : isFree(step.key);
   });
-  return isHarmless && !all.some(({ isDeleted }) => isDeleted);
+  return isHarmless && !all.some((it) => it.isDeleted === true || isRenamedNamespace(it));
 }
 
 const LABELLED_PODS = /^(?:Pod|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job)$/;

@@ -3,7 +3,7 @@ import { labelValueErrors, type Span } from '../../kube/selectors';
 import { mayChangeLabels, splitApiVersion } from './patchEdits';
 import type { FieldEdit, FieldPath, PatchTarget } from './patchEdits';
 import type { AddedLabel } from './kustomization';
-import { templatePath } from '../manifest/roles';
+import { NAMESPACE_NAME_LABEL, templatePath } from '../manifest/roles';
 import type { ObjectSummary, ObjectSelection } from '../manifest/summary';
 import {
   silences,
@@ -222,9 +222,22 @@ function finalTarget(scaler: BuiltObject, all: readonly BuiltObject[]): ObjectSu
   return name === undefined ? undefined : { ...scales, name };
 }
 
+/** A kustomization's `namespace` renames the Namespaces of its build. */
+export function isRenamedNamespace({ source, id }: BuiltObject): boolean {
+  return source.object.role === 'namespaces' && id.name.at(-1) !== id.name[0];
+}
+
+/** The API server labels a Namespace with its name. */
+function labelsWithFinalName(built: BuiltObject): ReadonlyMap<string, string> {
+  const { labels } = built.source.object;
+  if (!isRenamedNamespace(built)) return labels;
+  return new Map(labels).set(NAMESPACE_NAME_LABEL, built.id.name.at(-1) ?? '');
+}
+
 function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObject {
   const { source, id } = built;
-  const { kind, labels: written, name, role } = source.object;
+  const { kind, name, role } = source.object;
+  const written = labelsWithFinalName(built);
   const namespace = id.namespace.length > 1 ? id.namespace.at(-1) : source.object.namespace;
   const selectors = new Map<Span, BuiltLabels>();
   const selections = withOwnSelector(source).flatMap((it): ObjectSelection[] => {

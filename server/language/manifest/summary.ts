@@ -170,6 +170,8 @@ export interface DocumentObject {
   readonly selections: readonly ObjectSelection[];
   /** A NetworkPolicy's peers with `matchLabels` for the Pods of other namespaces. */
   readonly outerPeers?: readonly ObjectSelection[];
+  /** The whole object. A List has several in one document. */
+  readonly extent?: Span;
   /** The key of its labels, or else of its kind or selector. */
   readonly span: Span;
 }

@@ -265,6 +265,22 @@ describe('a Service with a typo in a base', () => {
     expect(await found(DELETE)).toEqual([]);
   });
 
+  it('leaves the remark on the empty selector of an object that stays', async () => {
+    const role = `apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: baker}
+aggregationRule: {clusterRoleSelectors: [{}]}
+`;
+    const item = (name: string, selector: string): string =>
+      `- {apiVersion: v1, kind: Service, metadata: {name: ${name}}, spec: {selector: {${selector}}}}\n`;
+    const list = (...items: string[]): string =>
+      `apiVersion: v1\nkind: List\nitems:\n${items.join('')}`;
+    const found = (base: string) => codes(withOverlay(base, DELETE));
+    expect(await found(`${service()}---\n${role}`)).toEqual(['empty-selector']);
+    expect(await found(list(item('mill', ''), item('oven', 'a: b')))).toEqual(['empty-selector']);
+    expect(await found(list(item('oven', ''), item('mill', 'a: b')))).toEqual([]);
+  });
+
   it.each([
     ['deletes it', DELETE],
     ['deletes its workload', DELETE.replace('v1, kind: Service', 'apps/v1, kind: Deployment')],
@@ -308,6 +324,33 @@ spec:
   expect(await codes(files)).toEqual(['separate-peers']);
   const remote = 'resources: [../base, https://example.com/proxy.yaml]';
   expect(await codes({ ...files, 'prod/kustomization.yaml': remote })).toEqual([]);
+});
+
+describe('a peer that names a Namespace which the overlay renames', () => {
+  const base = (name: string): string => `${OVEN}---
+apiVersion: v1
+kind: Namespace
+metadata: {name: shop}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: oven}
+spec:
+  podSelector: {matchLabels: {app: bakery}}
+  ingress: [from: [namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ${name}}}]]
+`;
+
+  it('gets no warning for the new name', async () => {
+    expect(await codes(withOverlay(base('shops'), ''))).toEqual(['selects-no-namespace']);
+    expect(await codes(withOverlay(base('shops'), 'namespace: shops'))).toEqual([]);
+  });
+
+  it('is not counted as matched for the old name', async () => {
+    const matched = async (overlay: string) =>
+      (await lint(withOverlay(base('shop'), overlay))).coverage.matched;
+    expect(await matched('namespace: shop')).toBe(3);
+    expect(await matched('namespace: shops')).toBe(2);
+  });
 });
 
 it('accepts a value such as yes, which Kustomize quotes', async () => {
