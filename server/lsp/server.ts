@@ -227,7 +227,8 @@ function registerLifecycle(
         textDocumentSync: { openClose: true, save: true, change: TextDocumentSyncKind.Incremental },
         hoverProvider: true,
         ...languageCapabilities,
-        ...forQueries.initial,
+        // Helix would ask us, instead of its YAML server, to format every file.
+        ...(!standalone && forQueries.initial),
         // Not every editor lets a server register for these later.
         ...(standalone && {
           workspace: { workspaceFolders: { supported: true, changeNotifications: true } },

@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, vi } from 'vitest';
-import { ErrorCodes, type PublishDiagnosticsParams } from 'vscode-languageserver/node';
+import {
+  ErrorCodes,
+  type InitializeResult,
+  type PublishDiagnosticsParams,
+} from 'vscode-languageserver/node';
 import { escapeMarkdown } from '../../server/language/tokenMarkdown';
 import { withPlainPunctuation } from '../../server/lsp/standalone';
 import { requestParams } from '../../server/protocol/lsp';
@@ -37,7 +41,7 @@ async function editor(files: Record<string, string>, flags: readonly string[] = 
   client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
     published.set(p.uri, JSON.stringify(p.diagnostics));
   });
-  await client.rpc.sendRequest('initialize', {
+  const { capabilities } = await client.rpc.sendRequest<InitializeResult>('initialize', {
     processId: null,
     capabilities: { workspace: { workspaceFolders: true } },
     initializationOptions: { trusted: true },
@@ -49,6 +53,7 @@ async function editor(files: Record<string, string>, flags: readonly string[] = 
     });
   return {
     client,
+    capabilities,
     open,
     save: async (name: string, text: string) => {
       await open(name, text);
@@ -95,6 +100,12 @@ it('checks scripts under the language names of Neovim and Helix', async () => {
     await open(language, "all:\n\tkubectl get pods -l 'app in (a'\n", language);
     await shows(language, /label-selector/);
   }
+});
+
+it("leaves formatting, folding and the outline to the editor's YAML server", async () => {
+  const offered = Object.keys((await editor({})).capabilities);
+  expect(offered).toContain('hoverProvider');
+  expect(offered.filter((name) => /format|folding|symbol|semantic/i.test(name))).toEqual([]);
 });
 
 it('offers no command or link that needs VS Code', async () => {
