@@ -32,13 +32,14 @@ export const checkCommand: CommandSpec<typeof CHECK_FLAGS, TokenPlan> = {
   help: tokenCheckHelp,
   operands: { '<token>': '' },
   flags: CHECK_FLAGS,
-  plan([token = ''], given, { env }) {
+  plan([token = ''], given, { env, isDemo = false }) {
     const prefix = parsePrefix(given.prefix);
     // `ETCDCTL_ENDPOINTS` alone does not make it read etcd: only a flag does.
     const source = given.endpoints ?? given.fromManifest ?? given.context ?? given.kubeconfig;
-    const [unused] = source === undefined ? givenFlags(LIVE_CONNECTION_FLAGS, given) : [];
+    const hasSource = source !== undefined || isDemo;
+    const [unused] = hasSource ? [] : givenFlags(LIVE_CONNECTION_FLAGS, given);
     if (unused) throw usageError(`${unused.name} needs --endpoints`);
-    const connection = source === undefined ? undefined : sourcePlan(given, env);
+    const connection = hasSource ? sourcePlan(given, env) : undefined;
     return { command: 'token check', token, prefix, connection };
   },
 };

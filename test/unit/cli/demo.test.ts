@@ -36,3 +36,13 @@ it('demo has two Services that select no Pod, and no other warning', async () =>
   const { findings } = JSON.parse(rows.join('')) as { findings: { code: string }[] };
   expect(findings.map(({ code }) => code)).toEqual(['selects-no-pod', 'selects-no-pod']);
 });
+
+it('demo checks a token against its own etcd', async () => {
+  const check = (rv: number): Promise<number> => {
+    const fields = JSON.stringify({ v: 'meta.k8s.io/v1', rv, start: 'shop/cart\0' });
+    const token = Buffer.from(fields).toString('base64url');
+    return runApp(['demo', '--pods=1', 'token', 'check', token], keptContext().context, '0');
+  };
+  expect(await check(-1)).toBe(0);
+  expect(await check(999_999_999)).toBe(1);
+});
