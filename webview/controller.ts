@@ -332,7 +332,7 @@ export class Controller {
     if (!rest && run.served)
       rest = await this.rpc.call('measure', run.query).catch(() => undefined);
     if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
-      const text = readsRest(run.query, rest);
+      const text = readsRest(run.query, rest, !run.served);
       if (!(await this.attempt(() => this.confirm(run.query, text)))) return;
     }
     const token = run.total?.continue;

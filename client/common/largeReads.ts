@@ -11,7 +11,7 @@ export class LargeReads {
     const { status } = this.store;
     const key = `${status.state === 'connected' ? status.connectionNumber : ''} ${resource.trim()}`;
     if (this.agreed.has(key)) return true;
-    const question = `${text} If you agree, later lists of ${resource.trim()} on this connection do not ask.`;
+    const question = `${text} If you agree, you will not be asked again for ${resource.trim()} on this connection.`;
     const isAgreed = await confirmed(question, 'Read everything').finally(afterDialog);
     if (isAgreed) this.agreed.add(key);
     return isAgreed;

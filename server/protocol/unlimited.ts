@@ -25,11 +25,16 @@ export function readsAll(query: ListQuery, measure: Measure): string {
 }
 
 /** The confirmation text for Fetch all pages. */
-export const readsRest = (
-  { resource }: ListQuery,
+export function readsRest(
+  { resource, labelSelector, fieldSelector }: ListQuery,
   { keys, bytes }: Pick<Measure, 'keys' | 'bytes'>,
-): string =>
-  `The remaining pages read about ${thousands(keys)} ${resource.trim()}, about ${roughBytes(bytes)}.`;
+  isFromEtcd: boolean,
+): string {
+  const size = `The remaining pages read about ${thousands(keys)} ${resource.trim()}, about ${roughBytes(bytes)}.`;
+  // Each page fetches again the keys that the one before fetched after it was full.
+  const mayReread = isFromEtcd && (labelSelector + fieldSelector).trim() !== '';
+  return mayReread ? `${size} It can be more, since a selector makes pages overlap.` : size;
+}
 
 /** The confirmation text for filling a watch cache. */
 export function fillsCacheText(query: ListQuery, { keys, bytes, budget }: Measure): string {

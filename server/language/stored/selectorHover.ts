@@ -21,6 +21,7 @@ import {
   inlayText,
   isCountKnown,
   matchText,
+  placeText,
   shortShare,
 } from './countText';
 import type { LabelIndex } from '../../store/labelIndex/labelIndex';
@@ -47,7 +48,9 @@ export function selectorLensTitle(
 function emptyLens(meaning: EmptyMeaning, index: LabelIndex): string | undefined {
   switch (meaning) {
     case 'all':
-      return `Empty: ${exactText(index.coverage.total, index)}`;
+      return index.coverage.total === 0
+        ? `Empty: selects all ${index.resource.noun.plural}, but there are none${placeText(index)}`
+        : `Empty: ${exactText(index.coverage.total, index)}`;
     case 'none':
       return 'Empty: selects nothing';
     case 'own':

@@ -75,7 +75,7 @@ export function describeComparison(
       'Over-fetched keys arrived after the list was already full.',
       rounds > 1
         ? `Times are the median of ${rounds} runs.`
-        : 'Times are from one run. For median times, use "etcd-list compare --repeat".',
+        : 'Times are from one run. For median times, use "etcd-list compare --repeat=5".',
       ...(isFinished ? [asSentence(samenessText(comparison, subject.toTheEnd))] : []),
     ],
   };

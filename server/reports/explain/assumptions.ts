@@ -93,7 +93,7 @@ function shareText(
     return `Matching objects are assumed to be evenly spread${spacingText(share.likely)}. If they are adjacent, the list may cost far less or far more.`;
   }
   if (share.likely === 0) {
-    return `No object in the sample matches. Up to ${rateText(share.high)} of all keys still may, and if these are adjacent, a list may be full at once.`;
+    return `No object in the sample matches. Up to ${rateText(share.high)} of all keys may still match. If they are adjacent, one page may fill the list.`;
   }
   const how =
     clustered === 'perhaps'
@@ -110,7 +110,10 @@ export function sourceTexts({ source, keys }: StoredKeys): string[] {
   const { cost, unreadable } = source;
   const took = `${counted(cost.requests, 'request')}, ${counted(cost.keys, 'key')}, ${bytesText(cost.bytes)}`;
   const skipped = `${thousands(unreadable)} of them cannot be read. A list that meets one fails, unless it skips them.`;
-  return [`${read} read for this: ${took}.`, ...(unreadable > 0 ? [skipped] : [])];
+  return [
+    `${read} read for this estimate. That took ${took}.`,
+    ...(unreadable > 0 ? [skipped] : []),
+  ];
 }
 
 function servedText(

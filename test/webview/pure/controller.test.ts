@@ -1,5 +1,6 @@
 /** The requests that user actions send to the host: real messages, in Node, without a DOM. */
 import { describe, expect, it } from 'vitest';
+import { readsRest } from '../../../server/protocol/unlimited';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
 import type { ConnectionStatus } from '../../../server/protocol/status';
 import { Controller } from '../../../webview/controller';
@@ -207,6 +208,17 @@ describe('paging', () => {
     ]);
     expect(host.called('list')).toHaveLength(1);
   });
+
+  it.each([
+    ['app=web', true],
+    ['', false],
+  ])(
+    'says that the rest of a list from etcd can be larger with the selector %j: %s',
+    (labelSelector, isSaid) => {
+      const text = readsRest({ ...emptyQuery, labelSelector }, { keys: '9', bytes: 3e7 }, true);
+      expect(text.includes('It can be more')).toBe(isSaid);
+    },
+  );
 
   async function reloadedAfterRunFromToken() {
     const { controller, store } = await started();

@@ -105,6 +105,9 @@ describe('the code lens of a selector', () => {
     const empty = (meaning: SelectorInfo['emptyMeaning']) =>
       selectorLensTitle(site('', [], { emptyMeaning: meaning }), index);
     expect(empty('all')).toBe('Empty: all 20 Pods in web');
+    expect(selectorLensTitle(site('', [], { emptyMeaning: 'all' }), indexOf([]))).toBe(
+      'Empty: selects all Pods, but there are none in web',
+    );
     expect(empty('none')).toBe('Empty: selects nothing');
     expect(empty('own')).toBe('Absent: selects its own namespace');
     expect(empty('refused')).toBeUndefined();
