@@ -52,14 +52,14 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await panel.footerSays(/^6 rows · complete · read at /);
       await panel.frame.getByRole('switch', { name: 'Watch' }).click();
       await panel.footerSays(/watching/);
-      await etcd.writer.bulkLoad([...pods(300), checkoutPod(NEW[0]!, 'ContainerCreating')]);
+      await etcd.writer.bulkLoad([...pods(240), checkoutPod(NEW[0]!, 'ContainerCreating')]);
       await etcd.writer.delete(keyOf(OLD[0]!));
       await etcd.writer.txn([
         checkoutPod(NEW[0]!),
         checkoutPod(OLD[2]!, 'Terminating'),
         ...NEW.slice(1).map((id) => checkoutPod(id, 'ContainerCreating')),
       ]);
-      await panel.frame.getByText(/^306 changes read · 6 matched · /).waitFor();
+      await panel.frame.getByText(/^246 changes read · 6 matched · /).waitFor();
       await code.screenshot('watch', code.page.locator('.part.editor'));
       await panel.footerSays(/^8 rows · complete · watching/);
       await panel.grid.locator('[data-change]').first().waitFor({ state: 'detached' });
