@@ -26,7 +26,7 @@ import {
   afterSteps,
   finalObjects,
   hasSharedChange,
-  isRenamedNamespace,
+  newNamespaceName,
   unbuilt,
   type BuiltObject,
 } from './builtObject';
@@ -300,7 +300,9 @@ function keepsAllMatches(all: readonly BuiltObject[]): boolean {
       ? labelsPods && length === all.length && !used.has(step.key)
       : isFree(step.key);
   });
-  return isHarmless && !all.some((it) => it.isDeleted === true || isRenamedNamespace(it));
+  return (
+    isHarmless && !all.some((it) => it.isDeleted === true || newNamespaceName(it) !== undefined)
+  );
 }
 
 const LABELLED_PODS = /^(?:Pod|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job)$/;

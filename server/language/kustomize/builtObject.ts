@@ -222,22 +222,26 @@ function finalTarget(scaler: BuiltObject, all: readonly BuiltObject[]): ObjectSu
   return name === undefined ? undefined : { ...scales, name };
 }
 
-/** A kustomization's `namespace` renames the Namespaces of its build. */
-export function isRenamedNamespace({ source, id }: BuiltObject): boolean {
-  return source.object.role === 'namespaces' && id.name.at(-1) !== id.name[0];
+/** A kustomization's `namespace` renames the Namespaces of its build. Undefined without a known new name. */
+export function newNamespaceName({ source, id }: BuiltObject): string | undefined {
+  const name = id.name.at(-1) ?? '';
+  const isRenamed = source.object.role === 'namespaces' && name !== id.name[0];
+  return isRenamed && !TEMPLATED_NAME.test(name) ? name : undefined;
 }
 
-/** The API server labels a Namespace with its name. */
-function labelsWithFinalName(built: BuiltObject): ReadonlyMap<string, string> {
-  const { labels } = built.source.object;
-  if (!isRenamedNamespace(built)) return labels;
-  return new Map(labels).set(NAMESPACE_NAME_LABEL, built.id.name.at(-1) ?? '');
+/** The labels that selectors see. The API server labels a Namespace with its name. */
+function finalLabels(built: BuiltObject): BuiltLabels | undefined {
+  const { kind, labels: written } = built.source.object;
+  const labels = labelsAfter(built, `${templatePath(kind)}metadata.labels`.split('.'), written);
+  const text = newNamespaceName(built);
+  if (!labels || text === undefined || labels.get(NAMESPACE_NAME_LABEL)?.text === text)
+    return labels;
+  return new Map(labels).set(NAMESPACE_NAME_LABEL, { text });
 }
 
 function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObject {
   const { source, id } = built;
-  const { kind, name, role } = source.object;
-  const written = labelsWithFinalName(built);
+  const { kind, labels: written, name, role } = source.object;
   const namespace = id.namespace.length > 1 ? id.namespace.at(-1) : source.object.namespace;
   const selectors = new Map<Span, BuiltLabels>();
   const selections = withOwnSelector(source).flatMap((it): ObjectSelection[] => {
@@ -286,7 +290,7 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
       },
     ];
   });
-  const labels = labelsAfter(built, `${templatePath(kind)}metadata.labels`.split('.'), written);
+  const labels = finalLabels(built);
   const unknown = [...(labels ?? [])].flatMap(([key, { text }]) => (text === null ? key : []));
   const unknownKeys =
     labels && source.object.unknownKeys?.filter((key) => !labels.has(key)).concat(unknown);

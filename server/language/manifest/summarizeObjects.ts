@@ -71,7 +71,7 @@ export function summarizeObject(
     ...gitOps,
     ...(installs && { installs }),
     ...(kind === 'StatefulSet' && { claims: readClaims(tree, value) }),
-    extent: value.span,
+    ...(selectors.some((it) => it.requirements.length === 0) && { extent: value.span }),
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
     ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
     ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),

@@ -170,7 +170,7 @@ export interface DocumentObject {
   readonly selections: readonly ObjectSelection[];
   /** A NetworkPolicy's peers with `matchLabels` for the Pods of other namespaces. */
   readonly outerPeers?: readonly ObjectSelection[];
-  /** The whole object. A List has several in one document. */
+  /** The whole object, if it has an empty selector. Others lack it, so that typing leaves their summary equal. */
   readonly extent?: Span;
   /** The key of its labels, or else of its kind or selector. */
   readonly span: Span;

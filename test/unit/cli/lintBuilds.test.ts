@@ -351,6 +351,14 @@ spec:
     expect(await matched('namespace: shop')).toBe(3);
     expect(await matched('namespace: shops')).toBe(2);
   });
+
+  it('marks a patch that writes the new name into the label', async () => {
+    const patch = `{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {kubernetes.io/metadata.name: shops}}}`;
+    const overlay = 'namespace: shops\npatches: [path: name.yaml]';
+    expect(await codes(withOverlay(base('shop'), overlay, { 'prod/name.yaml': patch }))).toEqual([
+      'selects-no-namespace',
+    ]);
+  });
 });
 
 it('accepts a value such as yes, which Kustomize quotes', async () => {

@@ -923,3 +923,13 @@ ${after}`,
     expect(codes(policy('{{- else }}', '  ingress: []\n'))).toContain('a.yaml operator');
   });
 });
+
+it('leaves the index unchanged by an edit that moves no label or selector', () => {
+  const pod = (image: string): string =>
+    `apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {app: a}}\nspec: {containers: [{name: a, image: ${image}}]}\n`;
+  const index = new ObjectIndex();
+  check({ 'pod.yaml': pod('web') }, index);
+  const { version } = index;
+  check({ 'pod.yaml': pod('web-next') }, index);
+  expect(index.version).toBe(version);
+});
