@@ -13,7 +13,7 @@ import { canRun, type EditorAccess } from '../queries/access';
 type Server = Pick<LspClient, 'request' | 'serveStarted'>;
 
 const SECRET_CHOICES = [
-  { label: 'Hide Secrets', detail: 'Programs can list Secrets, but get no values', isShown: false },
+  { label: 'Hide Secrets', detail: 'Clients can list Secrets, but get no values', isShown: false },
   {
     label: 'Show Secrets',
     detail: 'Clients can read their values. Helm needs this',

@@ -93,7 +93,7 @@ function shareText(
     return `Matching objects are assumed to be evenly spread${spacingText(share.likely)}. If they are adjacent, the list may cost far less or far more.`;
   }
   if (share.likely === 0) {
-    return `No object in the sample matches. Up to ${rateText(share.high)} of all keys may still match. If they are adjacent, one page may fill the list.`;
+    return `No object in the sample matches. Up to ${rateText(share.high)} of all keys may still match. If they are adjacent, one request may fill the list.`;
   }
   const how =
     clustered === 'perhaps'
