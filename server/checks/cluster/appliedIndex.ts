@@ -3,6 +3,7 @@ import { sep } from 'node:path';
 import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
 import { addTo } from '../../language/kustomize/overlays';
 import { isMet, some } from '../../language/across/search';
+import { cached } from '../../language/cached';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
 import { isJob, NAMESPACE_NAME_LABEL, WORKLOAD_ENTRY } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
@@ -46,6 +47,8 @@ export class AppliedIndex {
   private readonly asking = new Map<string, Set<OwnedSelection>>();
   /** For an object of a file, the stored one of the same kind, namespace and name. */
   readonly twins = new Map<ObjectSummary, ObjectSummary>();
+  /** Several checks ask whether the same selector has a match. */
+  private readonly matched = new Map<ObjectSelection, boolean>();
 
   constructor(objects: StoredObjects['objects'], files: AppliedFiles) {
     this.before = foldOwned(objects);
@@ -124,7 +127,8 @@ export class AppliedIndex {
 
   /** Whether an object that passes the test has matching labels, or Pods with such. */
   hasMatch(selection: ObjectSelection, test?: (object: ObjectSummary) => boolean): boolean {
-    return some(this.matches(selection), ({ object }) => test?.(object) !== false);
+    if (test) return some(this.matches(selection), ({ object }) => test(object));
+    return cached(this.matched, selection, () => some(this.matches(selection)));
   }
 
   /** May repeat an entry. */
