@@ -30,7 +30,11 @@ import {
   MANIFEST_LIMITS,
 } from '../../server/language/manifest/limits';
 import { CLUSTER_LIMITS } from '../../server/checks/cluster/clusterReader';
-import { EXCLUDE_LIMITS, VALUES_LIMITS } from '../../server/checks/project/projectFile';
+import {
+  EXCLUDE_LIMITS,
+  MAX_VALUES_MIB,
+  OPEN_BRACKET_LIMITS,
+} from '../../server/checks/project/projectFile';
 import { MAX_PROJECT_BYTES } from '../../server/checks/project/yamlField';
 import { MAX_BUILT_OBJECTS } from '../../server/language/kustomize/builds';
 import { MAX_LEXEMES } from '../../server/language/yaml/parseYaml';
@@ -104,12 +108,9 @@ const OF_FILES: readonly Row[] = [
   ['`.etcd-list.yaml`', `${binarySize(MAX_PROJECT_BYTES)}, no aliases`],
   [
     'its `exclude`',
-    `${EXCLUDE_LIMITS.patterns} patterns, counting each alternative; in one pattern, ${EXCLUDE_LIMITS.length} characters, ${EXCLUDE_LIMITS.brackets} \`[\` and ${EXCLUDE_LIMITS.alternatives} alternatives`,
+    `${EXCLUDE_LIMITS.patterns} patterns, counting each alternative; in one pattern, ${EXCLUDE_LIMITS.alternatives} alternatives and ${EXCLUDE_LIMITS.braces} \`{\`; with an unclosed \`[\`, ${OPEN_BRACKET_LIMITS.brackets} of them and ${OPEN_BRACKET_LIMITS.length} characters`,
   ],
-  [
-    'its `values` for one chart',
-    `${VALUES_LIMITS.files} files, ${VALUES_LIMITS.mebibytes} MiB in all`,
-  ],
+  ['its `values` for one chart', `${MAX_VALUES_MIB} MiB in all`],
 ];
 
 const OF_VS_CODE: readonly Row[] = [

@@ -21,16 +21,17 @@ export const PROJECT_FILES = ['.etcd-list.yaml', '.etcd-list.yml'];
 
 export const isProjectFile = (path: string): boolean => PROJECT_FILES.includes(basename(path));
 
-/** The matcher reads the rest of a pattern again at each `[`. Each alternative counts as a pattern. */
-export const EXCLUDE_LIMITS = {
-  length: 256,
-  brackets: 16,
-  alternatives: 32,
-  patterns: 2000,
-} as const;
+/** Each alternative counts as a pattern. */
+export const EXCLUDE_LIMITS = { braces: 256, alternatives: 32, patterns: 2000 } as const;
+
+/** For a pattern with a `[` that is not closed soon: the matcher reads the rest again at each. */
+export const OPEN_BRACKET_LIMITS = { length: 256, brackets: 16 } as const;
+
+/** Such as `[a-z]` or `[[:digit:]]`. */
+const SHORT_CLASS = /\[(?:[^[\]]|\[:[a-z]+:\]){1,64}\]/g;
 
 /** For one chart, whose values are all in memory at once. */
-export const VALUES_LIMITS = { files: 32, mebibytes: 4 } as const;
+export const MAX_VALUES_MIB = 4;
 
 export interface ChartSetup {
   /** Absolute paths. */
@@ -96,9 +97,12 @@ function readGlobs(items: readonly YamlField[]): Glob[] {
 }
 
 function patternProblem(pattern: string): string | undefined {
-  const { length, brackets } = EXCLUDE_LIMITS;
-  if (pattern.length > length || pattern.split('[').length - 1 > brackets)
-    return `Use at most ${length} characters and ${brackets} "[" in a pattern.`;
+  const { length, brackets } = OPEN_BRACKET_LIMITS;
+  const open = pattern.replace(SHORT_CLASS, '').split('[').length - 1;
+  if (open > brackets || (open > 0 && pattern.length > length))
+    return `Close each "[" with "]", or use at most ${brackets} of them in ${length} characters.`;
+  if (pattern.split('{').length - 1 > EXCLUDE_LIMITS.braces)
+    return `Use at most ${EXCLUDE_LIMITS.braces} "{" in a pattern.`;
   if (pattern.startsWith('!')) return 'A pattern cannot start with "!": name only what to exclude.';
   return pathProblem(pattern);
 }
@@ -122,12 +126,10 @@ function readChart(folder: string, key: YamlField, value: YamlField): [string, C
 }
 
 function readValues(folder: string, field: YamlField | undefined): string[] {
-  const { files, mebibytes } = VALUES_LIMITS;
-  const items = field?.items() ?? [];
-  const paths = items.slice(0, files).flatMap((item) => readPath(folder, item) ?? []);
+  const paths = (field?.items() ?? []).flatMap((item) => readPath(folder, item) ?? []);
   const bytes = paths.reduce((sum, path) => sum + statSync(path).size, 0);
-  if (items.length <= files && bytes <= mebibytes * 2 ** 20) return paths;
-  field?.report(`Use at most ${files} values files for a chart, with ${mebibytes} MiB in all.`);
+  if (bytes <= MAX_VALUES_MIB * 2 ** 20) return paths;
+  field?.report(`The values files of a chart may have at most ${MAX_VALUES_MIB} MiB in all.`);
   return [];
 }
 

@@ -132,6 +132,15 @@ describe('exclude', () => {
     expect(found).toEqual(left.map((name) => `${name} error label-value`));
   });
 
+  it.each([
+    ['300 characters', `{${'long-folder-name/'.repeat(18)}b,a}.yaml`],
+    ['40 classes', `{${'[0-9][[:alpha:]]'.repeat(20)},a}.yaml`],
+    ['an unclosed bracket', '{[b,a}.yaml'],
+  ])('accepts a pattern with %s', async (_, pattern) => {
+    const result = await lint({ 'a.yaml': INVALID, [FILE]: `exclude: ['${pattern}']` });
+    expect(result).toMatchObject({ code: 0, found: [] });
+  });
+
   it('passes a named file, and says that it is excluded', async () => {
     const { code, stderr } = await lint(
       { [FILE]: 'exclude: a.yaml', 'a.yaml': INVALID },
@@ -185,10 +194,12 @@ describe('a wrong file', () => {
     ['exclude:\n  - *.yaml', 'Put a text that starts with "*" in quotes.'],
     ['exclude: ["!a"]', 'A pattern cannot start with "!"'],
     ['exclude: ["{1..999999999}"]', 'Use at most 32 alternatives in braces.'],
-    [`exclude: ["${'['.repeat(17)}"]`, 'at most 256 characters and 16 "["'],
-    [`exclude: ["${'{'.repeat(3000)}"]`, 'at most 256 characters'],
+    [`exclude: ["${'['.repeat(17)}"]`, 'at most 16 of them in 256 characters'],
+    [`exclude: ["[${'a'.repeat(256)}"]`, 'Close each "[" with "]"'],
+    [`exclude: ["[${'a'.repeat(3000)}]"]`, 'Close each "[" with "]"'],
+    [`exclude: ["${'[[:alpha:]'.repeat(3000)}"]`, 'Close each "[" with "]"'],
+    [`exclude: ["${'{'.repeat(3000)}"]`, 'at most 256 "{"'],
     [`exclude: [${'"{1..32}",'.repeat(63)}]`, 'at most 2000 patterns'],
-    [`charts: {chart: {values: [${'a.yaml,'.repeat(1500)}]}}`, 'at most 32 values files'],
     ['exclude: [../a]', OUTSIDE],
     ['exclude: [/a]', OUTSIDE],
     [String.raw`exclude: [a\b]`, 'Separate folders with "/"'],
@@ -207,6 +218,12 @@ describe('a wrong file', () => {
     const result = await lint({ [FILE]: text, 'a.yaml': INVALID, 'chart/Chart.yaml': '' });
     expect(result).toMatchObject({ code: 2, stdout: '' });
     expect(result.stderr).toContain(message);
+  });
+
+  it('is not one with many small values files', async () => {
+    const text = `charts: {chart: {values: [${'empty,'.repeat(40)}]}}`;
+    const { code } = await lint({ ...MISSED, [FILE]: text, 'chart/Chart.yaml': '', empty: '' });
+    expect(code).toBe(0);
   });
 
   it('is one whose values files are too large together', async () => {
