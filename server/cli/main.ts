@@ -5,6 +5,7 @@ import { systemClock } from '../common/clock';
 import { productVersion } from '../common/productVersion';
 import { withoutBatchQuotes } from '../common/shellWord';
 import { readSmallFile } from '../common/smallFile';
+import { surviveClosedTerminal } from '../common/surviveClosedTerminal';
 import { runApp } from './app';
 import type { Context } from './context';
 import { ExitCode, StoppedError } from './exit';
@@ -84,6 +85,7 @@ function onEarlyExit(): void {
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
 process.on('beforeExit', onEarlyExit);
+surviveClosedTerminal();
 
 /** Ends the process once standard error is flushed: pipes may be slow. */
 function end(code: ExitCode): void {

@@ -2,6 +2,7 @@ import '../common/quiet';
 import { join } from 'node:path';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { productVersion } from '../common/productVersion';
+import { surviveClosedTerminal } from '../common/surviveClosedTerminal';
 import { demoStarter } from './connections/demoProcess';
 import { startEarly, workerStarter } from './language/workerThread';
 
@@ -32,6 +33,7 @@ process.stdout.on('error', () => process.exit(0));
 process.on('disconnect', () => process.exit(0));
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
+surviveClosedTerminal();
 
 const runsHelm = process.argv.includes('--helm');
 const startWorker = startEarly(workerStarter(join(__dirname, 'worker.js')));

@@ -12,7 +12,7 @@ import { startServer } from '../../serve/startServer';
 import { flagGates } from '../args/gates';
 import type { ServePlan } from '../args/serve';
 import { warn, type Context } from '../context';
-import { ExitCode } from '../exit';
+import { ExitCode, StoppedError } from '../exit';
 import { noteEmptyRoot } from '../notices';
 import { FLAG_REMEDIES } from '../remedies';
 import { ClientLog } from '../serve/clientLog';
@@ -68,5 +68,6 @@ async function serveUntilStopped(
   notes.line(EXAMPLE_COMMANDS.kubectl);
   if (showSecrets) notes.line(EXAMPLE_COMMANDS.helm);
   if (!signal.aborted) await once(signal, 'abort');
-  return ExitCode.done;
+  const isHungUp = signal.reason instanceof StoppedError && signal.reason.by === 'hangUp';
+  return isHungUp ? ExitCode.hungUp : ExitCode.done;
 }
