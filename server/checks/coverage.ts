@@ -131,7 +131,7 @@ function compareRendered({ selectors }: DocumentAnalysis, template: CheckedTempl
 
 function compareWritten(
   checked: DocumentAnalysis,
-  { place, builds }: KnownOutcomes,
+  { place, builds, cluster }: KnownOutcomes,
   inCluster: (anchor: Span) => Outcome | undefined,
 ): Compared[] {
   const { selectors, summary, buildFolders = [] } = checked;
@@ -163,12 +163,22 @@ function compareWritten(
       outcome === 'matched' ? hasUnreadBuild : outcome === 'unmatched' && mayBePatched;
     return isUnsure ? 'overlay' : outcome;
   };
-  return selectors.map((selector) => ({
+  const written = selectors.map((selector): Compared => ({
     anchor: selector.anchor,
     span: selector.span,
     labels: selector.alternatives?.[0]?.labels,
     outcome: inCluster(selector.anchor) ?? unlessTooMany(() => outcomeOf(selector)) ?? 'tooMany',
   }));
+  const made = index.entriesOf(path).flatMap(({ object: { selectorGap: gap, offset } }) => {
+    const built = gap && builds?.outcomeOf(path, gap);
+    if (!gap || !built) return [];
+    const anchor = { start: offset + gap.start, end: offset + gap.end };
+    return { anchor, span: anchor, outcome: BUILT_OUTCOMES[built] };
+  });
+  // A chart, a generator or a remote base may have the objects.
+  const isHidden = ({ outcome }: Compared): boolean =>
+    outcome === 'unmatched' && !cluster && index.overlays.hasUnreadParts(path);
+  return [...written, ...made].map((it) => (isHidden(it) ? { ...it, outcome: 'overlay' } : it));
 }
 
 /** A peer often means the Pods of another application, and builds are not compared with each other. */

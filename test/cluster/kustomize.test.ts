@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, inject, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { runCommand } from '../cli/inProcess';
+import { BUILD_CASES, PEER_CASES } from '../support/overlayCases';
 import { write, type Files, type LintResult } from '../support/overlayTrees';
 import { ApiClient } from './apiServer';
 import { kubectl } from './kubectl';
@@ -114,4 +115,21 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
       expect(found).not.toEqual([]);
     },
   );
+});
+
+describe.skipIf(cluster === undefined)('the real build', () => {
+  const build = async (files: Files): Promise<string> => {
+    const { code, stdout } = await kubectl(cluster!, ['kustomize', join(write(files), 'prod')]);
+    expect(code).toBe(0);
+    return stdout;
+  };
+
+  it.each(BUILD_CASES)('agrees on %s', async (_, files, expected, count) => {
+    const built = await lint('-', await build(files));
+    expect([codes(built), built.selectors]).toEqual([expected, count]);
+  });
+
+  it.each(PEER_CASES)("agrees on a peer's added label if %s", async (_, files, isLabelled) => {
+    expect(/app: flour\s+team: bread/.test(await build(files))).toBe(isLabelled);
+  });
 });

@@ -11,6 +11,7 @@ export type Files = Readonly<Record<string, string>>;
 
 export interface LintResult {
   readonly findings: PlacedDiagnostic[];
+  readonly selectors: number;
   readonly coverage: { readonly matched: number };
   readonly hidden: { readonly selectors: number; readonly commands: string[] };
 }

@@ -181,8 +181,11 @@ async function lintFile(
   const unknown = project.builds.verdictsOn(known.place.path).filter(({ found }) => !found);
   let builds = buildFolders ?? partlyReadBuild(path, summary, plan.paths, project.index);
   if (unknown.length > 0) builds = [...unknown.map(({ top }) => dirname(top)), ...(builds ?? [])];
+  const reported = await reportOn({ ...file, diagnostics, cover }, path, plan, context, state);
+  if (reported.selectors.some(({ reason }) => reason === 'overlay'))
+    builds ??= project.index.overlays.topsOf(known.place.path).map((top) => dirname(top));
   return {
-    ...(await reportOn({ ...file, diagnostics, cover }, path, plan, context, state)),
+    ...reported,
     hidden:
       helm?.isRendered(resolve(path)) === true
         ? { selectors: rendered?.hiddenSelectors ?? 0, commands: [], chart: 'rendered' }

@@ -1,6 +1,9 @@
 /** What is special about the selectors of NetworkPolicies. */
 import { dirname, relative } from 'node:path';
 import { diagnostic, type Diagnostic } from '../diagnostics';
+import { Reach } from '../kustomize/buildSteps';
+import { splitApiVersion } from '../kustomize/patchEdits';
+import { findRepair } from '../kustomize/repairs';
 import { wantedValues, type ObjectSelection } from '../manifest/summary';
 import type { SelectorRequirement } from '../model';
 import type { IndexedObject } from './objectIndex';
@@ -36,8 +39,10 @@ export function checkOuterPeer(
   peer: ObjectSelection,
 ): Diagnostic[] {
   const { overlays } = search.index;
-  const { requirements, namespace, anchor } = peer;
-  const own = [owner.object.namespace, ...overlays.namespacesOf(owner.path)];
+  const { requirements, namespace, anchor, path = [] } = peer;
+  const { kind, name, apiVersion, ownLabels: labels = owner.object.labels } = owner.object;
+  const id = { kind, name, namespace: owner.object.namespace, ...splitApiVersion(apiVersion) };
+  const own = [id.namespace, ...overlays.namespacesOf(owner.path)];
   if (namespace !== undefined && own.includes(namespace)) return [];
   const pods = take(search.matches(peer, Distance.far), MAX_PEERS, (entry) =>
     search.mayBeBuiltIn([namespace ?? ''], entry),
@@ -51,6 +56,8 @@ export function checkOuterPeer(
         pods.some((entry) => isMet(added, search.withAddedLabels(entry, [added]))) ||
         overlays.changesTo(owner.path).some(({ keys }) => keys.has(key) || keys.has('*'));
       if (isMeant) continue;
+      const fault = { ...id, labels, paths: [[...path, 'matchLabels', key]], isAddedLabel: true };
+      if (findRepair(fault, owner.path, overlays, overlays.read) !== Reach.none) continue;
       const message = `${relative(dirname(owner.path), kustomization)} adds ${key}=${value} to this peer, so Pods of ${namespace ?? 'other namespaces'} without that label are not admitted. Kustomize changes matchLabels, but not matchExpressions.`;
       return [diagnostic('selects-no-pod', message, anchor)];
     }

@@ -75,11 +75,12 @@ function blame(finding: BuiltFinding): Break | undefined {
   const written = owner.source.object.selections.find(({ anchor }) => anchor === selection.anchor);
   // A policy has a warning of its own about a label for the Pods of another namespace.
   const own = selection.namesNamespace ? undefined : owner.selectors.get(selection.anchor);
+  const made = selection.anchor === owner.object.selectorGap ? selection.requirements : [];
   const steps = others
     .filter(({ object }) => object.role === selection.target)
     .flatMap(({ object, source, labels }) => {
       const unmet = needsBuild(found)
-        ? (written?.requirements ?? []).filter((each) => !isMet(each, source.object))
+        ? (written?.requirements.filter((each) => !isMet(each, source.object)) ?? made)
         : selection.requirements.filter((each) => !mayBeMet(each, object));
       return unmet.flatMap(({ key }) =>
         [labels, own].flatMap((it) => it?.get(key)?.changedBy ?? []).map((it) => ({ ...it, key })),

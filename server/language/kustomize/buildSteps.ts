@@ -119,6 +119,9 @@ const LABELLED_FIELDS: readonly (readonly [kind: RegExp, map: RegExp])[] = [
   [/^NetworkPolicy$/, /\.podSelector\.matchLabels$/],
 ];
 
+/** Kustomize gives these kinds a selector if they have none. */
+export const GETS_SELECTOR = /^(?:Service|ReplicationController|Deployment|\w+Set)$/;
+
 /** False for the kinds whose selectors get no label by default, such as a ServiceMonitor. */
 export const hasLabelledFields = (kind: string): boolean =>
   LABELLED_FIELDS.some(([kinds]) => kinds.test(kind));

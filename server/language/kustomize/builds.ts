@@ -25,6 +25,7 @@ import { ownSteps } from './buildSteps';
 import {
   afterSteps,
   finalObjects,
+  hasMadeSelector,
   hasSharedChange,
   newNamespaceName,
   unbuilt,
@@ -300,9 +301,8 @@ function keepsAllMatches(all: readonly BuiltObject[]): boolean {
       ? labelsPods && length === all.length && !used.has(step.key)
       : isFree(step.key);
   });
-  return (
-    isHarmless && !all.some((it) => it.isDeleted === true || newNamespaceName(it) !== undefined)
-  );
+  if (!isHarmless || all.some(hasMadeSelector)) return false;
+  return !all.some((it) => it.isDeleted === true || newNamespaceName(it) !== undefined);
 }
 
 const LABELLED_PODS = /^(?:Pod|Deployment|(?:Replica|Daemon|Stateful)Set|(?:Cron)?Job)$/;

@@ -8,6 +8,8 @@ import type { ObjectSummary, ObjectSelection } from '../manifest/summary';
 import {
   silences,
   firstId,
+  GETS_SELECTOR,
+  hasLabelledFields,
   ID_FIELDS,
   overlaps,
   OWN_LABELS,
@@ -153,9 +155,6 @@ function sharedValueChange(
   return isWritten ? undefined : [key, step.text];
 }
 
-/** Kustomize gives these kinds a selector if they have none. */
-const GETS_SELECTOR = /^(?:Service|ReplicationController|Deployment|\w+Set)$/;
-
 /** Such as by its expressions, or by making its Service an alias. */
 function changesSelectorOtherwise(edit: FieldEdit): boolean {
   const [top, field = ''] = edit.path;
@@ -244,7 +243,7 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
   const { kind, labels: written, name, role } = source.object;
   const namespace = id.namespace.length > 1 ? id.namespace.at(-1) : source.object.namespace;
   const selectors = new Map<Span, BuiltLabels>();
-  const selections = withOwnSelector(source).flatMap((it): ObjectSelection[] => {
+  const selections = withOwnSelector(built).flatMap((it): ObjectSelection[] => {
     const [map, expressions] = [
       mapOf(kind, it),
       it.requirements.filter(({ operator }) => operator !== '='),
@@ -292,8 +291,13 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
   });
   const labels = finalLabels(built);
   const unknown = [...(labels ?? [])].flatMap(([key, { text }]) => (text === null ? key : []));
-  const unknownKeys =
-    labels && source.object.unknownKeys?.filter((key) => !labels.has(key)).concat(unknown);
+  // Argo Rollouts writes its labels after the build.
+  const isOpen = (key: string): boolean => kind === 'Rollout' || !labels?.has(key);
+  const edits = built.steps.flatMap(({ step }) => ('path' in step ? step.path.join('.') : []));
+  const isKnown = labels && !edits.some((path) => ROLLOUT_LABELS.test(path));
+  const unknownKeys = isKnown
+    ? source.object.unknownKeys?.filter(isOpen).concat(unknown)
+    : undefined;
   const getsFirstLabels = written.size === 0 && labels !== undefined && labels.size > 0;
   const object = {
     ...source.object,
@@ -310,17 +314,28 @@ function finalObject(built: BuiltObject, all: readonly BuiltObject[]): FinalObje
   return { source, object, labels, selectors, isUnsure: id.isUnsure };
 }
 
-/** A kustomization may write the whole selector of a workload. */
-function withOwnSelector({ object }: IndexedObject): readonly ObjectSelection[] {
-  const { kind, role, selections, namespace, span: anchor } = object;
-  if (
-    role !== 'pods' ||
-    !GETS_SELECTOR.test(kind) ||
-    selections.some((it) => it.purpose === 'workload')
-  )
+/** The paths of the patches that may add to the labels that Argo Rollouts gives its Pods. */
+const ROLLOUT_LABELS = /^spec\.strategy\.(?:canary|blueGreen)(?:$|\.\w+Metadata)/;
+
+/** Whether the labels of kustomizations are all that its selector has. */
+export function hasMadeSelector({ source: { object }, steps }: BuiltObject): boolean {
+  if (!object.selectorGap || !hasLabelledFields(object.kind)) return false;
+  if (steps.some(({ step }) => 'path' in step && overlaps(step.path, ['spec', 'selector'])))
+    return false;
+  return steps.some(({ step }) => 'key' in step && step.isInSelectors);
+}
+
+/** A kustomization or patch may write the whole selector. */
+function withOwnSelector(built: BuiltObject): readonly ObjectSelection[] {
+  const { kind, role, selections, namespace, span, selectorGap = span } = built.source.object;
+  const isComplete = hasMadeSelector(built);
+  const needsOwn = role === 'pods' && GETS_SELECTOR.test(kind);
+  if (!isComplete && (!needsOwn || selections.some((it) => it.purpose === 'workload')))
     return selections;
+  const purpose = needsOwn ? 'workload' : 'service';
+  const anchor = isComplete ? selectorGap : span;
   return [
     ...selections,
-    { purpose: 'workload', target: role, namespace, requirements: [], isComplete: false, anchor },
+    { purpose, target: 'pods', namespace, requirements: [], isComplete, anchor },
   ];
 }

@@ -33,7 +33,7 @@ export class Overlays {
   private readonly knownRelabels = new Map<string, boolean>();
   private readonly knownMoved = new Map<string, boolean>();
   private readonly knownSilenced = new Map<string, boolean>();
-  private readonly read = editReader();
+  readonly read = editReader();
 
   /** What Flux and Argo CD may change in any file. */
   readonly anywhere: Changes;

@@ -62,7 +62,8 @@ export function findRepair(
   const id = firstId(written, overlays.isPatch(path) ? undefined : fault.labels);
   const isUnsure = id.isUnsure || hasTarget;
   const sides = [fault.mismatch?.values[0] ?? '', fault.mismatch?.label];
-  const repair = inBuildsOf(starts, { ...id, isUnsure, sides, repair: Reach.none });
+  const atStart = fault.isAddedLabel ? Reach.certain : Reach.none;
+  const repair = inBuildsOf(starts, { ...id, isUnsure, sides, repair: atStart });
   return hasTarget || fault.isUnsure ? Math.min(repair, Reach.maybe) : repair;
 }
 
@@ -79,12 +80,13 @@ function stepsOf(kustomization: string, overlays: Overlays): { step: Step; at: s
   });
 }
 
-function after(step: Exclude<Step, EditFile>, object: Built, { kind = '', paths }: Fault): Built {
+function after(step: Exclude<Step, EditFile>, object: Built, fault: Fault): Built {
+  const { kind = '', paths, isAddedLabel } = fault;
   if ('affixes' in step) return renamed(object, step);
   if ('key' in step) {
     const labels = object.labels && new Map(object.labels).set(step.key, step.value ?? '');
     if (paths.some((it) => sets(step, kind, it)))
-      return { ...object, labels, repair: Reach.certain };
+      return { ...object, labels, repair: isAddedLabel ? Reach.none : Reach.certain };
     // The real objects may lack the field that stays wrong.
     const mayDo = paths.some((it) => it.length === 0 || (!kind && it.at(-1) === step.key));
     return { ...object, labels, repair: Math.max(object.repair, mayDo ? Reach.maybe : 0) };

@@ -34,6 +34,8 @@ export interface Fault extends Record<(typeof ID_PARTS)[number], string | undefi
   readonly isUnsure?: boolean;
   /** The value is a boolean to kubectl, but a string to Kustomize, which quotes it. */
   readonly isQuotedByBuild?: boolean;
+  /** The file is right, until a kustomization adds its label at one of the `paths`. */
+  readonly isAddedLabel?: boolean;
   /** With it, the `paths` are those of the requirement and of the label. */
   readonly mismatch?: Mismatch;
 }

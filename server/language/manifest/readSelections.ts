@@ -149,6 +149,7 @@ class SelectionReader {
       this.outerPeers.push({
         ...peer,
         namespace,
+        path: path.split(/\W+/),
         namespacesBeside: namespaces?.requirements ?? [],
       });
     return namespace === undefined ? undefined : { ...peer, namespace, namesNamespace: true };

@@ -4,6 +4,7 @@ import { untemplatedText, type KubeObject } from './kubeObject';
 import type { SelectorInfo } from '../model';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { isFragment, NAMESPACE_NAME_LABEL, roleOf, templatePath, WORKLOAD_ENTRY } from './roles';
+import { GETS_SELECTOR } from '../kustomize/buildSteps';
 import { readSelections } from './readSelections';
 import { summarizeGitOps } from './summarizeGitOps';
 import { summarizeMetadata } from './summarizeMetadata';
@@ -49,6 +50,11 @@ export function summarizeObject(
   const place = tree.fieldAt(value, role === 'other' ? 'spec.selector' : 'kind');
   const ports = readPorts(tree, value, kind);
   const installs = role === 'operator' && readRelease(tree, value, kind);
+  const spec = tree.field(value, 'spec');
+  const takesSelector =
+    isTarget(role) &&
+    GETS_SELECTOR.test(kind) &&
+    untemplatedTextAt(tree, value, 'spec.type') !== 'ExternalName';
   const summary = {
     role,
     kind,
@@ -75,6 +81,7 @@ export function summarizeObject(
     span: place?.keySpan ?? { start: value.span.start, end: value.span.start },
     ...(isTarget(role) ? readLabels(tree, value, kind) : { labels: new Map(), unknownKeys: [] }),
     ...(kind === WORKLOAD_ENTRY && readEntryLabels(tree, value)),
+    ...(spec && takesSelector && tree.lacks(spec, 'selector') && { selectorGap: spec.keySpan }),
   };
   if (role !== 'namespaces' || name === undefined)
     return { ...summary, ...readSelectorKeys(tree, value, summary) };
@@ -178,15 +185,21 @@ function readLabels(
   const refused = labels.flatMap(({ key, isValid }) =>
     isValid ? [] : key.slice(0, MAX_TEXT_LENGTH),
   );
-  const isRelabeled = kind === 'Rollout' && ROLLOUT_LABELS.test(tree.text);
+  const added = kind === 'Rollout' ? readRolloutKeys(tree, value) : [];
   return {
     labels: new Map(valid.map(({ key, value }) => [key, value])),
     labelSpans: valid.map(({ key, span }) => ({ key, span })),
-    unknownKeys:
-      invalidKeys === undefined || isRelabeled ? undefined : [...invalidKeys, ...refused],
+    unknownKeys: invalidKeys && added && [...invalidKeys, ...refused, ...added],
     ...(entry && { span: entry.keySpan }),
   };
 }
 
-/** Argo Rollouts adds these labels to the Pods during an update. */
-const ROLLOUT_LABELS = /\b(?:canary|stable|active|preview)Metadata\b/;
+/** The keys that Argo Rollouts adds to the Pods during an update. Undefined if a template hides some. */
+function readRolloutKeys(tree: YamlTree, value: YamlValue): string[] | undefined {
+  const maps = ['canary.canary', 'canary.stable', 'blueGreen.active', 'blueGreen.preview']
+    .map((name) => `spec.strategy.${name}Metadata`)
+    .filter((path) => tree.fieldAt(value, path))
+    .map((path) => readLabels(tree, value, '', `${path}.labels`));
+  if (maps.some(({ unknownKeys }) => unknownKeys === undefined)) return undefined;
+  return maps.flatMap(({ labels, unknownKeys = [] }) => [...labels.keys(), ...unknownKeys]);
+}

@@ -49,6 +49,8 @@ export interface ObjectSelection {
   readonly traffic?: { readonly restricts: readonly string[]; readonly allows: readonly string[] };
   /** A peer that names its namespace, which no kustomization replaces. */
   readonly namesNamespace?: boolean;
+  /** Only in `outerPeers`: the steps to its field. */
+  readonly path?: readonly string[];
   /** For a peer with only a `podSelector`: the requirements of a `namespaceSelector` that is alone beside it. In `outerPeers`, those of its own. */
   readonly namespacesBeside?: readonly SelectorRequirement[];
   /**
@@ -170,6 +172,8 @@ export interface DocumentObject {
   readonly selections: readonly ObjectSelection[];
   /** A NetworkPolicy's peers with `matchLabels` for the Pods of other namespaces. */
   readonly outerPeers?: readonly ObjectSelection[];
+  /** The key `spec` of a workload or Service without a selector, which Kustomize may create. */
+  readonly selectorGap?: Span;
   /** The whole object, if it has an empty selector. Others lack it, so that typing leaves their summary equal. */
   readonly extent?: Span;
   /** The key of its labels, or else of its kind or selector. */
