@@ -25,8 +25,9 @@ import * as log from '../../server/reports/audit/log/limits';
 import * as serve from '../../server/serve/limits';
 import { MAX_TRIES, SEARCH } from '../../server/sources/apiServer/scrapeServers';
 import { MAX_DIFF_LINES } from '../../server/cli/commands/history';
-import { MAX_REPLAYED } from '../../server/protocol/history';
-import { UNASKED } from '../../server/sources/history/searchLive';
+import { MAX_REPLAYED, MAX_UNASKED_REPLAY } from '../../server/protocol/history';
+import { PROGRESS_DEADLINE_MS, UNASKED } from '../../server/sources/history/searchLive';
+import { RECENT_LIST_MS } from '../../server/sources/recentLists';
 import { MAX_UNPACKED_BYTES } from '../../server/sources/snapshot/temporaryFile';
 import { MAX_DELETED_READ_BYTES as MAX_DELETED_BYTES } from '../../server/sources/usage/cause/deletedObjects';
 import { MAX_INSPECTED_BYTES } from '../../server/sources/usage/cause/explainUsage';
@@ -81,6 +82,14 @@ const OF_COMMANDS: readonly Row[] = [
   [
     '`history`: revisions that a live etcd replays',
     `${count(MAX_REPLAYED)}; asks above ${count(UNASKED.ifSmall)}, or above ${UNASKED.always} with over ${megabytes(UNASKED.smallBytes)} in use`,
+  ],
+  [
+    "`history`: wait for etcd's progress",
+    `${seconds(PROGRESS_DEADLINE_MS)}, more for a long replay; then it watches all keys`,
+  ],
+  [
+    'watch: revisions that a live etcd replays',
+    `${count(MAX_UNASKED_REPLAY)}, except within ${seconds(RECENT_LIST_MS)} of a list of the latest state`,
   ],
   ['`history --diff`', `${count(MAX_DIFF_LINES)} changed lines in one revision`],
   ['hang of a watched etcd', `reported after ${seconds(2 * ETCD_PING_MS)}`],

@@ -9,7 +9,9 @@ import {
 } from '../lists/followList';
 import type { ListEngine, PreparedList } from '../lists/prepare';
 import { watchCostText } from '../protocol/costText';
+import { replayCostText } from '../protocol/history';
 import type { Source } from '../sources/source';
+import { parseRequestedVersion } from '../store/resourceVersion';
 import type { GetPlan } from './args/plan';
 import { closedByReader, note, warn, type Context } from './context';
 import { describeError } from './describeError';
@@ -23,6 +25,7 @@ type RowsByKey = Map<string, PrintedItem>;
 export class WatchPrinter {
   /** Kept to print what changed during a gap in the watch, as an informer does. */
   private rows: RowsByKey = new Map();
+  private isAsking = false;
 
   constructor(
     private readonly writer: RowWriter,
@@ -51,9 +54,16 @@ export class WatchPrinter {
     let cost: WatchCost = { read: 0, matched: 0, bytes: 0 };
     const costText = (): string => watchCostText(cost, source.cannot.receipt !== undefined);
     let state: FollowState | undefined;
+    let hasStarted = false;
+    let answer: Promise<boolean> | undefined;
     let listed: RowsByKey = new Map();
     const skipped = new SkippedObjects((text) => warn(context, text));
     const handlers: FollowHandlers = {
+      // The user decides only about the start at a revision that they named. Later, we list again.
+      mayReplay: (revisions) =>
+        !hasStarted &&
+        parseRequestedVersion(list.request.resourceVersion) === revision &&
+        (answer ??= this.confirmReplay(revisions)),
       change: ({ type, item }) => {
         if (type === 'DELETED') this.rows.delete(latin1(item.key));
         else addRows(this.rows, [item]);
@@ -63,6 +73,7 @@ export class WatchPrinter {
       state: async (next) => {
         reportState(next, state, context);
         state = next;
+        hasStarted ||= next.kind !== 'broken';
         if (next.kind === 'listing') listed = new Map();
         if (next.kind !== 'listed') return;
         await this.print([...differences(this.rows, listed)]);
@@ -75,7 +86,7 @@ export class WatchPrinter {
     };
     const timer = setInterval(() => {
       // A program behind a pipe may write to the same terminal.
-      if (!context.rows.isTTY) return;
+      if (!context.rows.isTTY || this.isAsking) return;
       notes.status(`${state?.kind === 'watching' ? 'watching' : 'not current'}: ${costText()}`);
     }, STATUS_INTERVAL_MS);
     try {
@@ -90,6 +101,21 @@ export class WatchPrinter {
           : `watch: ${costText()}`;
       if (!closedByReader(signal)) notes.line(total);
     }
+  }
+
+  private async confirmReplay(revisions: number): Promise<boolean> {
+    const { confirm, notes } = this.context;
+    if (this.plan.watch?.yes === true) return true;
+    const cost = replayCostText(revisions);
+    if (confirm === undefined) {
+      warn(this.context, `${cost}. To avoid that, leave out --resource-version`);
+      return true;
+    }
+    this.isAsking = true;
+    notes.clearStatus();
+    const agrees = await confirm(`Print every change since that revision? ${cost}. [y/N] `);
+    this.isAsking = false;
+    return agrees;
   }
 
   private async print(items: readonly PrintedItem[]): Promise<void> {

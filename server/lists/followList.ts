@@ -29,7 +29,7 @@ export interface WatchCost {
 }
 
 /** The watch waits for `change` and `rows`, so nothing piles up behind a slow reader. */
-export interface FollowHandlers {
+export interface FollowHandlers extends Pick<ListWatchOptions, 'mayReplay'> {
   change(change: ListChange<StoredValue>): void | Promise<void>;
   /** Receives the rows of a new list. */
   rows(items: readonly ListItem<StoredValue>[]): void | Promise<void>;
@@ -141,6 +141,7 @@ class Follower {
     const events = source.watch(list, {
       afterRevision: this.revision,
       signal,
+      ...(handlers.mayReplay && { mayReplay: handlers.mayReplay }),
       onOpened: () => void handlers.state({ kind: 'watching' }),
       onInterrupted: (interruption) => void handlers.state({ kind: 'broken', ...interruption }),
       onUnreadable: list.request.skipUnreadable

@@ -3,7 +3,9 @@ import { cellText } from '../common/text/escape';
 import { bytesText, counted, thousands } from '../common/text/numbers';
 
 export const DEFAULT_CHANGES = 20;
-/** No watch starts further back than this, or goes on once etcd has replayed more. */
+/** Revisions that a live etcd replays for a watch or for `history`, unless the user agrees to more. */
+export const MAX_UNASKED_REPLAY = 5000;
+/** No search starts further back than this, or goes on once etcd has replayed more. */
 export const MAX_REPLAYED = 50_000;
 const MAX_NAMED_FIELDS = 4;
 
@@ -64,8 +66,11 @@ export function fieldsText({ fields, unknown }: Change): string {
   return more > 0 ? `${named} and ${thousands(more)} more` : named;
 }
 
+export const replayCostText = (revisions: number): string =>
+  `etcd must read ${thousands(revisions)} revisions of all keys, which can block its writes for seconds`;
+
 export const replayQuestion = (revisions: number): string =>
-  `Search further back? etcd must read ${thousands(revisions)} revisions of all keys, which can block its writes for seconds.`;
+  `Search further back? ${replayCostText(revisions)}.`;
 
 /** Whether the rest can be searched once the user agrees. */
 export const mayReplay = ({ revisions }: Unsearched): boolean => revisions <= MAX_REPLAYED;

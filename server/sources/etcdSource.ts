@@ -4,6 +4,7 @@ import { systemClock } from '../common/clock';
 import { qualifiedName } from '../common/groupResource';
 import { silentLog } from '../common/log';
 import { isEtcdError } from '../etcd/errors';
+import { createFeatureChecker } from '../etcd/features';
 import { BUILT_IN, rootBytes } from '../kube/resources/resources';
 import {
   findTarget,
@@ -21,6 +22,7 @@ import { definitionNames, MAX_DEFINITIONS, type StorageRead } from '../lists/tar
 import { discoverPrefixes } from '../lists/targets/discover';
 import { toDiscoveredResource } from '../lists/targets/storedKeys';
 import { checkTokenOnEtcd } from '../lists/targets/tokenOnEtcd';
+import { RecentLists } from './recentLists';
 import {
   MAX_NAMESPACES,
   type EtcdAccess,
@@ -42,6 +44,9 @@ export function etcdSource(
   const etcd: EtcdAccess = { definitions: new Map(), servedBuiltIns: new Set(), ...parts };
   const { reader, root, definitions, servedBuiltIns } = etcd;
   const storage = (signal: AbortSignal): StorageRead => ({ etcd: reader, root, signal });
+  const recentLists = new RecentLists(systemClock);
+  // A watch cache waits for its own check of the versions, so it cannot share this one.
+  const progressSupport = createFeatureChecker(systemClock);
   return {
     cannot,
     etcd,
@@ -54,13 +59,17 @@ export function etcdSource(
     open: (list, { engine = plainEngine() }) => {
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
       const config = storeConfig(list, etcd, engine, nonObjects);
-      const store = createStore(config);
+      const store = recentLists.track(createStore(config));
       return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
     },
     async *watch(list, options) {
       const { watchEtcd } = await import('./etcdWatch');
       const isSnapshot = cannot.changes !== undefined;
-      yield* watchEtcd(storeConfig(list, etcd, plainEngine()), list, options, isSnapshot);
+      if (!isSnapshot) void progressSupport.checkAll(reader, options.signal);
+      const config = { ...storeConfig(list, etcd, plainEngine()), progressSupport };
+      const mayReplay = async (revisions: number, after: bigint): Promise<boolean> =>
+        recentLists.has(after) || (await options.mayReplay?.(revisions, after)) === true;
+      yield* watchEtcd(config, list, { ...options, mayReplay }, isSnapshot);
     },
     isTransient: (error) =>
       isStoreError(error) && isEtcdError(error.cause) && isRetryable(error.cause, false),

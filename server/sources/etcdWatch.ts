@@ -7,12 +7,13 @@ import type { PreparedList } from '../lists/prepare';
 import type { StoredValue } from '../lists/targets/target';
 import { watchExpired } from '../store/errorTexts';
 import type { StoreConfig } from '../store/list';
+import type { ProgressSupport } from '../store/watch';
 import { systemTiming } from '../store/watchBackoff';
 import { watchError } from '../store/watchErrors';
 import { watchList, type ListWatchEvent, type ListWatchOptions } from '../store/watchList';
 
 export async function* watchEtcd(
-  config: StoreConfig<StoredValue>,
+  config: StoreConfig<StoredValue> & { readonly progressSupport: ProgressSupport },
   list: PreparedList,
   options: ListWatchOptions,
   isSnapshot: boolean,

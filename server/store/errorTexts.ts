@@ -1,5 +1,6 @@
 /** Creates errors with the API server's text and status. */
 import { goQuote } from '../common/goText';
+import { replayCostText } from '../protocol/history';
 import { StoreError, type Oversize } from './errors';
 
 export function badRequestError(message: string, cause?: unknown): StoreError {
@@ -61,6 +62,10 @@ export const expired = (cause: unknown): StoreError => gone(EXPIRED_TEXT, cause)
 /** 410 for a watch whose next revision is compacted. Upstream: `interpretWatchError`. */
 export const watchExpired = (cause: unknown): StoreError =>
   gone('The resourceVersion for the provided watch is too old.', cause);
+
+/** 410 for a watch that starts too many revisions back (rule W4). */
+export const watchTooFarBack = (revision: bigint, revisions: number): StoreError =>
+  gone(`too old resource version: ${String(revision)}: ${replayCostText(revisions)}`, undefined);
 
 /** 410 for a list whose token cannot be renewed. */
 export const tokenExpired = (cause: unknown): StoreError => gone(`${TOKEN_EXPIRED_TEXT}.`, cause);

@@ -67,6 +67,13 @@ export interface FeedOptions {
   readonly previousValues?: boolean;
   /** Pings etcd while the watch is quiet. That finds a hang sooner than gRPC's keepalive does. */
   readonly detectsHangs?: boolean;
+  /** Called with each of these pings. */
+  readonly onQuiet?: () => void;
+  /**
+   * Decides whether the watch may start or resume beyond the limit of rule W4. If not, it fails with
+   * 410. Without this function there is no limit.
+   */
+  readonly mayReplay?: (revisions: number, afterRevision: bigint) => boolean | Promise<boolean>;
   /** Aborting ends the call and fails the iteration with `StoreError` `cancelled`. */
   readonly signal?: AbortSignal;
   /** Called for each etcd request except the watch itself, as for a list. */

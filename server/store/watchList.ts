@@ -10,7 +10,7 @@ import { itemError, type FailedStep } from './itemErrors';
 import { fullKey } from './keys';
 import type { StoreConfig } from './listRun';
 import { isUnfiltered, selects } from './predicate';
-import { ResourceFeed } from './watch';
+import { ResourceFeed, type ProgressSupport } from './watch';
 import type { FeedOptions, WatchChange } from './watchInterfaces';
 
 export interface ListChange<T> {
@@ -23,7 +23,10 @@ export interface ListChange<T> {
 export type ListWatchEvent<T> =
   ListChange<T> | { readonly type: 'BOOKMARK'; readonly revision: bigint };
 
-export interface ListWatchOptions extends Pick<FeedOptions, 'onOpened' | 'onInterrupted'> {
+export interface ListWatchOptions extends Pick<
+  FeedOptions,
+  'onOpened' | 'onInterrupted' | 'mayReplay'
+> {
   /** Above 0. For initial events, list first and pass the list's revision. */
   readonly afterRevision: bigint;
   readonly signal: AbortSignal;
@@ -37,7 +40,7 @@ const SLASH = 0x2f;
 
 /** Resumes a broken watch, and fails as a `Feed` does. */
 export async function* watchList<T>(
-  config: StoreConfig<T>,
+  config: StoreConfig<T> & { readonly progressSupport: ProgressSupport },
   { key: path, recursive, predicate }: ListOptions,
   options: ListWatchOptions,
 ): AsyncGenerator<ListWatchEvent<T>, void> {
@@ -46,10 +49,16 @@ export async function* watchList<T>(
   // kine takes a key for a prefix only if it ends in a slash.
   const needsDirectory = recursive && config.etcd.isKine === true;
   const key = needsDirectory ? listKey.subarray(0, listKey.lastIndexOf(SLASH) + 1) : listKey;
-  const feed = new ResourceFeed(
-    { ...config, progressSupport: { supports: () => false } },
-    { ...options, range: { key, recursive }, previousValues: true, detectsHangs: true },
-  );
+  const feed: ResourceFeed = new ResourceFeed(config, {
+    ...options,
+    range: { key, recursive },
+    previousValues: true,
+    detectsHangs: true,
+    // Progress keeps the watch's revision recent, so that it can resume after a break (rule W4).
+    onQuiet: () => {
+      if (config.progressSupport.supports('RequestWatchProgress')) feed.requestProgress();
+    },
+  });
   const select = itemSelector(config, predicate, options);
   const acceptsAll = isUnfiltered(predicate) && options.onUnreadable === undefined;
   for await (const event of feed) {

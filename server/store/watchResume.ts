@@ -7,8 +7,9 @@ import { qualifiedName } from '../common/groupResource';
 import type { Log } from '../common/log';
 import { isEtcdError } from '../etcd/errors';
 import type { OpenedWatch, WatchBatch, WatchStream } from '../etcd/interfaces';
+import { MAX_UNASKED_REPLAY } from '../protocol/history';
 import type { ReadContext } from './chunks';
-import { historyChanged, tooLargeResourceVersion } from './errorTexts';
+import { historyChanged, tooLargeResourceVersion, watchTooFarBack } from './errorTexts';
 import { readAndRecord } from './recordedRange';
 import { Backoff, type RetryTiming } from './watchBackoff';
 import { isRetryable, watchCancelled, watchError } from './watchErrors';
@@ -39,7 +40,8 @@ export class ResumingWatch {
   /** Whether a watch was ever acknowledged, which shows that etcd once had the revision. */
   #revisionExisted: boolean;
   #interrupted = false;
-  #clusterId: bigint | undefined;
+  /** 0 while unknown. etcd's gRPC proxy sends 0 if a watch joins that of another client. */
+  #clusterId = 0n;
   #progressWanted = false;
   /** Asks for fragments, to read messages over the byte budget. Upstream never does. */
   #useFragments = false;
@@ -90,6 +92,7 @@ export class ResumingWatch {
 
   /** A refusal is an answer too. */
   async #ping(endpoint: string): Promise<void> {
+    this.#context.options.onQuiet?.();
     await this.#context.read.etcd
       .ping?.(endpoint, { deadlineMs: ETCD_PING_MS })
       .catch((error: unknown) => {
@@ -99,6 +102,7 @@ export class ResumingWatch {
 
   async #begin(): Promise<OpenStream> {
     const { read, position, options } = this.#context;
+    await this.#checkReplay();
     const stream = read.etcd.watch(
       {
         key: prefixStart(read.keyPrefix),
@@ -126,25 +130,40 @@ export class ResumingWatch {
     return this.#open;
   }
 
+  /** Runs before the watch opens, since etcd starts the replay at once. kine takes no lock for it. */
+  async #checkReplay(): Promise<void> {
+    const { read, position, options } = this.#context;
+    if (options.mayReplay === undefined) return;
+    const revisions = Number((await this.#latestRevision()) - position.revision);
+    if (revisions <= MAX_UNASKED_REPLAY || read.etcd.isKine === true) return;
+    if (!(await options.mayReplay(revisions, position.revision)))
+      throw watchTooFarBack(position.revision, revisions);
+  }
+
+  async #latestRevision(): Promise<bigint> {
+    const { read } = this.#context;
+    const range = { key: read.resourceKey, limit: 1n };
+    return (await readAndRecord(read, 'getCurrentResourceVersion', range, false)).revision;
+  }
+
   /**
    * A watch from a future revision waits silently and misses the writes before it. One member may
    * lag, so this checks with a linearizable read.
    */
   async #checkHistory({ revision, clusterId, endpoint }: OpenedWatch): Promise<void> {
     const { read, position, options } = this.#context;
-    this.#clusterId ??= clusterId;
-    if (clusterId !== this.#clusterId) {
+    this.#clusterId ||= clusterId;
+    if (clusterId !== 0n && clusterId !== this.#clusterId) {
       throw historyChanged(`another etcd cluster answers at ${endpoint}`);
     }
-    const range = { key: read.resourceKey, limit: 1n };
     if (options.previousValues === true && revision > position.revision) {
       // An old etcd silently drops a deletion at the very revision that it compacted. Then this
       // read fails as compacted.
-      await read.etcd.range({ ...range, revision: position.revision }, { signal: read.signal });
+      const range = { key: read.resourceKey, limit: 1n, revision: position.revision };
+      await read.etcd.range(range, { signal: read.signal });
     }
     if (revision >= position.revision) return;
-    const reply = await readAndRecord(read, 'getCurrentResourceVersion', range, false);
-    const current = reply.revision;
+    const current = await this.#latestRevision();
     if (current >= position.revision) return;
     if (!this.#revisionExisted) throw tooLargeResourceVersion(position.revision, current);
     const change = `from ${String(position.revision)} to ${String(current)}`;

@@ -140,7 +140,10 @@ export const QUERY_FLAGS = {
   ...CONNECTION_FLAGS,
 };
 
-const PAST_FLAGS = grouped('What to list:', { revision: REVISION });
+const PAST_FLAGS = grouped('What to list:', {
+  revision: REVISION,
+  yes: toggle('-y, --yes', 'Do not ask before a watch replays many revisions'),
+});
 
 const FLAGS = { ...QUERY_FLAGS, ...PAST_FLAGS, ...METRICS_FILE_FLAGS };
 
@@ -198,7 +201,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
 }
 
 function parseWatch(given: GetFlags): WatchPlan | undefined {
-  const { watch = false, watchOnly = false, outputWatchEvents = false } = given;
+  const { watch = false, watchOnly = false, outputWatchEvents = false, yes = false } = given;
   if (!watch && !watchOnly) {
     if (outputWatchEvents) throw usageError('--output-watch-events needs --watch or --watch-only');
     return undefined;
@@ -207,7 +210,7 @@ function parseWatch(given: GetFlags): WatchPlan | undefined {
   if (given.limit !== undefined && given.follow !== true) {
     throw usageError('a watch needs the whole list: use --chunk-size instead of --limit');
   }
-  return { printsList: !watchOnly, printsEvents: outputWatchEvents };
+  return { printsList: !watchOnly, printsEvents: outputWatchEvents, yes };
 }
 
 function parseRevision(given: GetFlags): bigint | undefined {

@@ -35,6 +35,8 @@ export interface TableOptions {
 export interface WatchPlan {
   readonly printsList: boolean;
   readonly printsEvents: boolean;
+  /** The user agreed to a long replay. */
+  readonly yes: boolean;
 }
 
 export interface GetPlan {

@@ -3,18 +3,29 @@
  * under a lock. So an existing key is walked with Range, and watches go back in growing steps.
  */
 import { latin1 } from '../../common/bytes';
+import { EtcdError } from '../../etcd/errors';
 import { progressIsSound } from '../../etcd/features';
 import type { EtcdReader, WatchEvent } from '../../etcd/interfaces';
-import { MAX_REPLAYED, type Unsearched } from '../../protocol/history';
+import { MAX_REPLAYED, MAX_UNASKED_REPLAY, type Unsearched } from '../../protocol/history';
 import { NoHistoryError } from './errors';
 import { keyBounds } from './keyPlaces';
 import { PastReader, storedBytes } from './pastReader';
 import { keepNewest, type FoundWrites, type Search, type Write } from './search';
 
 /** Revisions that etcd replays without a question. A large database may have large revisions. */
-export const UNASKED = { always: 500, ifSmall: 5000, smallBytes: 500_000_000 } as const;
+export const UNASKED = {
+  always: 500,
+  ifSmall: MAX_UNASKED_REPLAY,
+  smallBytes: 500_000_000,
+} as const;
 /** etcd drops a progress request until the watch has caught up. */
 const PROGRESS_INTERVAL_MS = 50;
+/** etcd's gRPC proxy never reports progress. A long replay is silent too, so it gets more time. */
+export const PROGRESS_DEADLINE_MS = 5000;
+const REPLAY_MS_PER_REVISION = 0.2;
+const EVENT_DEADLINE_MS = 60_000;
+/** The proxy refuses a watch with an open end. */
+const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: new Uint8Array(64).fill(0xff) };
 /** After it has sent this many revisions, etcd takes the lock again and rereads all later ones. */
 const BATCH_REVISIONS = 1000;
 
@@ -43,6 +54,8 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
   // If the key exists, a replay can only add an earlier object of that name. That is rarely needed.
   const isSmall = status.dbSizeInUseBytes <= UNASKED.smallBytes;
   const unasked = isSmall && !exists ? UNASKED.ifSmall : UNASKED.always;
+  // Older releases report progress too early.
+  let hasProgress = progressIsSound(status.version);
   for (const step of [UNASKED.always, unasked, Infinity]) {
     const after = Math.max(oldest, latest - step);
     if (after >= upTo || writes.length > limit) continue;
@@ -51,7 +64,17 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
     if (reason !== undefined)
       return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
     // Each watch replays up to the latest revision, so the steps overlap.
-    const { found, replayed } = await replay(etcd, search, { after, upTo, latest }, status.version);
+    let result = await replay(etcd, search, { after, upTo, latest }, hasProgress);
+    if (result.isSilent && hasProgress) {
+      search.cost.replayedRevisions += result.replayed;
+      hasProgress = false;
+      result = await replay(etcd, search, { after, upTo, latest }, hasProgress);
+    }
+    const { found, replayed, isSilent } = result;
+    if (isSilent) {
+      const message = 'the watch stopped sending the history';
+      throw new EtcdError({ code: 'deadline', message, endpoint: etcd.currentEndpoint });
+    }
     search.cost.replayedRevisions += replayed;
     if (found === undefined) {
       const unsearched: Unsearched = { upTo: String(upTo), revisions: replayed, reason: 'tooMany' };
@@ -77,18 +100,18 @@ async function whyNotReplay(
   return (await ask?.(revisions)) ? undefined : 'notConfirmed';
 }
 
-/** The writes between two revisions, newest first. Gives up if etcd must reread too much. */
+/** The writes between two revisions, newest first. Gives up if etcd must reread too much, or is silent. */
 async function replay(
   etcd: EtcdReader,
   search: Search,
   { after, upTo, latest }: { after: number; upTo: number; latest: number },
-  version: string,
-): Promise<{ found?: Write[]; replayed: number }> {
+  hasProgress: boolean,
+): Promise<{ found?: Write[]; replayed: number; isSilent?: true }> {
   const { keys, signal, cost } = search;
   const [start, end] = keyBounds(keys);
-  // Older releases report progress too early. Among all keys, an event marks the end instead.
-  const hasProgress = progressIsSound(version);
-  const watched = hasProgress ? keys : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+  const isAllKeys = keys.rangeEnd?.length === 1 && keys.rangeEnd[0] === 0;
+  // Among all keys, an event marks the end, so no progress is needed.
+  const watched = hasProgress && !isAllKeys ? keys : ALL_KEYS;
   const request = { ...watched, startRevision: BigInt(after + 1), prevKv: true, fragment: true };
   const watch = etcd.watch(request, { signal });
   cost.requests++;
@@ -96,6 +119,8 @@ async function replay(
   const writes: Write[] = [];
   const batch = new Set<number>();
   let replayed = latest - after;
+  const baseMs = hasProgress ? PROGRESS_DEADLINE_MS : EVENT_DEADLINE_MS;
+  const deadline = setTimeout(() => watch.cancel(), baseMs + replayed * REPLAY_MS_PER_REVISION);
   try {
     for await (const { events, revision, partial } of watch) {
       for (const event of events) {
@@ -106,8 +131,10 @@ async function replay(
           keepNewest(writes, write, search);
       }
       search.onProgress?.(cost);
+      deadline.refresh();
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
-      if (reached > upTo || (reached === upTo && !partial)) break;
+      if (reached > upTo || (reached === upTo && !partial))
+        return { found: writes.reverse(), replayed };
       if (partial) continue;
       if (batch.size >= BATCH_REVISIONS) replayed += latest - reached;
       if (replayed > MAX_REPLAYED) return { replayed };
@@ -115,8 +142,9 @@ async function replay(
     }
   } finally {
     clearInterval(timer);
+    clearTimeout(deadline);
   }
-  return { found: writes.reverse(), replayed };
+  return { replayed, isSilent: true };
 }
 
 const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({

@@ -73,6 +73,51 @@ describe('get --watch', () => {
       .toEqual(['EVENT NAME', 'DELETED b', 'MODIFIED a', 'ADDED d', 'ADDED e']);
   });
 
+  describe('from a revision far back', () => {
+    const COST = 'etcd must read 5,001 revisions of all keys, which can block its writes';
+    const EVERY_CHANGE = ['secret/a', 'secret/a'];
+
+    async function watchFarBack(flags: readonly string[], answer?: boolean) {
+      const { put, store, env } = await cluster();
+      const named = [`--resource-version=${store.revision}`, '--resource-version-match=Exact'];
+      put('a');
+      put('a');
+      store.putAll(utf8('/busy'), Array(4999).fill(utf8('1')) as Uint8Array[]);
+      const questions: string[] = [];
+      const confirm = (question: string): Promise<boolean> => {
+        questions.push(question);
+        return Promise.resolve(answer === true);
+      };
+      const words = ['secrets', '--watch-only', '-oname', ...named, ...flags];
+      const run = await runningWatch(words, env, answer === undefined ? {} : { confirm });
+      return { ...run, questions, lines: () => run.stdout().trimEnd().split('\n') };
+    }
+
+    it('warns in a script, and prints every change', async () => {
+      const { lines, stderr } = await watchFarBack([]);
+      await expect.poll(lines, PATIENT).toEqual(EVERY_CHANGE);
+      expect(stderr()).toContain(`warning: ${COST}`);
+    });
+
+    it('asks in a terminal, and prints every change after a yes', async () => {
+      const { lines, questions } = await watchFarBack([], true);
+      await expect.poll(lines, PATIENT).toEqual(EVERY_CHANGE);
+      expect(questions).toEqual([expect.stringContaining(COST)]);
+    });
+
+    it('lists again after a no', async () => {
+      const { lines, stderr } = await watchFarBack([], false);
+      await expect.poll(stderr, PATIENT).toMatch(/410 Gone.*watching again/s);
+      expect(lines()).toEqual(['secret/a']);
+    });
+
+    it('neither asks nor warns with --yes', async () => {
+      const { lines, stderr, questions } = await watchFarBack(['--yes'], false);
+      await expect.poll(lines, PATIENT).toEqual(EVERY_CHANGE);
+      expect([questions, stderr()]).toEqual([[], expect.not.stringContaining(COST)]);
+    });
+  });
+
   it('lists again in pages of the chosen size', async () => {
     let release = (): void => undefined;
     const held = new Promise<void>((resolve) => (release = resolve));

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
-import type { Environment } from '../../../server/cli/context';
+import type { Context, Environment } from '../../../server/cli/context';
 import { StoppedError } from '../../../server/cli/exit';
 import { systemClock } from '../../../server/common/clock';
 import { longDialTimeout } from '../../support/longDialTimeout';
@@ -10,8 +10,17 @@ import { keptContext } from './support';
 export const PATIENT = { interval: 5, timeout: 60_000 };
 
 /** Runs `get` until the test ends, and resolves when its first list is done. */
-export async function runningWatch(args: readonly string[], env: Environment = {}) {
-  const kept = keptContext({ clock: systemClock, readFile, env: { ...longDialTimeout, ...env } });
+export async function runningWatch(
+  args: readonly string[],
+  env: Environment = {},
+  more: Partial<Context> = {},
+) {
+  const kept = keptContext({
+    clock: systemClock,
+    readFile,
+    env: { ...longDialTimeout, ...env },
+    ...more,
+  });
   const ended = runApp(['get', ...args, '--receipt=json'], kept.context, '0');
   const interrupt = (): Promise<number> => {
     kept.stop.abort(new StoppedError('interrupt'));

@@ -451,3 +451,30 @@ describe('watches', () => {
     await eventually(async () => expect((await start()).statusCode).toBe(200));
   });
 });
+
+describe('a watch from the past', () => {
+  const busy = (count: number): Uint8Array[] => Array.from({ length: count }, () => utf8('1'));
+
+  it('starts 5,000 revisions back, and gets 410 before etcd replays more', async () => {
+    const { etcd, putMap, watch } = await serve();
+    const start = etcd.store.revision;
+    etcd.store.putAll(utf8('/busy'), busy(5000));
+    putMap('d');
+    const refused = await watch(`${MAPS}?watch=1&resourceVersion=${start}`);
+    await refused.shows('ERROR');
+    expect(refused.events[0]!.object).toMatchObject({ code: 410, reason: 'Expired' });
+    expect(refused.events[0]!.object.message).toContain('etcd must read 5,001 revisions');
+    expect(JSON.stringify(etcd.calls)).not.toContain('Watch');
+    await (await watch(`${MAPS}?watch=1&resourceVersion=${start + 1n}`)).shows('ADDED');
+  });
+
+  it('follows a list of the latest state, but not a list of an old revision', async () => {
+    const { etcd, putMap, get, watch } = await serve();
+    const latest = (await get(MAPS)).body.metadata['resourceVersion']!;
+    etcd.store.putAll(utf8('/busy'), busy(6000));
+    putMap('d');
+    await (await watch(`${MAPS}?watch=1&resourceVersion=${latest}`)).shows('ADDED');
+    expect((await get(`${MAPS}?resourceVersion=4&resourceVersionMatch=Exact`)).code).toBe(200);
+    await (await watch(`${MAPS}?watch=1&resourceVersion=4`)).shows('ERROR');
+  });
+});
