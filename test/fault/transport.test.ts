@@ -1,8 +1,6 @@
 /**
  * Tests the transport against real etcds: their replies, their errors and the calls they receive.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
@@ -13,15 +11,9 @@ import { createFeatureChecker } from '../../server/etcd/features';
 import type { EtcdReader, WatchBatch } from '../../server/etcd/interfaces';
 import { probeRangeStream } from '../../server/etcd/probe';
 import { makeCertificates, type Certificates } from '../support/certificates';
-import {
-  etcdBinary,
-  etcdMissing,
-  etcdVersions,
-  startEtcd,
-  type RunningEtcd,
-} from '../support/etcdServer';
+import { etcdMissing, etcdVersions, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';
-import { reservePort } from '../support/ports';
+import { startGrpcProxy } from '../support/grpcProxy';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
@@ -396,22 +388,15 @@ describe.skipIf(etcdMissing('3.7'))("etcd's own gRPC proxy", () => {
     const key = utf8(`${etcd.root}/pods/`);
     const range = { key, rangeEnd: prefixEnd(key) };
     await etcd.writer.put(`${etcd.root}/pods/a`, '1');
-    const port = await reservePort();
-    const args = ['grpc-proxy', 'start', `--endpoints=${etcd.endpoint}`];
-    const child = spawn(etcdBinary('3.7')!, [...args, `--listen-addr=127.0.0.1:${port}`], {
-      stdio: 'ignore',
-    });
+    const proxy = await startGrpcProxy('3.7', etcd.endpoint);
     try {
-      await withReader({ endpoints: [`127.0.0.1:${port}`] }, async (reader) => {
+      await withReader({ endpoints: [proxy] }, async (reader) => {
         const reply = await waitFor(() => reader.range(range), { what: 'the proxy' });
         expect(reply.kvs).toHaveLength(1);
         const answer = await probeRangeStream(reader, key);
         expect(answer).toMatchObject({ answer: 'notSupported', proxy: true });
       });
     } finally {
-      const gone = once(child, 'exit');
-      child.kill('SIGKILL');
-      await gone;
       etcd.close();
     }
   });

@@ -12,6 +12,8 @@ export async function startGrpcProxy(version: EtcdVersion, target: string): Prom
   const port = await reservePort();
   const endpoint = `127.0.0.1:${port}`;
   const args = ['grpc-proxy', 'start', `--endpoints=${target}`, `--listen-addr=${endpoint}`];
+  // The proxy dials its advertised address, and exits if nothing answers there.
+  args.push(`--advertise-client-url=${endpoint}`);
   const child = spawn(etcdBinary(version)!, args, { stdio: 'ignore' });
   const gone = once(child, 'exit');
   onTestFinished(async () => {
