@@ -464,7 +464,7 @@ describe('a watch from the past', () => {
     await refused.shows('ERROR');
     expect(refused.events[0]!.object).toMatchObject({ code: 410, reason: 'Expired' });
     expect(refused.events[0]!.object.message).toContain('etcd must read 5,001 revisions');
-    expect(JSON.stringify(etcd.calls)).not.toContain('Watch');
+    expect(etcd.calls.map(({ method }) => method).join()).not.toContain('Watch');
     await (await watch(`${MAPS}?watch=1&resourceVersion=${start + 1n}`)).shows('ADDED');
   });
 
