@@ -11,7 +11,8 @@ export async function checkWorkspace(lsp: Pick<LspClient, 'request'>): Promise<v
   const checked = await lsp.request('etcdList/checkWorkspace', null);
   if (checked.errors + checked.warnings > 0)
     await commands.executeCommand('workbench.panel.markers.view.focus');
-  const texts = [foundText(checked), coverageText(checked.coverage), ...gapTexts(checked)];
+  const coverage = coverageText(checked.coverage, '"etcd-list lint --verbose"');
+  const texts = [foundText(checked), coverage, ...gapTexts(checked)];
   void showInformation(cellText(texts.filter(Boolean).map(asSentence).join(' ')));
 }
 

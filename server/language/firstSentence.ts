@@ -43,11 +43,6 @@ const RULES: readonly Rule[] = [
     /Required value: must be specified when `operator` is 'In'/,
     () => 'Add a value: In and NotIn need at least one.',
   ],
-  [
-    /`selector` does not match template `labels`$/,
-    () =>
-      'Give the Pod template the labels of the selector, which cannot change once it is installed.',
-  ],
   [/`selector` not auto-generated$/, () => 'Remove the selector, or set manualSelector: true.'],
   [/`selector` will be auto-generated$/, () => 'Remove the selector.'],
   [/: empty selector is invalid for \w+$/, () => 'Add matchLabels or matchExpressions.'],

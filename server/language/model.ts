@@ -71,6 +71,8 @@ export interface SelectorInfo {
   /** Whether all of it was read: without errors, and nothing in it that a template fills in. */
   readonly isComplete: boolean;
   readonly emptyMeaning: EmptyMeaning;
+  /** A workload finds its own Pods with it, so no fix may respell it. */
+  readonly isOfWorkload?: true;
 }
 
 /** Long work calls this regularly. It throws if the request was cancelled. */

@@ -27,7 +27,7 @@ const change = (wrong: string, right: string): string => `-${wrong}\n+${right}`;
 const selector = (wrong: string, right: string): string =>
   change(`  selector: ${wrong}`, `  selector: ${right}`);
 
-/** The line that causes the finding, where a repair would be untested advice: see `ADVICE`. */
+/** The line that causes the finding, where only the user knows the right repair. */
 const marked = (line: string): string => `!${line}`;
 
 const markedSelector = (text: string): string => marked(`  selector: ${text}`);
@@ -140,7 +140,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(
       head('Deployment', 'web'),
       '   selector: {matchLabels: {app: web}}',
-      change(template('app: shop'), template('app: web')),
+      marked(template('app: shop')),
     ),
   },
   'immutable-selector': {

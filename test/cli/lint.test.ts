@@ -80,7 +80,9 @@ describe('output formats', () => {
     const { code, stdout, stderr } = await lint(['tree']);
     expect(code).toBe(1);
     expectGolden('lint.txt', stdout);
-    expect(stderr).toBe('2 files, 1 selector: 1 error, 1 warning. Selectors: 1 with a finding\n');
+    expect(stderr).toBe(
+      '2 files, 1 selector: 1 error, 1 warning. 0 of 1 selector matches; --verbose lists the rest\n',
+    );
   });
 
   it('prints JSON and SARIF as one document each', async () => {
@@ -289,7 +291,7 @@ describe('hostile files', () => {
     expectCalm(result);
     const [unread, summary] = result.stderr.split('\n');
     expect(unread).toBe('error: o.yaml cannot be read: it is larger than 64 MiB');
-    expect(summary).toMatch(/^14 files, .*, 1 file not read\. Selectors: /);
+    expect(summary).toMatch(/^14 files, .*, 1 file not read\. \d+ of \d+ selectors /);
     expect(result.code).toBe(1);
   });
 

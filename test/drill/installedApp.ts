@@ -1,12 +1,9 @@
 /** An application that a test installs and edits as its user would, while a watch counts its endpoints. */
-import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { ApiClient } from '../cluster/apiServer';
-import { lintHelm } from '../helm/support';
 import { listItems, NODES, type LiveCluster, type Pod } from './liveCluster';
 
 /** As many as a DaemonSet has. */
@@ -30,13 +27,9 @@ export interface Manifests {
   readonly service: readonly string[];
   /** More text for the workload's selector. */
   readonly expressions?: string;
-  /** More text for the workload's `spec`. */
-  readonly spec?: string;
   /** Replaces the budget's `maxUnavailable: 1`. */
   readonly budget?: string;
   readonly others?: string;
-  /** The text of values.yaml. With it, Helm installs the objects. */
-  readonly values?: string;
   readonly isAutoscaled?: boolean;
 }
 
@@ -87,7 +80,6 @@ metadata:
   name: ${name}
 spec:
   ${kind === 'DaemonSet' || app.isAutoscaled ? '' : `replicas: ${REPLICAS}`}
-  ${app.spec ?? ''}
   selector:
     ${app.expressions ?? ''}
     matchLabels:${block(app.selector)}
@@ -107,7 +99,6 @@ export class InstalledApp {
 
   constructor(
     private readonly cluster: LiveCluster,
-    private readonly helm: string,
     readonly namespace: string,
     public manifests: Manifests,
   ) {
@@ -124,10 +115,7 @@ export class InstalledApp {
   }
 
   get text(): string {
-    return yamlOf(
-      this.manifests.values === undefined ? 'shop' : '{{ .Release.Name }}',
-      this.manifests,
-    );
+    return yamlOf('shop', this.manifests);
   }
 
   kubectl(...args: string[]): Promise<string> {
@@ -154,12 +142,7 @@ export class InstalledApp {
 
   async deploy(): Promise<void> {
     this.write();
-    if (this.manifests.values === undefined) {
-      await this.kubectl('apply', '--validate=false', '-f', this.folder);
-      return;
-    }
-    const args = ['upgrade', '--install', '--disable-openapi-validation', '-n', this.namespace];
-    await promisify(execFile)(this.helm, [...args, 'shop', this.folder], { env: this.cluster.env });
+    await this.kubectl('apply', '--validate=false', '-f', this.folder);
   }
 
   /** New Pods become ready only during this call. */
@@ -228,13 +211,6 @@ export class InstalledApp {
     return listItems<T>(this.cluster.api, `/${group}/namespaces/${this.namespace}/${resource}`);
   }
 
-  /** The messages of `lint` with this code, in the order of the file. */
-  async messages(code: string): Promise<string[]> {
-    this.write();
-    const { findings } = await lintHelm(this.helm, [this.folder]);
-    return findings.filter((each) => each.code === code).map(({ message }) => message);
-  }
-
   /** The names of the Pods, by whether the workload owns them. Those of `others` are left out. */
   async pods(): Promise<{ owned: string[]; stray: string[] }> {
     const isOwnedBy = (owners: readonly Owner[], { metadata }: Owner): boolean =>
@@ -254,17 +230,8 @@ export class InstalledApp {
   }
 
   private write(): void {
-    const { values } = this.manifests;
-    const chart = {
-      'Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.4.0\n',
-      'values.yaml': values,
-      'templates/shop.yaml': this.text,
-    };
-    mkdirSync(join(this.folder, 'templates'), { recursive: true });
-    for (const [name, text] of Object.entries(
-      values === undefined ? { 'shop.yaml': this.text } : chart,
-    ))
-      writeFileSync(join(this.folder, name), text ?? '');
+    mkdirSync(this.folder, { recursive: true });
+    writeFileSync(join(this.folder, 'shop.yaml'), this.text);
   }
 
   /** A watch sees every state, also one that lasts a moment. It ends with the API server. */

@@ -76,7 +76,7 @@ describeHelm('lint --helm', (helm) => {
     const { found, stderr, code } = await lint({});
     expect([found, code]).toEqual([[], 0]);
     expect(stderr.replace(/^--ignore .*\n/, '')).toBe(
-      '1 chart, 4 files, 2 selectors: 0 errors, 0 warnings. Selectors: 2 matched\n',
+      '1 chart, 4 files, 2 selectors: 0 errors, 0 warnings. 2 of 2 selectors match\n',
     );
   });
 

@@ -133,7 +133,10 @@ describe('a manifest', () => {
   });
 
   it('offers code actions that convert and copy a selector', async () => {
-    const { ask } = await open(deployment.replace('nginx!', 'nginx'));
+    const budget = deployment
+      .replace('apps/v1\nkind: Deployment', 'policy/v1\nkind: PodDisruptionBudget')
+      .replace(/!"\n.*/s, '"\n');
+    const { ask } = await open(budget);
     const position = { line: 7, character: 8 };
     const actions = await ask<CodeAction[]>('textDocument/codeAction', {
       textDocument,

@@ -6,7 +6,6 @@ import { RULE_TEXTS } from '../../server/language/ruleTexts';
 import { runCommand } from '../cli/inProcess';
 import { namespace, startFakeCluster, type KubeJson } from './fakeCluster';
 import { write } from './overlayTrees';
-import { untestedAdvice } from './untestedAdvice';
 
 const API_VERSIONS: readonly [RegExp, string][] = [
   [/^(?:Deployment|StatefulSet)$/, 'apps/v1'],
@@ -74,6 +73,5 @@ export async function checkExample(
   const said = ({ code, message }: PlacedDiagnostic) => `${code}: ${message}`;
   const found = await lint('-');
   expect(found.map(said).join('\n')).toContain(`${code}: `);
-  if (/^!/m.test(example)) expect(found.flatMap(untestedAdvice)).toEqual([]);
-  else expect((await lint('+')).map(said)).toEqual([]);
+  if (!/^!/m.test(example)) expect((await lint('+')).map(said)).toEqual([]);
 }

@@ -50,7 +50,7 @@ const LINT_FLAGS = {
   ),
   ignore: repeated('--ignore <code>', 'Leave out diagnostics with this code; repeatable'),
   skipGitIgnored: toggle('--skip-git-ignored', 'In folders, skip the files that Git ignores'),
-  verbose: toggle('--verbose', 'Name the selectors that match nothing here, or were not checked'),
+  verbose: toggle('--verbose', 'List the selectors that do not count as matching, and say why'),
   explain: parsed('--explain <code>', 'Print what a code means, with an example', (flag, raw) =>
     oneOf(flag, raw, CODES),
   ),

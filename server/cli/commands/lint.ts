@@ -33,7 +33,7 @@ export async function runLint(
   if (failing !== undefined && plan.failOn === undefined && totalCounts(files).error === 0)
     lines.push(`The check fails, because the project file has failOn: ${failing.failOn}.`);
   if (report.cluster) lines.push(...uncheckedLines(report.cluster), costText(report.cluster));
-  lines.push(lintSummary(report));
+  lines.push(lintSummary(report, plan.verbose));
   for (const line of lines) context.notes.line(line);
   const isClean = failing === undefined && unread.length === 0;
   return isClean ? ExitCode.done : ExitCode.failed;

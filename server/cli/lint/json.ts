@@ -17,7 +17,11 @@ export function lintJson(
     files: fileCount(files),
     selectors: selectorCount(files),
     coverage: totalCoverage(files),
-    gaps: isVerbose ? files.flatMap(({ gaps }) => gaps) : undefined,
+    gaps: isVerbose
+      ? files
+          .flatMap(({ gaps }) => gaps)
+          .filter(({ state }) => state === 'unmatched' || state === 'notChecked')
+      : undefined,
     hidden: totalHidden(files),
     counts: totalCounts(files),
     findings: files.flatMap(({ diagnostics }) => diagnostics),

@@ -42,7 +42,7 @@ export interface LintedFile {
   readonly name: string;
   readonly object?: StoredName | undefined;
   readonly selectors: readonly CoveredSelector[];
-  /** With `--verbose`, those that match nothing here or were not checked. */
+  /** With `--verbose`, all but those that match. */
   readonly gaps: readonly Gap[];
   /** `chart` is set for a template, and says whether Helm has rendered its chart. */
   readonly hidden: HiddenSelectors & { readonly chart?: 'rendered' | 'unrendered' };
@@ -70,7 +70,7 @@ export function placedGaps(
 ): Gap[] {
   const lines = new LineIndex(text);
   return selectors
-    .filter(({ state }) => state === 'unmatched' || state === 'notChecked')
+    .filter(({ state }) => state !== 'matched')
     .sort((a, b) => a.offset - b.offset)
     .map(({ offset, ...rest }) => ({
       file: name,

@@ -88,11 +88,13 @@ function coloured(severity: DiagnosticLevel, style: Style): string {
 export function gapLines(files: readonly LintedFile[]): string[] {
   return files
     .flatMap(({ gaps }) => gaps)
-    .map(({ file, object, start, selector, reason }) => {
+    .map(({ file, object, start, state, selector, reason }) => {
       const place = object ? file : `${file}:${start.line}:${start.column}`;
-      const text = reason
-        ? `not checked, since ${WHY_NOT_CHECKED[reason]}`
-        : `nothing here matches ${clipped(selector || 'this selector')}`;
+      const name = clipped(selector || 'this selector');
+      let text = `nothing here matches ${name}`;
+      if (reason) text = `not checked, since ${WHY_NOT_CHECKED[reason]}`;
+      if (state === 'withFinding') text = `${name} has an error, a warning or a remark`;
+      if (state === 'formOnly') text = `only the syntax of ${name} was checked`;
       return cellText(`${place}: ${text}`);
     });
 }
@@ -123,13 +125,13 @@ export function chartFailures({ charts = [] }: LintReport): { chart: string; tex
 }
 
 /** One summary line for all files. */
-export function lintSummary(report: LintReport): string {
+export function lintSummary(report: LintReport, isVerbose: boolean): string {
   const { files, unread, charts } = report;
   const failed = chartFailures(report).length;
   const counts = totalCounts(files);
   const selectors = selectorCount(files);
   const unchecked = files.filter(({ isFullyChecked }) => !isFullyChecked).length;
-  const coverage = coverageText(totalCoverage(files));
+  const coverage = coverageText(totalCoverage(files), isVerbose ? undefined : '--verbose');
   const found = [
     counted(counts.error, 'error'),
     counted(counts.warning, 'warning'),

@@ -1,22 +1,16 @@
-/** How many selectors ended in each state, as the terminal and the editor say it. */
-import { thousands } from './numbers';
+/** How many selectors match, as the terminal and the editor say it. */
+import { counted, thousands } from './numbers';
 
-const STATE_WORDS = {
-  matched: 'matched',
-  withFinding: 'with a finding',
-  unmatched: 'with no match here',
-  formOnly: 'checked for form only',
-  notChecked: 'not checked',
-} as const;
-
-export type SelectorState = keyof typeof STATE_WORDS;
+export type SelectorState = 'matched' | 'withFinding' | 'unmatched' | 'formOnly' | 'notChecked';
 
 export type Coverage = Readonly<Record<SelectorState, number>>;
 
-/** Empty if there are no selectors. */
-export function coverageText(coverage: Coverage): string {
-  const parts = (Object.keys(STATE_WORDS) as SelectorState[])
-    .filter((state) => coverage[state] > 0)
-    .map((state) => `${thousands(coverage[state])} ${STATE_WORDS[state]}`);
-  return parts.length === 0 ? '' : `Selectors: ${parts.join(', ')}`;
+/** Empty if there are no selectors. `lister` is the flag or command that lists the others. */
+export function coverageText(coverage: Coverage, lister?: string): string {
+  const { matched } = coverage;
+  const all = Object.values(coverage).reduce((total, count) => total + count, 0);
+  if (all === 0) return '';
+  const verb = matched === 1 || all === 1 ? 'matches' : 'match';
+  const others = lister && matched < all ? `; ${lister} lists the rest` : '';
+  return `${thousands(matched)} of ${counted(all, 'selector')} ${verb}${others}`;
 }

@@ -1,7 +1,7 @@
 /** The objects of one Kustomize build, indexed as if they were one file, like the output of Kustomize. */
 import { contains, type Span } from '../../common/sourceText/span';
 import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
-import { mismatchMessage } from '../manifest/checkTemplateLabels';
+import { bothSides, mismatchMessage } from '../manifest/checkTemplateLabels';
 import type { ObjectSelection } from '../manifest/summary';
 import type { FinalObject, PlacedStep } from './builtObject';
 import { ObjectIndex, type IndexedObject } from '../across/objectIndex';
@@ -131,12 +131,9 @@ export function checkSelector(
 ): Diagnostic[] {
   const { purpose, requirements, anchor } = selection;
   const { object } = owner;
-  if (
-    purpose !== 'workload' ||
-    object.isFragment ||
-    requirements.every((it) => mayBeMet(it, object))
-  )
-    return runRulesOn(search, owner, selection) ?? [];
+  const isJudged = purpose === 'workload' && !object.isFragment;
+  const unmet = isJudged ? requirements.find((it) => !mayBeMet(it, object)) : undefined;
+  if (unmet === undefined) return runRulesOn(search, owner, selection) ?? [];
   const found = diagnostic('template-labels', mismatchMessage(object.labels), anchor);
-  return [{ ...found, related: [relatedTo(owner)] }];
+  return [{ ...found, advice: bothSides(unmet, object.labels), related: [relatedTo(owner)] }];
 }

@@ -31,6 +31,7 @@ import { checkSpreadSelector, checkSpread, EMPTY_SPREAD } from './checkSpread';
 import { checkGeneratedSelector, checkTemplateLabels } from './checkTemplateLabels';
 import { deprecatedKey, deprecatedExpressions, deprecatedLabels } from './deprecatedLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
+import { isWorkloadSelector, mayRewrite } from './immutableSelectors';
 import { goFieldPath, type KubeObject } from './kubeObject';
 import { reportRepeatedKey } from './repeatedKeys';
 import {
@@ -334,10 +335,10 @@ export class FieldChecker {
   private finishSelector(field: ManifestSelectorField, read: ParsedSelector): void {
     const { collector, object } = this;
     const { value, rule } = field;
-    const isImmutable = rule.options.kindInError !== undefined;
-    this.checkRequirements(value, read.requirements, isImmutable);
+    this.checkRequirements(field, value, read.requirements);
     // A workload's own template shows which value is meant.
-    if (!isImmutable) checkEmptyValues(collector, value, read.requirements);
+    if (rule.options.kindInError === undefined)
+      checkEmptyValues(collector, value, read.requirements);
     const isEmpty = read.requirements.length === 0 && read.isComplete;
     if (isEmpty) this.reportEmptySelector(field);
     else {
@@ -366,22 +367,26 @@ export class FieldChecker {
       alternatives: alternatives(read, empty),
       isComplete: read.every(({ isComplete }) => isComplete),
       emptyMeaning: emptyMeaning(field),
+      ...(isWorkloadSelector(this.tree, field) && { isOfWorkload: true }),
     });
   }
 
   private checkRequirements(
+    field: ManifestSelectorField,
     value: YamlValue,
     all: readonly SelectorRequirement[],
-    isImmutable = false,
   ): void {
     if (all.length < 2) return;
-    const { collector } = this;
+    const { collector, tree } = this;
+    // A guessed selector may end up in any field.
+    const isEditable = !collector.isGuessing && mayRewrite(tree, this.object, field);
+    const isImmutable = field.rule.options.kindInError !== undefined;
     for (const kind of ['label', 'field'] as const) {
       const requirements = all.filter((each) => each.kind === kind);
       for (const each of findContradictions(requirements, kind))
         collector.addIfCertain(value, each.at.span, 'contradiction', contradictionText(each));
       for (const { span } of findDuplicates(requirements)) {
-        const edit = removeListItem(this.tree.text, span);
+        const edit = isEditable ? removeListItem(tree.text, span) : undefined;
         const fixes = optionalFix('Remove', edit && [edit]);
         const message = isImmutable ? `${DUPLICATE} ${ADVICE.changeSelector}` : DUPLICATE;
         collector.addIfCertain(value, span, 'duplicate-requirement', message, fixes);
@@ -439,7 +444,7 @@ export class FieldChecker {
     const byLabel = this.parseExpressions(field, labels, 'node', `${path}.matchExpressions`);
     const byField = this.parseExpressions(field, fields, 'nodeField', `${path}.matchFields`);
     const requirements = [...requirementsOf(byLabel), ...requirementsOf(byField)];
-    this.checkRequirements(term, requirements);
+    this.checkRequirements(field, term, requirements);
     const isComplete =
       isCompleteList(tree, labels, byLabel) &&
       isCompleteList(tree, fields, byField) &&

@@ -6,11 +6,16 @@
  */
 import { isMap, isScalar, isSeq } from 'yaml';
 import { goJsonMap } from '../../common/goText';
-import { invalid, requirementMatcher, labelSelectorJson } from '../../kube/selectors';
-import { diagnostic, type CodeAction } from '../diagnostics';
+import { cellText } from '../../common/text/escape';
+import {
+  invalid,
+  requirementMatcher,
+  labelSelectorJson,
+  labelSelectorOf,
+} from '../../kube/selectors';
+import { diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { findTypo, type Typo } from '../selectors/typos';
-import { insertBelow, insertEntry, type NewLabel } from '../yaml/editYaml';
 import {
   type YamlEntry,
   type YamlTree,
@@ -21,10 +26,9 @@ import {
 import { DEFAULT_LABEL_RULES, noLabels, parseLabels, type ParsedLabels } from './checkLabels';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
-import { replaceScalarFix } from './scalarFixes';
 import type { ManifestSelectorField } from './selectorFields';
 import { type ParsedSelector, selectorSpan } from './selectorInfo';
-import type { Edit } from '../../common/sourceText/span';
+import type { PodLabels } from './summary';
 
 /** A Pod or Pod template with its labels. */
 interface Template {
@@ -93,12 +97,23 @@ export function checkTemplateLabels(
   if (first === undefined) return;
   const labels = new Map(template.read.labels.map(({ key, value }) => [key, value]));
   const message = mismatchMessage(isMap(template.labels?.node) ? labels : null);
-  const { key, span: anchor, typo, isOmission } = unmet.find((each) => !each.isOmission) ?? first;
-  // Either side may have the typo, and the selector of a running workload cannot change.
-  const fixes = [...labelFixes(tree, template, unmet), ...(typo?.fixes ?? [])];
+  const shown = unmet.find((each) => !each.isOmission) ?? first;
+  const { key, span: anchor, typo, isOmission } = shown;
   const mismatches = unmet.map((each) => ({ ...each, label: labels.get(each.key) }));
-  const found = { ...diagnostic('template-labels', message, typo?.span ?? anchor, fixes), anchor };
-  collector.push({ ...found, mismatches, ...(isOmission && { omission: { label: key } }) });
+  // There is no fix: a change of either side may move the Pods into another app.
+  const found = diagnostic('template-labels', message, typo?.span ?? anchor);
+  const advice = bothSides(shown, labels, typo?.part === 'key' ? typo.meant : key);
+  const omission = isOmission && { omission: { label: key } };
+  collector.push({ ...found, anchor, advice, mismatches, ...omission });
+}
+
+/** `key` names the label of the Pods that comes closest to the requirement. */
+export function bothSides(unmet: SelectorRequirement, labels: PodLabels, key = unmet.key): string {
+  const asked = labelSelectorOf([unmet]).toString();
+  const has = labels.has(key) ? `${key}=${labels.get(key)}` : `no label ${key}`;
+  return cellText(
+    `The selector asks for ${asked}, but the Pod template has ${has}. An installed selector cannot change.`,
+  );
 }
 
 export function mismatchMessage(labels: ReadonlyMap<string, string> | null): string {
@@ -141,42 +156,6 @@ function hasContainers(tree: YamlTree, template: YamlValue): boolean {
   return isSeq(containers?.node)
     ? containers.node.items.length > 0
     : spec?.isBesideTemplate === true;
-}
-
-function labelFixes(
-  tree: YamlTree,
-  template: Template,
-  failing: readonly SelectorRequirement[],
-): CodeAction[] {
-  const asked = failing.flatMap(({ key, operator, values }) => {
-    const [value, ...more] = values;
-    const isOne = (operator === '=' || operator === 'in') && more.length === 0;
-    return isOne && value !== undefined ? [{ key, value }] : [];
-  });
-  if (asked.length < failing.length) return [];
-  const there = (key: string) => template.read.labels.find((label) => label.key === key);
-  const missing = asked.filter(({ key }) => there(key) === undefined);
-  const changed = asked.flatMap(({ key, value }) => {
-    const node = there(key)?.entry;
-    return node === undefined ? [] : replaceScalarFix(tree, node.node, value);
-  });
-  const added = missing.length === 0 ? [] : insertLabels(tree, template, missing);
-  if (added === undefined || changed.length + missing.length < asked.length) return [];
-  const edits = [...added, ...changed.flatMap((fix) => fix.edits)];
-  return [{ title: titleOf(missing.length, changed.length), edits, isPreferred: true }];
-}
-
-function titleOf(missing: number, changed: number): string {
-  if (missing === 0) return 'Change template label to match';
-  if (changed > 0) return 'Update template labels to match';
-  return missing === 1 ? 'Add missing label to template' : 'Add missing labels to template';
-}
-
-function insertLabels(tree: YamlTree, template: Template, missing: NewLabel[]): Edit[] | undefined {
-  const { value, metadata, labels } = template;
-  if (labels !== undefined) return insertBelow(tree, labels, [], missing);
-  if (metadata !== undefined) return insertBelow(tree, metadata, ['labels'], missing);
-  return insertEntry(tree, value, ['metadata', 'labels'], missing);
 }
 
 // Selectors of Jobs. Kubernetes generates them unless `manualSelector` is set.

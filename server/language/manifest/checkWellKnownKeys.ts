@@ -19,7 +19,9 @@ export function checkWellKnownKeys(
   collector: DiagnosticCollector,
   selectors: readonly SelectorInfo[],
 ): void {
-  const all = selectors.flatMap(({ requirements }) => requirements);
+  const all = selectors.flatMap(({ requirements, isOfWorkload }) =>
+    requirements.map((each) => ({ ...each, isOfWorkload })),
+  );
   for (const [key, requirements] of groupBy(all, (each) => each.key)) {
     const meant = WELL_KNOWN_KEYS.find(
       (known) => Math.abs(known.length - key.length) <= 1 && editDistance(key, known) === 1,
@@ -28,8 +30,8 @@ export function checkWellKnownKeys(
     // The same values may give the Pods a label with the same slip.
     if (collector.tree.text.split(key).length - 1 > requirements.length) continue;
     const message = `${key} is one letter away from a well-known label, so objects are unlikely to have it. ${ADVICE.spelling(meant)}`;
-    for (const { keyLocation, span } of requirements) {
-      const fixes = replaceFix(keyLocation, meant);
+    for (const { keyLocation, span, isOfWorkload } of requirements) {
+      const fixes = isOfWorkload ? [] : replaceFix(keyLocation, meant);
       const found = diagnostic('misspelled-key', message, keyLocation?.span ?? span, fixes);
       collector.push({ ...found, anchor: span });
     }

@@ -35,6 +35,7 @@ import {
   type YamlEntry,
   type YamlValue,
 } from '../yaml/yamlTree';
+import { mayRewrite } from './immutableSelectors';
 import { findKubeObjects } from './kubeObject';
 import { withoutLongBody, type ManifestOptions } from './prefilter';
 import { replaceScalarFix } from './scalarFixes';
@@ -67,10 +68,11 @@ export class ActionFinder {
 
   find({ fileName }: ManifestOptions): CodeAction[] {
     const { tree } = this;
-    for (const { selectorFields, value } of findKubeObjects(tree, fileName)) {
-      visitSelectorFields(tree, selectorFields, value, {
+    for (const object of findKubeObjects(tree, fileName)) {
+      visitSelectorFields(tree, object.selectorFields, object.value, {
         visitField: (field) => {
-          if (contains(field.value.region, this.at)) this.inField(field);
+          if (contains(field.value.region, this.at) && mayRewrite(tree, object, field))
+            this.inField(field);
         },
       });
     }

@@ -45,6 +45,8 @@ function firstValidFix(
   errorsOf: (text: string) => readonly string[],
   proposals: readonly Proposal[],
 ): CodeAction[] {
+  // The line break of a block scalar also ends its line in the file.
+  if (text.endsWith('\n')) return [];
   const valid = proposals.find((each) => each.text !== text && errorsOf(each.text).length === 0);
   return valid === undefined ? [] : replaceScalarFix(tree, node, valid.text, valid.title);
 }

@@ -63,6 +63,7 @@ export function misspellingFixes(
   selector: SelectorInfo,
   index: LabelIndex,
 ): CodeAction[] {
+  if (selector.isOfWorkload) return [];
   return similar.flatMap((each) => {
     const isEscaped = selector.form === 'text' && requirement.kind === 'field' && part === 'value';
     const put = isEscaped ? escapeFieldValue(each.text) : each.text;

@@ -2,16 +2,8 @@
 import { isMap, isPair, isSeq } from 'yaml';
 import type { Span } from '../../kube/selectors';
 import type { Edit } from '../../common/sourceText/span';
-import { encodeText } from '../../common/sourceText/encodeText';
 import { columnOf, lineStart, nextLineStart } from '../../common/sourceText/lines';
-import {
-  nodeSpan,
-  type YamlNode,
-  type YamlTree,
-  type YamlValue,
-  scalarValue,
-  type YamlEntry,
-} from './yamlTree';
+import { nodeSpan, type YamlNode, type YamlTree, type YamlValue } from './yamlTree';
 
 /** The text of a line before and after an offset. */
 export function splitLineAt(
@@ -133,67 +125,4 @@ export function indentLines(tree: YamlTree, lines: readonly string[], at: number
 export function appendComment(part: YamlSnippet, comment: string): YamlSnippet {
   const [first = '', ...others] = part.lines;
   return comment === '' ? part : { ...part, lines: [`${first} ${comment}`, ...others] };
-}
-
-// New labels.
-
-export interface NewLabel {
-  readonly key: string;
-  readonly value: string;
-}
-
-/** Inserts into the value of a key, which may be empty. */
-export function insertBelow(
-  tree: YamlTree,
-  entry: YamlEntry,
-  below: readonly string[],
-  labels: readonly NewLabel[],
-): Edit[] | undefined {
-  const { keySpan, isEditable } = entry;
-  const isNothing = scalarValue(entry.node)?.as === 'null' && entry.span.start === entry.span.end;
-  if (!isEditable || !isNothing || tree.isJson) return insertEntry(tree, entry, below, labels);
-  const { text } = tree;
-  const line = /^["']?[ \t]*:[ \t]*(?:#[^\r\n]*)?(?=\r?(?:\n|$))/.exec(text.slice(keySpan.end));
-  const lines = labelLines(below, labels);
-  if (line === null || lines === undefined) return undefined;
-  const at = keySpan.end + line[0].length;
-  const put = indentLines(tree, ['', ...lines.map((each) => `  ${each}`)], keySpan.start);
-  return [{ span: { start: at, end: at }, text: put }];
-}
-
-function labelLines(below: readonly string[], labels: readonly NewLabel[]): string[] | undefined {
-  const pairs = labelPairs(labels, (text) => encodeText(text, 'yaml'));
-  const heads = below.map((key, depth) => `${'  '.repeat(depth)}${key}:`);
-  return pairs && [...heads, ...pairs.map((pair) => '  '.repeat(below.length) + pair)];
-}
-
-/** Each label as `key: value`; undefined if a text cannot be encoded. */
-function labelPairs(
-  labels: readonly NewLabel[],
-  encode: (text: string) => string | undefined,
-): string[] | undefined {
-  const pairs = labels.map(({ key, value }) => [encode(key), encode(value)]);
-  return pairs.flat().includes(undefined) ? undefined : pairs.map((pair) => pair.join(': '));
-}
-
-/**
- * Inserts labels under these keys at the start of a map, in its style. Undefined if the map is
- * aliased or an empty block, or if a text needs several lines.
- */
-export function insertEntry(
-  tree: YamlTree,
-  map: YamlValue,
-  below: readonly string[],
-  labels: readonly NewLabel[],
-): Edit[] | undefined {
-  if (!map.isEditable || !isMap(map.node)) return undefined;
-  const { isJson } = tree;
-  const pairs = labelPairs(labels, (it) => (isJson ? JSON.stringify(it) : encodeText(it, 'yaml')));
-  if (pairs === undefined) return undefined;
-  const inFlow = below.reduceRight(
-    (text, key) => `${isJson ? `"${key}"` : key}: {${text}}`,
-    pairs.join(', '),
-  );
-  const edit = insertFirst(tree, map, { lines: labelLines(below, labels) ?? [], inFlow });
-  return edit && [edit];
 }

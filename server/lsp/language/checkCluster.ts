@@ -68,7 +68,8 @@ async function checkStored(
     if (name) problems.push(...problemsOf(view, path, objectUri({ cluster, ...name }), severities));
     selectors.push(...view.cover(entry, view.check(path), severities));
   }
-  if (selectors.length > 0) notes.unshift(coverageText(countStates(selectors)));
+  if (selectors.length > 0)
+    notes.unshift(coverageText(countStates(selectors), '"etcd-list lint --verbose"'));
   notes.push(costText({ name: cluster, read: reader.cost }));
   return { objects: entries.length, problems, notes };
 }

@@ -196,7 +196,7 @@ describe('text output', () => {
     const queries = await lint(['-'], `# a comment\n\n${CONTRADICTION}`);
     expect(queries.printed).toMatch(/^stdin:3:\d+: warning: .* \[contradiction\]\n/);
     expect(queries.said).toBe(
-      '1 file, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding',
+      '1 file, 1 selector: 0 errors, 1 warning. 0 of 1 selector matches; --verbose lists the rest',
     );
   });
 

@@ -65,10 +65,24 @@ describe('in files', () => {
     expect((await lint(write({ 'a.yaml': text }))).states).toBe(states);
   });
 
+  it('lists with --verbose each selector that the last line does not count as matching', async () => {
+    const folder = write({
+      'a.yaml': yaml(oven, typo, onNode),
+    });
+    const plain = await runCommand(['lint', folder]);
+    expect(plain.stderr).toContain('1 of 3 selectors matches; --verbose lists the rest\n');
+    const { stdout, stderr } = await runCommand(['lint', '-ojson', '--verbose', folder]);
+    expect(stderr.match(/(?<=a\.yaml:\d+:\d+: ).*/g)).toEqual([
+      'app=bakerry has an error, a warning or a remark',
+      'only the syntax of disk=ssd was checked',
+    ]);
+    expect((JSON.parse(stdout) as Report).gaps).toEqual([]);
+  });
+
   it('counts an ignored miss as unmatched, and names its place', async () => {
     const { stderr } = await lint(write({ 'a.yaml': yaml(typo, oven) }), '--ignore=selects-no-pod');
     expect(stderr).toContain('a.yaml:7:3: nothing here matches app=bakerry\n');
-    expect(stderr).toContain('0 warnings. Selectors: 1 matched, 1 with no match here\n');
+    expect(stderr).toContain('0 warnings. 1 of 2 selectors matches\n');
   });
 
   const patch = (kind: string, path: string, value: unknown): object => ({

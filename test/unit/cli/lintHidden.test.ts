@@ -100,7 +100,7 @@ describe('lint', () => {
     expect(stderr.split('\n')).toEqual([
       'To check what templates or overlays hide:',
       '  kubectl kustomize ./prod | etcd-list lint -',
-      '3 files, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding',
+      '3 files, 1 selector: 0 errors, 1 warning. 0 of 1 selector matches; --verbose lists the rest',
       '',
     ]);
     expect(stdout).toContain('kubectl kustomize ./prod');

@@ -247,7 +247,7 @@ it('never offers to copy the typo of a Pod template into a selector', async () =
   const files = withOverlay(`${oven('bakerry')}---\n${service}`, overlay);
   const { findings } = await lint(files);
   expect(findings.map(({ code, fixes }) => [code, fixes[0]])).toEqual([
-    ['template-labels', 'Change template label to match'],
+    ['template-labels', undefined],
     ['selects-no-pod', undefined],
   ]);
   const { objects, document, place } = inEditor(files, 'base/all.yaml');

@@ -137,7 +137,8 @@ function typoIn(
         : `One has that value under ${typo.meant}.`;
       const where = storedName(entry.object) ? 'cluster' : 'workspace';
       const message = `No ${TARGETS[target].kind} in the ${where} matches ${label}. ${near}`;
-      const found = diagnostic('probably-misspelled', message, typo.span, typo.fixes);
+      const fixes = selector.isOfWorkload ? [] : typo.fixes;
+      const found = diagnostic('probably-misspelled', message, typo.span, fixes);
       return { ...found, related: [relatedTo(entry)] };
     }
   }

@@ -26,7 +26,7 @@ it.each<[Partial<CheckedWorkspace>, string]>([
   [{}, 'Found 0 errors and 0 warnings in 1 file.'],
   [
     { coverage: { ...coverage, matched: 3, unmatched: 2 } },
-    'Found 0 errors and 0 warnings in 1 file. Selectors: 3 matched, 2 with no match here.',
+    'Found 0 errors and 0 warnings in 1 file. 3 of 5 selectors match; "etcd-list lint --verbose" lists the rest.',
   ],
   [{ files: 0 }, 'Found no YAML or JSON files: open a folder with manifests or charts.'],
   [

@@ -348,8 +348,5 @@ it('says that a workload must be recreated to change its selector', () => {
     object('apps/v1', 'Deployment', 'cart', `selector: {${selector} }, ${template(APP, '')}`);
   const twice = `matchLabels: {${APP}}, matchExpressions: [{key: app, operator: In, values: [cart]}]`;
   expect(message(selecting(twice))).toContain('recreate');
-  expect(check(selecting('matchLabels: {app: crat}'))[0]?.fixes.map(({ title }) => title)).toEqual([
-    'Change template label to match',
-    'Did you mean cart?',
-  ]);
+  expect(check(selecting('matchLabels: {app: crat}'))[0]?.fixes).toEqual([]);
 });

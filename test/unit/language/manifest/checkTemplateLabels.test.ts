@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fixed, found, marks, yaml } from './support';
+import { openDocument } from '../../../../server/language/openDocument';
+import { found, marks, yaml } from './support';
 
 /** A Deployment with this selector and these Pod template lines. */
 function deployment(selector: string, ...template: readonly string[]): string {
@@ -65,10 +66,15 @@ describe('a workload selector and its Pod template labels', () => {
     expect(marks(deployment(WEB, ...labels))).toEqual([['syntax', '*x']]);
   });
 
-  it('keeps CRLF line endings in the fix', () => {
-    const text = deployment(WEB, 'metadata:', '  labels:', '    app: web', ...SPEC);
-    const wanted = fixed(text, 'template-labels').replaceAll('\n', '\r\n');
-    expect(fixed(text.replaceAll('\n', '\r\n'), 'template-labels')).toBe(wanted);
+  it.each([
+    ['{app: mailer, tier: db}', 'app=web, but the Pod template has app=mailer'],
+    ['{App: web, tier: db}', 'app=web, but the Pod template has App=web'],
+    ['{app: web}', 'tier=db, but the Pod template has no label tier'],
+  ])('states both sides for %s, and offers no fix', (labels, sides) => {
+    const text = deployment(WEB, `metadata: {labels: ${labels}}`, ...SPEC);
+    const { diagnostics } = openDocument({ uri: 'a.yaml', languageId: '', text })!.analyze();
+    const advice = `The selector asks for ${sides}. An installed selector cannot change.`;
+    expect(diagnostics).toMatchObject([{ advice, fixes: [] }]);
   });
 
   it('still compares the labels when a selector value is a number', () => {
@@ -81,72 +87,6 @@ describe('a workload selector and its Pod template labels', () => {
       ['not-a-string', '1'],
     ]);
     expect(marks(deployment('{matchLabels: {app: x, tier: {{ t }}}}', ...template))).toEqual([]);
-  });
-
-  it.each([
-    [
-      ['metadata:', '  labels:', '    app: web', ...SPEC],
-      ['metadata:', '  labels:', '    tier: db', '    app: web', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels: {app: web}', ...SPEC],
-      ['metadata:', '  labels: {tier: db, app: web}', ...SPEC],
-    ],
-    [
-      ['metadata: {labels: {}}', ...SPEC],
-      ['metadata: {labels: {app: web, tier: db}}', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels:', '    app: x # why', '    tier: db', ...SPEC],
-      ['metadata:', '  labels:', '    app: web # why', '    tier: db', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels:', ...SPEC],
-      ['metadata:', '  labels:', '    app: web', '    tier: db', ...SPEC],
-    ],
-    [
-      ['metadata: # why', ...SPEC],
-      ['metadata: # why', '  labels:', '    app: web', '    tier: db', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels:', '    app: web', '    <<: {x: w}', ...SPEC],
-      ['metadata:', '  labels:', '    tier: db', '    app: web', '    <<: {x: w}', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels:', '    <<: {app: web}', '    x: w', ...SPEC],
-      ['metadata:', '  labels:', '    tier: db', '    <<: {app: web}', '    x: w', ...SPEC],
-    ],
-    [
-      ['metadata:', '  labels:', '    app: x', ...SPEC],
-      ['metadata:', '  labels:', '    tier: db', '    app: web', ...SPEC],
-    ],
-    [
-      ['metadata:', '  name: a', ...SPEC],
-      ['metadata:', '  labels:', '    app: web', '    tier: db', '  name: a', ...SPEC],
-    ],
-    [[...SPEC], ['metadata:', '  labels:', '    app: web', '    tier: db', ...SPEC]],
-  ])('fixes the labels to match the selector: %j', (before, after) => {
-    expect(fixed(deployment(WEB, ...before), 'template-labels')).toBe(deployment(WEB, ...after));
-  });
-
-  it('fixes the labels in JSON', () => {
-    const text = JSON.stringify({
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      spec: {
-        selector: { matchLabels: { app: 'web' } },
-        template: { metadata: { labels: { tier: 'db' } }, spec: { containers: [{}] } },
-      },
-    });
-    const after: unknown = JSON.parse(fixed(text, 'template-labels'));
-    expect(after).toMatchObject({
-      spec: { template: { metadata: { labels: { app: 'web', tier: 'db' } } } },
-    });
-  });
-
-  it('quotes a number-like value in the fix', () => {
-    const text = deployment('{matchLabels: {a: "5"}}', ...SPEC);
-    expect(fixed(text, 'template-labels')).toContain("labels:\n        a: '5'\n");
   });
 
   it.each([

@@ -90,7 +90,7 @@ describe.each(FORMS)('a dump as %s', (_, print) => {
     const input = print(list([...pods, configMap('x'.repeat(n)), service('klin')]));
     const { stderr } = await runCommand(['lint', '-'], { input });
     expect(stderr).toMatch(
-      /^1 file, 1 selector: 0 errors, 1 warning. Selectors: 1 with a finding\n$/,
+      /^1 file, 1 selector: 0 errors, 1 warning. 0 of 1 selector matches; --verbose lists the rest\n$/,
     );
   });
 });

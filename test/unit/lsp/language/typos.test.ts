@@ -175,13 +175,15 @@ describe.each([
       'checkout',
       'a.etcdlist.yaml',
     ],
-  ])('has one mark, one fix and one way to ignore it, in %s', async (...row) => {
+  ])('has one mark, at most one fix and one way to ignore it, in %s', async (...row) => {
     const [, text, code, typo = 'chekout', meant = 'checkout', name = 'open.yaml'] = row;
     const { marks, fixesAt } = await open(text, { name, index });
     expect(marks).toEqual([[code, typo]]);
     const fixes = await fixesAt(typo);
     const starting = (title: string) => fixes.filter(([each]) => each.startsWith(title));
-    expect(starting('Did you mean').map(([, fixed]) => fixed)).toEqual([text.replace(typo, meant)]);
+    // A workload's own selector gets no fix.
+    const respelled = code === 'template-labels' ? [] : [text.replace(typo, meant)];
+    expect(starting('Did you mean').map(([, fixed]) => fixed)).toEqual(respelled);
     expect(starting('Ignore').map(([title]) => title)).toEqual([`Ignore ${code} here`]);
     const ignored = starting('Ignore')[0]?.[1] ?? '';
     expect((await open(ignored, { name, index })).marks).toEqual([]);

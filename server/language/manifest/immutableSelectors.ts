@@ -1,0 +1,29 @@
+/** Which selectors a code action must leave alone. */
+import type { YamlTree } from '../yaml/yamlTree';
+import type { KubeObject } from './kubeObject';
+import type { ManifestSelectorField } from './selectorFields';
+
+/** The server refuses a change of any selector in these. */
+const IMMUTABLE_RESOURCES =
+  /^(?:pods|jobs|persistentvolumes|persistentvolumeclaims|csistoragecapacities|volumeattachments|resourceclaims|resourceslices)(?:\.|$)/;
+
+/** Whether a workload may find its own Pods with it. In an unknown kind, a template beside it shows that. */
+export function isWorkloadSelector(
+  tree: YamlTree,
+  { rule, path, parent, value }: ManifestSelectorField,
+): boolean {
+  if (rule.options.hasTemplate || rule.options.generated) return true;
+  // An alias may repeat an anchored selector as the workload's.
+  if (value.node?.anchor !== undefined) return true;
+  return path.endsWith('.selector') && tree.field(parent, 'template') !== undefined;
+}
+
+/** The server compares an immutable selector field by field, so it refuses even another form of it. */
+export function mayRewrite(
+  tree: YamlTree,
+  { resource = '' }: KubeObject,
+  field: ManifestSelectorField,
+): boolean {
+  if (isWorkloadSelector(tree, field) || IMMUTABLE_RESOURCES.test(resource)) return false;
+  return !field.path.includes('volumeClaimTemplates');
+}
