@@ -16,7 +16,9 @@ import {
   budget,
   deployment,
   namespace,
+  needing,
   object,
+  policy,
   service,
   type KubeJson,
 } from '../support/fakeCluster';
@@ -266,6 +268,74 @@ describe.skipIf(liveClusterMissing())('lint with a real cluster', () => {
     ]);
     await cluster.kubectl(['apply', '-f', file]);
     await hasBackends('pool', ['west']);
+  });
+
+  const apply = (objects: KubeJson[], verb = ['apply']) =>
+    cluster.kubectl([...verb, '-f', '-'], yaml(objects));
+  const warnings = async (file: string) =>
+    (await lint(file)).findings.filter((it) => it.severity === 'warning').map((it) => it.message);
+  const selecting = (name: string, labels: Record<string, string>) =>
+    [service, budget, policy].map((make) => make(name, labels));
+  const orphan = (name: string) =>
+    cluster.kubectl(['delete', '-n', 'shop', `deployment/${name}`, '--cascade=orphan']);
+
+  it.each([
+    ['made', ['create'], ['apply'], ['Service', 'NetworkPolicy']],
+    ['applied', ['apply'], ['apply'], []],
+    ['served', ['apply', '--server-side'], ['apply', '--server-side'], []],
+  ])(
+    'knows which selectors keep a key that the file lacks: %s',
+    async (app, first, next, keeping) => {
+      const old = { app, side: 'left' };
+      await apply([deployment(app, old), ...selecting(app, old)], first);
+      await hasBackends(app, [app]);
+      await orphan(app);
+      const file = fileOf('kept.yaml', [deployment(app, { app }), ...selecting(app, { app })]);
+      expect(await warnings(file)).toEqual(
+        keeping.map((kind): unknown => expect.stringMatching(`${kind} .*keeps side=left`)),
+      );
+      const { items } = JSON.parse(await cluster.kubectl([...next, '-f', file, '-ojson'])) as {
+        items: KubeJson[];
+      };
+      const withKey = items.filter(({ spec }) => JSON.stringify(spec).includes('"side"'));
+      expect(withKey.map(({ kind }) => kind)).toEqual(keeping);
+      if (keeping.length > 0) await hasBackends(app, []);
+    },
+  );
+
+  it('names the workload that changed selectors lose', async () => {
+    const [app, stable] = [{ app: 'feed' }, { app: 'feed', track: 'stable' }];
+    const trial = deployment('trial', { ...app, track: 'trial' });
+    await apply([deployment('feed', stable), trial, ...selecting('feed', app)]);
+    await hasBackends('feed', ['feed', 'trial']);
+    const file = fileOf('feed.yaml', selecting('feed', stable));
+    expect(await warnings(file)).toEqual(
+      ['Service', 'PodDisruptionBudget', 'NetworkPolicy'].map((kind): unknown =>
+        expect.stringMatching(`${kind} feed .* loses Deployment shop/trial`),
+      ),
+    );
+    await cluster.kubectl(['apply', '-f', file]);
+    await hasBackends('feed', ['feed']);
+  });
+
+  it('warns of the required affinity that leaves new Pods Pending', async () => {
+    const [app, old] = [{ app: 'store' }, { app: 'store', disk: 'fast' }];
+    await apply([
+      deployment('store', old),
+      needing('clerk', old),
+      service('clerk', { app: 'clerk' }),
+    ]);
+    await hasBackends('clerk', ['clerk']);
+    await orphan('store');
+    const file = fileOf('store.yaml', [deployment('store', app)]);
+    expect(await warnings(file)).toEqual([expect.stringMatching(/shop\/clerk .* stay Pending/)]);
+    await cluster.kubectl(['apply', '-f', file]);
+    const pods = (...args: string[]) => cluster.kubectl(['get', 'pods', '-n', 'shop', ...args]);
+    await soon(async () => expect(await pods('-ldisk=fast', '-oname')).toBe(''));
+    await cluster.kubectl(['scale', '-n', 'shop', 'deployment/clerk', '--replicas=2']);
+    await soon(async () =>
+      expect(await pods('-lapp=clerk', '-ojson')).toContain("didn't match pod affinity rules"),
+    );
   });
 
   it.skipIf(helmMissing)('warns of the Service whose workload an upgrade renames', async () => {

@@ -45,6 +45,20 @@ export const service = (name: string, selector: Labels, metadata = {}) =>
 export const budget = (name: string, matchLabels: Labels) =>
   object('policy/v1 PodDisruptionBudget', name, { minAvailable: 1, selector: { matchLabels } });
 
+export const policy = (name: string, matchLabels: Labels) =>
+  object('networking.k8s.io/v1 NetworkPolicy', name, { podSelector: { matchLabels } });
+
+/** A Deployment whose Pods must run beside Pods with these labels. */
+export function needing(name: string, matchLabels: Labels, more: object = {}): KubeJson {
+  const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels }, ...more };
+  const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const spec = { affinity, containers: [{ name: 'main', image: 'none' }] };
+  return object('apps/v1 Deployment', name, {
+    selector: { matchLabels: { app: name } },
+    template: { metadata: { labels: { app: name } }, spec },
+  });
+}
+
 /** `owner` is such as `Cluster/db`. A Deployment owns its Pods through a ReplicaSet. */
 export function pod(name: string, labels: Labels, owner?: string): KubeJson {
   const [kind, ownerName] = owner?.split('/') ?? [];

@@ -111,5 +111,6 @@ function inNamespace(object: ObjectSummary, namespace: string): ObjectSummary {
       ? each.usesContextNamespace === true
       : each.namespace === object.namespace && each.namesNamespace !== true;
   const selections = object.selections.map((each) => (isOwn(each) ? { ...each, namespace } : each));
-  return { ...object, namespace, selections };
+  const affinities = (object.affinities ?? []).map((each) => ({ ...each, namespace }));
+  return { ...object, namespace, selections, affinities };
 }

@@ -5,9 +5,15 @@ import { addTo } from '../../language/kustomize/overlays';
 import { isMet, some } from '../../language/across/search';
 import { cached } from '../../language/cached';
 import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
-import { isJob, NAMESPACE_NAME_LABEL, WORKLOAD_ENTRY } from '../../language/manifest/roles';
+import {
+  CONTROLLER_LABEL,
+  isJob,
+  NAMESPACE_NAME_LABEL,
+  WORKLOAD_ENTRY,
+} from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
+import { isLabel } from './checkImmutable';
 import { ALL, type StoredObjects } from './storedObjects';
 import { appliedByTool } from './toolLabels';
 
@@ -79,8 +85,12 @@ export class AppliedIndex {
       this.stored.push(...this.index.entriesOf(identity));
     }
     const written = [...files.objects.keys()].flatMap((path) => this.index.entriesOf(path));
-    for (const each of [...this.stored, ...written].flatMap(breakableSelectors))
-      for (const { key } of each.selection.requirements) addTo(this.asking, key, each);
+    for (const owner of [...this.stored, ...written])
+      for (const each of breakableSelectors(owner.object).map((selection) => ({
+        owner,
+        selection,
+      })))
+        for (const { key } of each.selection.requirements) addTo(this.asking, key, each);
   }
 
   private findUnrendered(
@@ -125,6 +135,17 @@ export class AppliedIndex {
     return [...asking].filter(({ selection }) => this.isMatch(selection, object));
   }
 
+  /**
+   * For a new workload, the selectors without a match that ask about its keys. It may adopt the Pods
+   * that `--cascade=orphan` has left, and only those show which labels it had.
+   */
+  unmatchedNear(object: ObjectSummary): ObjectSelection[] {
+    if (object.role !== 'pods' || object.stored || this.twins.has(object)) return [];
+    return [...object.labels.keys()]
+      .flatMap((key) => [...(this.asking.get(key) ?? [])].map(({ selection }) => selection))
+      .filter((each) => each.namespace === object.namespace && !this.hasMatch(each));
+  }
+
   /** Whether an object that passes the test has matching labels, or Pods with such. */
   hasMatch(selection: ObjectSelection, test?: (object: ObjectSummary) => boolean): boolean {
     if (test) return some(this.matches(selection), ({ object }) => test(object));
@@ -149,7 +170,7 @@ export class AppliedIndex {
     }
   }
 
-  private isMatch(selection: ObjectSelection, object: ObjectSummary): boolean {
+  isMatch(selection: ObjectSelection, object: ObjectSummary): boolean {
     const { role, kind, namespace = ALL } = object;
     const isTarget =
       kind === WORKLOAD_ENTRY ? selection.selectsEntries === true : role === selection.target;
@@ -168,14 +189,14 @@ export class AppliedIndex {
 const sharedWords = ({ name = '' }: ObjectSummary, other: ObjectSummary): number =>
   name.split('-').filter((word) => other.name?.split('-').includes(word)).length;
 
-function breakableSelectors(owner: IndexedObject): OwnedSelection[] {
-  const { selections, outerPeers = [], unknownKeys } = owner.object;
+export function breakableSelectors(object: ObjectSummary): ObjectSelection[] {
+  const { selections, outerPeers = [], affinities = [], unknownKeys, isIdleHook } = object;
   // A file that we cannot compare may replace an object whose keys are unknown.
   if (unknownKeys === undefined) return [];
   // A peer that names its namespace is among the selections too.
-  return [...selections, ...outerPeers.filter(({ namespace }) => namespace === undefined)]
-    .filter(({ purpose }) => !NEVER_BROKEN.includes(purpose))
-    .map((selection) => ({ owner, selection }));
+  const peers = outerPeers.filter(({ namespace }) => namespace === undefined);
+  const all = [...selections, ...peers, ...(isIdleHook ? [] : affinities)];
+  return all.filter(({ purpose }) => !NEVER_BROKEN.includes(purpose));
 }
 
 export const namespacesOf = ({ matchNames, namespace }: ObjectSelection): readonly string[] =>
@@ -208,5 +229,27 @@ function appliedOver(twin: ObjectSummary, object: ObjectSummary): ObjectSummary 
   const pods = twin.pods?.map(
     (old) => new Map([...labels, ...[...old].filter(([key]) => !twin.labels.has(key))]),
   );
-  return { ...object, labels, pods, ...(object.ownLabels && { ownLabels: withKept('ownLabels') }) };
+  const selections = object.selections.map((each) => mergeSelector(twin, each));
+  const ownLabels = object.ownLabels && { ownLabels: withKept('ownLabels') };
+  return { ...object, labels, pods, selections, ...ownLabels };
+}
+
+/** Adds what an apply leaves of the stored selector. It replaces a list as a whole, such as that of peers. */
+function mergeSelector(twin: ObjectSummary, written: ObjectSelection): ObjectSelection {
+  const { purpose, requirements: own, anchor: span } = written;
+  const stored = twin.selections.find((each) => each.purpose === purpose);
+  const stays = twin.stored?.kept;
+  if (!stored || !stays || ['peer', 'antiAffinity', 'namespaceName'].includes(purpose))
+    return written;
+  const kept = stored.requirements
+    // Argo Rollouts keeps its hash in a Service's selector up to date.
+    .filter(({ key }) => purpose === 'workload' || !CONTROLLER_LABEL.test(key))
+    .filter((each) =>
+      isLabel(each)
+        ? stays.matchLabels.includes(each.key) &&
+          !own.some((it) => isLabel(it) && it.key === each.key)
+        : stays.matchExpressions && own.every(isLabel),
+    )
+    .map(({ kind, key, operator, values }) => ({ kind, key, operator, values, span }));
+  return { ...written, requirements: [...own.filter(({ isNull }) => !isNull), ...kept], kept };
 }

@@ -28,7 +28,7 @@ export function findBroken(applied: AppliedIndex, object: ObjectSummary): OwnedS
   return applied
     .selectorsOf(twin, changedKeys(applied, object))
     .filter(({ selection }) => !selects(selection, object))
-    .filter((lost) => !applied.hasMatch(lost.selection) || !wasFault(applied, lost, twin, object));
+    .filter((lost) => !applied.hasMatch(lost.selection) || isHarmful(applied, lost, object));
 }
 
 /** For each rule about an unwanted match, which of a finding's related places may be that match. */
@@ -36,32 +36,40 @@ const UNWANTED: Partial<Record<DiagnosticCode, readonly number[]>> = {
   'selects-extra-pods': [0],
   'lists-extra-pods': [0],
   'budget-selects-job': [0],
+  'selects-other-workload': [1],
   'overlapping-budgets': [1],
   'scraped-twice': [0, 1],
 };
 
-/** Whether the rules would report the match if the twin stayed. Then the change repairs a fault. */
-function wasFault(
+/**
+ * Whether a selector that has other matches misses this object. It does not if the rules would report
+ * the match with the object's twin and the `former` owner: then the change repairs a fault.
+ */
+export function isHarmful(
   applied: AppliedIndex,
   { owner, selection }: OwnedSelection,
-  twin: ObjectSummary,
   object: ObjectSummary,
+  former = owner.object,
 ): boolean {
+  // Any one match is enough for the scheduler.
+  if (selection.purpose === 'affinity') return false;
+  const twin = applied.twins.get(object) ?? object;
+  const selections = [selection, ...former.selections, ...twin.selections];
   const others = [
-    ...[selection, ...twin.selections].flatMap((each) => take(applied.matches(each), MAX_COMPARED)),
+    ...selections.flatMap((each) => take(applied.matches(each), MAX_COMPARED)),
     ...applied.selectorsOf(object).map((each) => each.owner),
   ];
   const objects = [...new Set(others.map((each) => each.object))].filter(
     (each) => each !== object && each !== owner.object,
   );
-  const summary = { objects: [owner.object], editedKeys: [] };
+  const summary = { objects: [former], editedKeys: [] };
   const index = new ObjectIndex();
   // A rule reports only the first unwanted match.
   index.set('twin', { objects: [{ ...twin, isIdleHook: false }], editedKeys: [] });
   index.set('others', { objects, editedKeys: [] });
   index.set('owner', summary);
   const found = runRules({ ...EMPTY_ANALYSIS, summary }, { index, path: 'owner' });
-  return found.diagnostics.some(({ code, related }) =>
+  return !found.diagnostics.some(({ code, related }) =>
     UNWANTED[code]?.some((at) => related?.[at]?.path === 'twin'),
   );
 }
@@ -95,18 +103,30 @@ interface Loss {
   readonly isKnown: boolean;
 }
 
+const PARTS: Partial<Record<ObjectSelection['purpose'], string>> = {
+  peer: 'a peer of ',
+  affinity: 'the required Pod affinity of ',
+};
+
+/** Ends a message about a selector that asks for more than its file shows. */
+export const keptNote = ({ kept = [] }: Partial<ObjectSelection> = {}): string =>
+  kept.length > 0
+    ? ` The stored selector keeps ${textOf(kept)}: kubectl apply removes only what an earlier apply wrote.`
+    : '';
+
 export function describeLoss(
   applied: AppliedIndex,
   { owner, selection }: OwnedSelection,
   { path, title, wanted, isKnown }: Loss,
 ): string {
   const name = `${owner.object.stored ? 'the stored ' : ''}${describeEntry(owner, path)}`;
-  const subject = selection.purpose === 'peer' ? `a peer of ${name}` : name;
+  const subject = `${PARTS[selection.purpose] ?? ''}${name}`;
   const [first] = applied.matches(selection);
   const effect =
     isKnown && !first ? `selects no ${TARGETS[selection.target].kind}` : `loses ${title}`;
-  const sentence = `${subject} ${effect}: it asks for ${textOf(wanted)}.`;
-  if (first === undefined) return sentence;
+  const sentence = `${subject} ${effect}: it asks for ${textOf(wanted)}.${keptNote(selection)}`;
+  const isPending = selection.purpose === 'affinity' && isKnown;
+  if (first === undefined) return isPending ? `${sentence} Its new Pods stay Pending.` : sentence;
   const hasMore = some(applied.matches(selection), (each) => each !== first);
   return `${sentence} It still selects ${titleOf(first.object)}${hasMore ? ' and more' : ''}.`;
 }

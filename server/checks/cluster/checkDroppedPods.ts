@@ -1,37 +1,84 @@
-/** The new selector of a Service or budget counts at once, but Pods get new labels only in a rollout. */
+/** What a changed selector loses. It counts at once, but Pods get new labels only in a rollout. */
 import { relatedTo, titleOf } from '../../language/across/places';
 import type { IndexedObject } from '../../language/across/objectIndex';
-import { isMet } from '../../language/across/search';
+import { isMet, take } from '../../language/across/search';
 import { diagnostic, type Diagnostic } from '../../language/diagnostics';
 import { WORKLOAD_ENTRY } from '../../language/manifest/roles';
 import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
 import { canonicalRequirement } from '../../language/selectors/contradictions';
-import { namespacesOf, selects, type AppliedIndex } from './appliedIndex';
+import { breakableSelectors, namespacesOf, selects, type AppliedIndex } from './appliedIndex';
+import { describeLoss, isHarmful, keptNote } from './checkChange';
 import { textOf } from './checkImmutable';
 import { ALL } from './storedObjects';
 
-/** The stored and the new selector of a Service or budget, if the new one asks for more. */
-export function changedSelector(
-  applied: AppliedIndex,
-  object: ObjectSummary,
-): { before: ObjectSelection; after: ObjectSelection } | undefined {
-  const [before, after] = [applied.twins.get(object), object].map((each) =>
-    each?.selections.find(({ purpose }) => purpose === 'service' || purpose === 'budget'),
-  );
-  if (before === undefined || after === undefined) return undefined;
+type Change = Readonly<Record<'before' | 'after', ObjectSelection>>;
+
+/** Each stored selector with the one that takes its place, if that may select less. */
+export function changedSelectors(applied: AppliedIndex, object: ObjectSummary): Change[] {
+  const twin = applied.twins.get(object);
+  const [stored, written] = twin
+    ? [breakableSelectors(twin), breakableSelectors(object)]
+    : [[], []];
+  return written.flatMap((after) => {
+    const isAlike = (it: ObjectSelection): boolean =>
+      it.purpose === after.purpose && it.target === after.target;
+    const [old, now] = [stored.filter(isAlike), written.filter(isAlike)];
+    // If peers or terms are added or removed, nothing says which one became which.
+    const before = old.length === now.length ? old[now.indexOf(after)] : undefined;
+    return before && !now.some((each) => covers(each, before)) ? { before, after } : [];
+  });
+}
+
+function covers(after: ObjectSelection, before: ObjectSelection): boolean {
   const asked = new Set(before.requirements.map(canonicalRequirement));
-  const keepsAll = after.requirements.every((each) => asked.has(canonicalRequirement(each)));
-  return keepsAll ? undefined : { before, after };
+  const isSamePlace = namespacesOf(after).join() === namespacesOf(before).join();
+  return isSamePlace && after.requirements.every((each) => asked.has(canonicalRequirement(each)));
+}
+
+/** Reports the first object that the stored selector has, and the new one misses. */
+export function checkLostMatch(
+  applied: AppliedIndex,
+  owner: IndexedObject,
+  { before, after }: Change,
+  isKnown: boolean,
+): Diagnostic[] {
+  const alike = breakableSelectors(owner.object).filter((it) => it.purpose === after.purpose);
+  const changed = { owner, selection: after };
+  const isLost = ({ object }: IndexedObject): boolean => {
+    const old = applied.twins.get(object) ?? object;
+    const { stored, isIdleHook, unknownKeys } = old;
+    if (!stored || stored.isScaledToZero || isIdleHook || !unknownKeys) return false;
+    if (!applied.isMatch(before, old)) return false;
+    // If only the object's new labels miss, `findBroken` reports them.
+    if (alike.some((it) => applied.isMatch(it, old) || applied.isMatch(it, object))) return false;
+    // Helm, Argo CD and Flux may delete a workload that the files have renamed.
+    const mayBePruned = old === object && (stored.tool ?? stored.release);
+    if (mayBePruned && applied.hasMatch(after, (it) => applied.mayRename(it, old))) return false;
+    return (
+      !applied.hasMatch(after) ||
+      isHarmful(applied, changed, object, applied.twins.get(owner.object))
+    );
+  };
+  const [lost] = take(applied.index.get(before.target, 'all'), 1, isLost);
+  if (lost === undefined) return [];
+  const loss = {
+    path: owner.path,
+    title: titleOf(lost.object),
+    wanted: after.requirements,
+    isKnown,
+  };
+  const message = `With its new selector, ${describeLoss(applied, changed, loss)}`;
+  return [{ ...diagnostic('breaks-selector', message, after.anchor), related: [relatedTo(lost)] }];
 }
 
 /** Unless the namespace's Pods were read, the stored templates stand for them. */
 export function checkDroppedPods(
   applied: AppliedIndex,
   entry: IndexedObject,
+  { before, after }: Change,
   hasPods: boolean,
 ): Diagnostic[] {
-  const { before, after } = changedSelector(applied, entry.object) ?? {};
-  if (before === undefined || after === undefined) return [];
+  if (after.purpose !== 'service' && after.purpose !== 'budget') return [];
   const workloads = applied.before.filter(
     ({ role, namespace, isIdleHook }) =>
       role === 'pods' && namespace === entry.object.namespace && !isIdleHook,
@@ -52,7 +99,7 @@ export function checkDroppedPods(
     ? `This change drops all Pods of this ${owner}: no running Pod has ${wanted}. ${effect}`
     : `This change may drop all Pods of this ${owner}: no stored Pod template has ${wanted}. The Pods were not read.`;
   const related = [relatedTo({ ...entry, object: now })];
-  return [{ ...diagnostic('breaks-selector', message, after.anchor), related }];
+  return [{ ...diagnostic('breaks-selector', message + keptNote(after), after.anchor), related }];
 }
 
 /** Removes the fixes of a selector that works today: another spelling would drop its matches at once. */

@@ -12,7 +12,7 @@ const IMMUTABLE = /^(?:Deployment|StatefulSet|DaemonSet|ReplicaSet)$/;
 export const textOf = (requirements: readonly SelectorRequirement[]): string =>
   requirements.map((each) => labelSelectorOf([each]).toString()).join();
 
-const isLabel = ({ operator }: SelectorRequirement): boolean => operator === '=';
+export const isLabel = ({ operator }: SelectorRequirement): boolean => operator === '=';
 
 /** The order of expressions and of their values counts, but not that of labels. */
 function fieldsOf(all: readonly SelectorRequirement[]): string {
@@ -27,7 +27,7 @@ interface Refusal extends Pick<Diagnostic, 'message' | 'span'> {
   readonly missingKeys: readonly string[];
 }
 
-/** The entry has the labels that an apply keeps. Spans start at the object's document. */
+/** The entry has the labels and requirements that an apply keeps. Spans start at the object's document. */
 export function checkImmutable(entry: IndexedObject, twin: ObjectSummary): Diagnostic[] {
   const { object } = entry;
   if (object.isRecreated) return [];
@@ -50,13 +50,7 @@ function checkSelector(object: ObjectSummary, twin: ObjectSummary): Refusal[] {
     selections.find(({ purpose }) => purpose === 'workload'),
   );
   if (!IMMUTABLE.test(object.kind) || !written || !stored) return [];
-  const kept = twin.stored?.kept;
-  const isKept = (each: SelectorRequirement): boolean =>
-    isLabel(each)
-      ? kept?.matchLabels.includes(each.key) === true &&
-        !written.requirements.some((own) => isLabel(own) && own.key === each.key)
-      : kept?.matchExpressions === true && written.requirements.every(isLabel);
-  const applied = [...written.requirements, ...stored.requirements.filter(isKept)];
+  const applied = written.requirements;
   if (fieldsOf(stored.requirements) === fieldsOf(applied)) return [];
   const storedTexts = stored.requirements.map((each) => textOf([each]));
   const changed = written.requirements.find((each) => !storedTexts.includes(textOf([each])));

@@ -20,8 +20,13 @@ import { canonicalRequirement } from '../../language/selectors/contradictions';
 import { coverSelectors, type CoveredSelector } from '../coverage';
 import type { AppliedFiles } from './appliedFiles';
 import { AppliedIndex, namespacesOf, type OwnedSelection } from './appliedIndex';
-import { changedKeys, findBroken, reportBroken } from './checkChange';
-import { changedSelector, checkDroppedPods, withoutHarmfulFixes } from './checkDroppedPods';
+import { changedKeys, findBroken, keptNote, reportBroken } from './checkChange';
+import {
+  changedSelectors,
+  checkDroppedPods,
+  checkLostMatch,
+  withoutHarmfulFixes,
+} from './checkDroppedPods';
 import { checkImmutable } from './checkImmutable';
 import { findOrphans, notePartialRender, reportOrphan } from './checkRemoved';
 import { checkUnreadKind } from './checkUnreadKind';
@@ -119,8 +124,9 @@ export class ClusterView {
     return selectionsOf(this.applied.index.entriesOf(path))
       .filter(({ selection, start }) => selection.purpose === 'service' && !explained.has(start))
       .filter(({ selection }) => this.outcomeOf(path, selection) === 'unmatched')
-      .map(({ object, selection: { requirements, anchor } }) => {
-        const message = `This Service selects no Pod: no Pod or workload in its namespace has ${labelSelectorOf(requirements).toString()}.`;
+      .map(({ object, selection }) => {
+        const { requirements, anchor } = selection;
+        const message = `This Service selects no Pod: no Pod or workload in its namespace has ${labelSelectorOf(requirements).toString()}.${keptNote(selection)}`;
         const remark = diagnostic('selects-nothing', message, anchor);
         return { ...shiftDiagnostic(remark, object.offset), severity: 'information' };
       });
@@ -195,6 +201,9 @@ export class ClusterView {
       return this.checkAcross(entries)
         .filter((each) => hasPods || !isTypo(each))
         .map((each) => withoutHarmfulFixes(this.applied, each, byStart.get(startOf(each))))
+        .map((it) =>
+          isMiss(it) ? { ...it, message: it.message + keptNote(byStart.get(startOf(it))) } : it,
+        )
         .filter((each) => !ruleOf(each.code).misses || !doubtful.has(startOf(each)))
         .filter(({ code }) => code !== 'no-prometheus' || !this.lacksReader);
     });
@@ -216,8 +225,8 @@ export class ClusterView {
       for (const { object } of entries) {
         const lost = [...findBroken(applied, object), ...findOrphans(applied, object)];
         likely.push(...lost.map((it) => it.selection).filter((it) => !applied.hasMatch(it)));
-        const changed = changedSelector(applied, object);
-        if (changed) likely.push(changed.after);
+        likely.push(...changedSelectors(applied, object).map(({ after }) => after));
+        others.push(...applied.unmatchedNear(object));
       }
       const first = entries[0]?.object;
       if (first && localPodSelectors(first).length > 0 && this.checkAcross(entries).some(isTypo))
@@ -305,8 +314,13 @@ export class ClusterView {
       .map((each) => reportOrphan(applied, entry, each, this.isDecided(path, each.selection)));
     const found = [...refused, ...broken, ...orphans, ...notePartialRender(applied, object)];
     const hasPods = stored.isComplete('pods', object.namespace ?? ALL);
-    if (!object.selections.some((selection) => this.isReported({ owner: entry, selection })))
-      found.push(...checkDroppedPods(applied, entry, hasPods));
+    for (const change of changedSelectors(applied, object)) {
+      if (this.isReported({ owner: entry, selection: change.after })) continue;
+      const [dropped] = checkDroppedPods(applied, entry, change, hasPods);
+      if (dropped) found.push(dropped);
+      else
+        found.push(...checkLostMatch(applied, entry, change, this.isDecided(path, change.after)));
+    }
     return found.map((each) => shiftDiagnostic(each, object.offset));
   }
 

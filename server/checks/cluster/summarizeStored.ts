@@ -143,6 +143,7 @@ function toolOf(whole: JsonObject): StoredFacts['tool'] {
 
 /** The API server adds these labels to the template of a Job. */
 const JOB_LABEL = /^(?:batch\.kubernetes\.io\/)?(?:controller-uid|job-name)$/;
+const SELECTOR_FIELDS = ['podSelector', 'endpointSelector', 'workloadSelector'];
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
@@ -179,10 +180,16 @@ function keptByApply(
     const isAdded = path === 'metadata.labels' ? isToolLabel : isServerLabel;
     return [...mapAt(whole, path).keys()].filter((key) => !removed.has(key) || isAdded(key));
   };
+  const field = SELECTOR_FIELDS.find((name) => valueAt(whole, 'spec', name)) ?? 'selector';
+  const map = ['matchLabels', 'labels'].filter((it) => isObject(valueAt(whole, 'spec', field, it)));
+  const hasExpressions = (object: JsonValue | undefined): boolean =>
+    listAt(object, 'spec', field, 'matchExpressions').length > 0;
+  // A budget's selector has the patch strategy `replace`.
+  const isMerged = textAt(whole, 'kind') !== 'PodDisruptionBudget';
   return {
     labels: keptAt(`${templatePath(textAt(whole, 'kind'))}metadata.labels`),
     ownLabels: keptAt('metadata.labels'),
-    matchLabels: keptAt('spec.selector.matchLabels'),
-    matchExpressions: listAt(applied, 'spec', 'selector', 'matchExpressions').length === 0,
+    matchLabels: isMerged ? keptAt(['spec', field, ...map].join('.')) : [],
+    matchExpressions: isMerged && hasExpressions(whole) && !hasExpressions(applied),
   };
 }

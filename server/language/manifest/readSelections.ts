@@ -16,15 +16,16 @@ export function readSelections(
   object: KubeObject,
   selectors: readonly SelectorInfo[],
   { kind, role }: Pick<DocumentObject, 'kind' | 'role'>,
-): Required<Pick<DocumentObject, 'selections' | 'outerPeers'>> {
-  if (selectors.length === 0) return { selections: [], outerPeers: [] };
+): Required<Pick<DocumentObject, 'selections' | 'outerPeers' | 'affinities'>> {
+  if (selectors.length === 0) return { selections: [], outerPeers: [], affinities: [] };
   const reader = new SelectionReader(tree, object, selectors);
   const selections = [
     ...reader.fromTable(),
     ...(role === 'pods' ? reader.antiAffinities(kind) : []),
     ...selectors.flatMap(namespaceNames),
   ];
-  return { selections, outerPeers: reader.outerPeers };
+  const affinities = role === 'pods' ? reader.affinities(kind) : [];
+  return { selections, outerPeers: reader.outerPeers, affinities };
 }
 
 class SelectionReader {
@@ -106,17 +107,28 @@ class SelectionReader {
     return { hasNamespaceSelector: true, ...(isKnown && { matchNames }) };
   }
 
-  /** Skips terms about other namespaces. */
   antiAffinities(kind: string): ObjectSelection[] {
     const { tree } = this;
     const path = `${templatePath(kind)}spec.affinity.podAntiAffinity`;
     const items = (name: string): YamlValue[] =>
       this.items(`${path}.${name}DuringSchedulingIgnoredDuringExecution`);
     const preferred = items('preferred').flatMap((at) => tree.field(at, 'podAffinityTerm') ?? []);
-    return [...items('required'), ...preferred]
+    return this.localTerms('antiAffinity', [...items('required'), ...preferred]);
+  }
+
+  affinities(kind: string): ObjectSelection[] {
+    const path = `${templatePath(kind)}spec.affinity.podAffinity`;
+    const required = this.items(`${path}.requiredDuringSchedulingIgnoredDuringExecution`);
+    return this.localTerms('affinity', required).filter(({ isComplete }) => isComplete);
+  }
+
+  /** Skips terms about other namespaces. */
+  private localTerms(purpose: ObjectSelection['purpose'], terms: YamlValue[]): ObjectSelection[] {
+    const { tree } = this;
+    return terms
       .filter((term) => !tree.field(term, 'namespaces') && !tree.field(term, 'namespaceSelector'))
       .flatMap((term) => tree.field(term, 'labelSelector') ?? [])
-      .flatMap((value) => this.selection('antiAffinity', { value, anchor: value.keySpan }) ?? []);
+      .flatMap((value) => this.selection(purpose, { value, anchor: value.keySpan }) ?? []);
   }
 
   /** Upstream: `SetDefaults_NetworkPolicy` (`k8s.io/kubernetes/pkg/apis/networking/v1`). */

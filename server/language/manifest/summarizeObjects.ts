@@ -38,7 +38,10 @@ export function summarizeObject(
   const { value, namespace, isNamespaceTemplated } = object;
   const kind = untemplatedTextAt(tree, value, 'kind') ?? '';
   const role = roleOf(tree, object, kind);
-  const { selections, outerPeers } = readSelections(tree, object, selectors, { kind, role });
+  const { selections, outerPeers, affinities } = readSelections(tree, object, selectors, {
+    kind,
+    role,
+  });
   const gitOps = object.isBuiltIn ? undefined : summarizeGitOps(tree, value, kind);
   const scales = kind === 'HorizontalPodAutoscaler' ? readScaled(tree, value) : undefined;
   const isNeeded = role !== 'other' || scales || gitOps || selections.length > 0;
@@ -66,6 +69,7 @@ export function summarizeObject(
     isConditional: tree.overlapsTemplate({ start: 0, end: value.span.start }),
     selections,
     ...(outerPeers.length > 0 && { outerPeers }),
+    ...(affinities.length > 0 && { affinities }),
     ...((!isTarget(role) || templatePath(kind)) && { ownLabels: metadataLabels(tree, value) }),
     ...(scales && { scales }),
     ...(ports.length > 0 && { ports }),

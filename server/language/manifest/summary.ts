@@ -31,7 +31,7 @@ export function isTarget(resource: string | undefined): resource is Target {
 export type ObjectRole = Target | 'operator' | 'unread' | 'other';
 
 export interface ObjectSelection {
-  readonly purpose: Purpose | 'workload' | 'antiAffinity' | 'namespaceName';
+  readonly purpose: Purpose | 'workload' | 'affinity' | 'antiAffinity' | 'namespaceName';
   /** A sentence about what goes wrong if it misses. */
   readonly effect?: string;
   readonly target: Target;
@@ -40,6 +40,8 @@ export interface ObjectSelection {
   /** It selects in its object's namespace, which the file does not name. */
   readonly usesContextNamespace?: true;
   readonly requirements: readonly SelectorRequirement[];
+  /** Those of `requirements` that the file lacks, and that an apply leaves in the stored selector. */
+  readonly kept?: readonly SelectorRequirement[];
   /** False if templates fill in more requirements. */
   readonly isComplete: boolean;
   readonly anchor: Span;
@@ -174,6 +176,8 @@ export interface DocumentObject {
   readonly outerPeers?: readonly ObjectSelection[];
   /** The key `spec` of a workload or Service without a selector, which Kustomize may create. */
   readonly selectorGap?: Span;
+  /** A workload's terms of required Pod affinity. Only a cluster shows whether they lose their match. */
+  readonly affinities?: readonly ObjectSelection[];
   /** The whole object, if it has an empty selector. Others lack it, so that typing leaves their summary equal. */
   readonly extent?: Span;
   /** The key of its labels, or else of its kind or selector. */

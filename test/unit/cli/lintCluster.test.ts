@@ -309,7 +309,7 @@ describe('a file', () => {
 
   it('gets none if a file gives the Service a label that the Pods keep', async () => {
     const files = { 'a.yaml': [relabelled, service('front', CART)] };
-    expect((await lint([cart, cartPod(), front], { files })).codes).toEqual([]);
+    expect((await lint([cart, cartPod(), applied(front)], { files })).codes).toEqual([]);
   });
 
   it('breaks nothing by lacking a label that somebody else has added', async () => {

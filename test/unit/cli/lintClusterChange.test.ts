@@ -8,18 +8,20 @@ import {
   budget,
   deployment,
   namespace,
+  needing,
   object,
   pod,
+  policy,
   service,
   startFakeCluster,
   type KubeJson,
 } from '../../support/fakeCluster';
 import { write } from '../../support/overlayTrees';
 
-async function lint(stored: KubeJson[], written: KubeJson[], failures = {}) {
+async function lint(stored: KubeJson[], written: KubeJson[], failures = {}, store = applied) {
   const namespaces = [namespace('shop', { team: 'sales' }), namespace('ops')];
   const { kubeconfig, lists } = await startFakeCluster(
-    [...namespaces, ...stored.map(applied)],
+    [...namespaces, ...stored.map(store)],
     failures,
   );
   const folder = write({ 'next.yaml': written.map((each) => stringify(each)).join('---\n') });
@@ -118,8 +120,8 @@ describe('a changed label', () => {
 
   it('warns if a selector excludes the added label', async () => {
     const podSelector = { matchExpressions: [{ key: 'tier', operator: 'DoesNotExist' }] };
-    const policy = object('networking.k8s.io/v1 NetworkPolicy', 'deny', { podSelector });
-    expect((await lint([cart(), policy], [cart(WEB)])).codes).toEqual(['breaks-selector']);
+    const deny = object('networking.k8s.io/v1 NetworkPolicy', 'deny', { podSelector });
+    expect((await lint([cart(), deny], [cart(WEB)])).codes).toEqual(['breaks-selector']);
   });
 
   it('may take any unwanted match from a Service, but not its server', async () => {
@@ -191,5 +193,168 @@ describe('a warning from the files stays', () => {
     });
     const { codes } = await lint([server], [server, monitor({})], { prometheuses: 403 });
     expect(codes).toContain('no-prometheus');
+  });
+});
+
+const withMetadata = (more: object) => (each: KubeJson) => ({
+  ...each,
+  metadata: { ...each.metadata, ...more },
+});
+const created = withMetadata({});
+const byFlux = withMetadata({
+  managedFields: [{ manager: 'kustomize-controller', operation: 'Apply' }],
+});
+const byHelm = withMetadata({
+  annotations: { 'meta.helm.sh/release-name': 'a', 'meta.helm.sh/release-namespace': 'shop' },
+});
+const podMonitor = (_: string, matchLabels: object) => monitor({ selector: { matchLabels } });
+const admitting = (name: string, ...peers: object[]) =>
+  object('networking.k8s.io/v1 NetworkPolicy', name, {
+    podSelector: {},
+    ingress: [{ from: peers.map((matchLabels) => ({ podSelector: { matchLabels } })) }],
+  });
+const BOTH = { ...CART, ...WEB };
+
+describe("a key that a selector's file lacks", () => {
+  const KEPT = 'The stored selector keeps tier=web';
+  const orphan = cartPod(WEB);
+  const change = (make: typeof budget, store: typeof applied) =>
+    lint([orphan, make('cart', BOTH)], [cart(), make('cart', CART)], {}, store);
+
+  it.each([service, policy, podMonitor])('survives after kubectl create: %o', async (make) => {
+    const { warnings } = await change(make, created);
+    expect(warnings.map(({ message }) => message)).toEqual([expect.stringContaining(KEPT)]);
+  });
+
+  it.each([budget, admitting])('goes if an apply replaces the whole selector: %o', async (make) => {
+    expect((await change(make, created)).codes).toEqual([]);
+  });
+
+  it.each([
+    ['kubectl apply', applied],
+    [
+      'a server-side apply',
+      withMetadata({ managedFields: [{ manager: 'kubectl', operation: 'Apply' }] }),
+    ],
+    ['Helm', byHelm],
+    ['Flux', byFlux],
+    [
+      'Argo CD',
+      withMetadata({ managedFields: [{ manager: 'argocd-controller', operation: 'Update' }] }),
+    ],
+  ])('goes if %s wrote it', async (_, store) => {
+    expect((await change(service, store)).codes).toEqual([]);
+  });
+
+  it('gets no warning while the Pods have it', async () => {
+    const stored = [cart(WEB), orphan, service('cart', BOTH)];
+    expect((await lint(stored, [cart(WEB), service('cart', CART)], {}, created)).codes).toEqual([]);
+  });
+
+  it("gets no warning if it is a controller's hash", async () => {
+    const stored = [cart(), cartPod(), service('cart', { ...CART, 'pod-template-hash': 'old' })];
+    expect((await lint(stored, [service('cart', CART)], {}, created)).codes).toEqual([]);
+  });
+});
+
+describe('a changed selector', () => {
+  const canary = (labels = {}) => deployment('canary', { track: 'canary' }, { ...CART, ...labels });
+  const running = [cart(WEB), cartPod(WEB)];
+  const narrow = (stored: KubeJson[], written: KubeJson[] = [], store = applied, make = policy) =>
+    lint([...running, make('cart', CART), ...stored], [make('cart', BOTH), ...written], {}, store);
+
+  it.each([service, budget, policy, podMonitor, admitting])(
+    'names the workload that it loses: %o',
+    async (make) => {
+      const { codes, text } = await narrow([canary()], [], applied, make);
+      expect(codes).toEqual(['breaks-selector']);
+      expect(text).toContain(
+        'loses Deployment shop/canary: it asks for app=cart,tier=web. It still selects Deployment shop/cart.',
+      );
+    },
+  );
+
+  it('gets no warning if the same change gives the workload the label', async () => {
+    expect((await narrow([canary()], [canary(WEB)])).codes).toEqual([]);
+  });
+
+  it('gets one warning if the same change gives the workload other labels', async () => {
+    expect((await narrow([canary()], [canary({ app: 'bird' })])).codes).toHaveLength(1);
+    expect((await narrow([canary(WEB)], [canary(EDGE)])).codes).toHaveLength(1);
+  });
+
+  it.each([
+    ['is new', [], [cart(WEB), canary()]],
+    ['has ended', [endedJob(CART)], []],
+    [
+      'is scaled to zero',
+      [object('apps/v1 Deployment', 'old', { replicas: 0, template: template(CART) })],
+      [],
+    ],
+    ['a template may relabel', [canary()], [canary({ tier: '${TIER}' })]],
+  ])('does not miss a workload that %s', async (_, stored, written) => {
+    expect((await narrow(stored, written)).codes).toEqual([]);
+  });
+
+  it.each([
+    ['Flux', byFlux, 0],
+    ['Helm', byHelm, 0],
+    ['kubectl', applied, 1],
+  ])('misses a renamed workload only if it stays: %s', async (_, store, count) => {
+    const renamed = deployment('bird', { track: 'bird' }, BOTH);
+    expect((await narrow([canary()], [renamed], store)).codes).toHaveLength(count);
+  });
+
+  it('may drop a match that another rule reports', async () => {
+    expect((await narrow([cron('a', CART)], [], applied, service)).codes).toEqual([]);
+    const own = budget('canary', { track: 'canary' });
+    expect((await narrow([canary()], [own], applied, budget)).codes).toEqual([]);
+  });
+
+  it('may move a copied Service to its own workload', async () => {
+    const stored = [...running, till, pod('till-1', { app: 'till' }, 'Deployment/till')];
+    const services = [service('cart', CART), service('till', CART)];
+    const { codes } = await lint([...stored, ...services], [service('till', { app: 'till' })]);
+    expect(codes).toEqual([]);
+  });
+
+  it('gets no warning for a peer that is removed, moved or covered by another', async () => {
+    const stored = [...running, canary(), till, admitting('in', CART, { app: 'till' })];
+    for (const peers of [[{ app: 'till' }], [{ app: 'till' }, CART], [WEB, { track: 'canary' }]])
+      expect((await lint(stored, [admitting('in', ...peers)])).codes).toEqual([]);
+  });
+});
+
+describe('required Pod affinity', () => {
+  const near = needing('near', BOTH);
+  const PENDING = /required Pod affinity of .*near.* selects no Pod.* Its new Pods stay Pending/;
+
+  it.each([
+    ['a stored term loses its match', [cart(WEB), near], [cart(EDGE)]],
+    ["a file's term loses its match", [cart(WEB), near], [cart(EDGE), near]],
+    ['a new workload adopts the Pods that match', [cartPod(WEB), near], [cart()]],
+    ['the term changes', [cart(WEB), near], [needing('near', EDGE)]],
+  ])('gets a warning if %s', async (_, stored, written) => {
+    const { codes, text } = await lint(stored, written);
+    expect(codes).toEqual(['breaks-selector']);
+    expect(text).toMatch(PENDING);
+  });
+
+  it.each([
+    ['another workload matches', [cart(WEB), till, needing('near', WEB)], [cart(EDGE)]],
+    ['a bare Pod matches', [cart(WEB), pod('one', BOTH), near], [cart(EDGE)]],
+    ['the term changes with the label', [cart(WEB), near], [cart(EDGE), needing('near', EDGE)]],
+    [
+      'the term moves to another workload',
+      [cart(WEB), till, near],
+      [needing('near', { app: 'till' })],
+    ],
+    [
+      'the term is about other namespaces',
+      [cart(WEB), needing('near', BOTH, { namespaceSelector: {} })],
+      [cart(EDGE)],
+    ],
+  ])('gets no warning if %s', async (_, stored, written) => {
+    expect((await lint(stored, written)).codes).toEqual([]);
   });
 });
