@@ -33,7 +33,7 @@ const DOOR = object(
 );
 
 const patch = (kind: string, op: string, path: string, value: string): string =>
-  `patches: [{target: {kind: ${kind}}, patch: '[{op: ${op}, path: ${path}, value: ${value}}]'}]`;
+  `patches: [{target: {kind: ${kind}}, patch: '- {op: ${op}, path: ${path}, value: ${value}}'}]`;
 
 const resetPeer = (kind = 'NetworkPolicy'): string =>
   patch(kind, 'replace', '/spec/ingress/0/from/0/podSelector/matchLabels', '{app: flour}');

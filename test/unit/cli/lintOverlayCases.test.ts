@@ -38,7 +38,7 @@ it('does not warn of a peer that one overlay labels and repairs, and another lea
 
 const CHART = 'helmCharts: [{name: oven}]';
 const ADD_HEAT =
-  "patches: [{target: {kind: Service}, patch: '[{op: add, path: /spec/selector/heat, value: high}]'}]";
+  "patches: [{target: {kind: Service}, patch: '- {op: add, path: /spec/selector/heat, value: high}'}]";
 
 it.each([
   [`${CHART}\n${ADD_HEAT}`, '--enable-helm '],
