@@ -115,12 +115,18 @@ async function replay(
   const request = { ...watched, startRevision: BigInt(after + 1), prevKv: true, fragment: true };
   const watch = etcd.watch(request, { signal });
   cost.requests++;
-  const timer = setInterval(() => hasProgress && watch.requestProgress(), PROGRESS_INTERVAL_MS);
   const writes: Write[] = [];
   const batch = new Set<number>();
   let replayed = latest - after;
   const baseMs = hasProgress ? PROGRESS_DEADLINE_MS : EVENT_DEADLINE_MS;
-  const deadline = setTimeout(() => watch.cancel(), baseMs + replayed * REPLAY_MS_PER_REVISION);
+  const deadlineMs = baseMs + replayed * REPLAY_MS_PER_REVISION;
+  // Counted in ticks, so that a pause of our own process is not taken for etcd's silence.
+  let silentMs = 0;
+  const timer = setInterval(() => {
+    silentMs += PROGRESS_INTERVAL_MS;
+    if (silentMs > deadlineMs) watch.cancel();
+    else if (hasProgress) watch.requestProgress();
+  }, PROGRESS_INTERVAL_MS);
   try {
     for await (const { events, revision, partial } of watch) {
       for (const event of events) {
@@ -131,7 +137,7 @@ async function replay(
           keepNewest(writes, write, search);
       }
       search.onProgress?.(cost);
-      deadline.refresh();
+      silentMs = 0;
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
       if (reached > upTo || (reached === upTo && !partial))
         return { found: writes.reverse(), replayed };
@@ -142,7 +148,6 @@ async function replay(
     }
   } finally {
     clearInterval(timer);
-    clearTimeout(deadline);
   }
   return { replayed, isSilent: true };
 }
