@@ -1,4 +1,5 @@
 /** Stored objects as people see them: one form for the panel and the command line. */
+import { conversionOf, toServedVersion, type WantedForm } from '../convert/convert';
 import { Budget } from '../decode/budget';
 import { type ItemType, openEnvelope } from '../decode/envelope';
 import { DecodeError } from '../decode/errors';
@@ -26,14 +27,13 @@ import {
   printMasked,
   printSecretField,
 } from './secrets';
-import { conversionOf, toServedVersion } from './servedVersion';
 import { addField, type FieldPrinter, joinFields, printField } from './undecoded';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
 import type { StoredObject } from '../decode/storedObject';
 
 export { MASK } from './secrets';
 
-export interface PrintOptions {
+export interface PrintOptions extends WantedForm {
   /** etcd's revision of the object, printed as its resourceVersion. */
   readonly modRevision: bigint;
   /**
@@ -45,8 +45,6 @@ export interface PrintOptions {
   readonly reveal?: boolean;
   /** True keeps the stored version, even if API servers return the object in another. */
   readonly asStored?: boolean;
-  /** The requested API group: two groups share their stored events. */
-  readonly group?: string;
   /** The caller drops `managedFields`, so their field sets need not be read. */
   readonly dropsManagedFields?: boolean;
 }
@@ -86,13 +84,13 @@ export function toPrintable(object: StoredObject, options: PrintOptions): Printa
     object.encoding === 'protobuf' ? printProtobuf(object, options) : printMembers(object, options);
   return options.asStored === true
     ? printed
-    : { ...printed, value: toServedVersion(printed.value, options.group) };
+    : { ...printed, value: toServedVersion(printed.value, options) };
 }
 
 /** Whether `toPrintable` neither masks nor converts the object. */
 export function isPrintedAsStored(object: StoredObject, options: PrintOptions): boolean {
   if (options.reveal !== true && (isSecret(object) || isMasked(object, options.key))) return false;
-  return options.asStored === true || conversionOf(object, options.group) === undefined;
+  return options.asStored === true || conversionOf(object, options) === undefined;
 }
 
 function printMembers(object: StoredObject, options: PrintOptions): Printable {

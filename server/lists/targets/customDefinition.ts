@@ -1,7 +1,7 @@
 /** Parses a stored CustomResourceDefinition. API servers store it as JSON in `v1beta1`. */
 import { isObject, member, parseJsonObject } from '../../kube/decode/jsonText';
 import { DecodeError } from '../../kube/decode/errors';
-import { toServedVersion } from '../../kube/print/servedVersion';
+import { toServedVersion } from '../../kube/convert/convert';
 import type { ColumnDefinition } from '../../kube/columns/customColumns';
 import { numberAt } from '../../kube/columns/values';
 import { compareApiVersions } from '../../kube/resources/versionPriority';

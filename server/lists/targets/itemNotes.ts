@@ -3,7 +3,7 @@ import { utf8Lossy } from '../../common/bytes';
 import { namesOf } from '../../kube/decode/object';
 import type { StoredObject } from '../../kube/decode/storedObject';
 import { EncryptedObject } from '../../kube/encryption/encryptedObject';
-import { renamedVersion } from '../../kube/print/servedVersion';
+import { currentVersion } from '../../kube/convert/convert';
 import { isSecretKey, maskOverrun } from '../../kube/print/secrets';
 import type { ListItem } from '../../store/interfaces';
 import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
@@ -94,8 +94,10 @@ export class StorageNotes {
     const { objectKind, groupResource, version } = this.target;
     const stored = object.storedVersion ?? object.apiVersion;
     const isCustom = objectKind !== undefined && version !== '';
-    const shown = isCustom ? `${groupResource.group}/${version}` : renamedVersion(object);
-    return shown && shown !== stored ? { kind: 'storedAs', stored, shown } : undefined;
+    const shown = isCustom ? `${groupResource.group}/${version}` : currentVersion(object);
+    return shown !== stored && object.kind !== 'CustomResourceDefinition'
+      ? { kind: 'storedAs', stored, shown }
+      : undefined;
   }
 }
 
