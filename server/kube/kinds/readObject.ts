@@ -8,6 +8,7 @@ import { DecodeError } from '../decode/errors';
 import { WireReader, WireType } from '../decode/wire';
 import { addField, printField } from '../print/undecoded';
 import { Draft, zeroValue } from './draft';
+import { removedNumbers } from './removedFields';
 import { readRawBytes, readScalar, readWireText, wireTypeOf } from './scalars';
 import { type Field, type Scalar, type Shape, type ShapeName, shapeOf } from './shapes';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
@@ -25,6 +26,8 @@ export interface NamedObject {
   readonly damage: readonly Damage[];
   /** Whether any field appears by number because the descriptor lacks it. */
   readonly hasUnknown: boolean;
+  /** Whether any field appears by number because upstream has removed it. */
+  readonly hasRemoved: boolean;
 }
 
 /** Further damage reports would add nothing. */
@@ -49,6 +52,7 @@ export function readWithoutFieldSets(shape: Shape, raw: Uint8Array): NamedObject
 class ObjectReader {
   readonly damage: Damage[] = [];
   hasUnknown = false;
+  hasRemoved = false;
   private readonly budget = new Budget();
   /** Prints the fields that have no name. */
   private readonly print = printField(this.budget);
@@ -60,7 +64,8 @@ class ObjectReader {
   read(shape: Shape, raws: readonly Uint8Array[]): NamedObject {
     const draft = new Draft(shape);
     for (const raw of raws) this.message(new WireReader(raw).forText(), draft);
-    return { value: draft.object(), damage: this.damage, hasUnknown: this.hasUnknown };
+    const { damage, hasUnknown, hasRemoved } = this;
+    return { value: draft.object(), damage, hasUnknown, hasRemoved };
   }
 
   private message(reader: WireReader, draft: Draft): void {
@@ -92,13 +97,23 @@ class ObjectReader {
   private field(reader: WireReader, draft: Draft): void {
     const field = draft.shape.byNumber.get(reader.field);
     if (field === undefined) {
-      this.hasUnknown = true;
-      addField(draft.unknown, reader.field, this.print(reader));
+      this.unnamed(reader, draft);
       return;
     }
     if (field.name !== '') this.path.push(field.name);
     this.known(reader, draft, field);
     if (field.name !== '') this.path.pop();
+  }
+
+  private unnamed(reader: WireReader, draft: Draft): void {
+    const { field } = reader;
+    const isRemoved = removedNumbers(draft.shape).includes(field);
+    const value = this.print(reader);
+    // Go writes a field even if it is empty, so every object of those releases has it.
+    if (isRemoved && (value === '' || value === 0)) return;
+    if (isRemoved) this.hasRemoved = true;
+    else this.hasUnknown = true;
+    addField(draft.unknown, field, value);
   }
 
   private known(reader: WireReader, draft: Draft, field: Field): void {

@@ -2,6 +2,7 @@
 import { compareUtf8 } from '../../common/goText';
 import { WireType } from '../decode/wire';
 import { isOmitted, zeroOf, zeroValue } from '../kinds/draft';
+import { removedNumbers } from '../kinds/removedFields';
 import { wireTypeOf } from '../kinds/scalars';
 import { type Field, type Shape, shapeOf } from '../kinds/shapes';
 import type { Words } from './textBuffer';
@@ -59,9 +60,13 @@ const namedFields = ({ fields }: Shape): Field[] =>
     return inner === undefined ? field : namedFields(inner);
   });
 
-function placesOf({ fields }: Shape, members: readonly JsonMember[]): Places {
+/** A removed field is skipped if it is empty. Any content has no place, so the usual reader prints it. */
+const REMOVED: Place = { wireType: WireType.bytes, repeats: false, omitsZero: true, target: [] };
+
+function placesOf(shape: Shape, members: readonly JsonMember[]): Places {
   const places: Place[] = [];
-  for (const field of fields) {
+  for (const number of removedNumbers(shape)) places[number] = REMOVED;
+  for (const field of shape.fields) {
     const { number, type, container } = field;
     const inner = inlined(field);
     places[number] = {

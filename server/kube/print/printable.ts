@@ -55,7 +55,7 @@ export interface Printable {
    * `JSON.stringify` refuses.
    */
   readonly value: JsonObject;
-  /** Set if some fields are unknown. One of two fixed texts, so show it only once. */
+  /** Set if some fields are unknown. One of a few fixed texts, so show it only once. */
   readonly warning?: string;
   /**
    * Set when the bytes are damaged: where, and how. The value then holds what was read, and says so
@@ -71,6 +71,10 @@ export const UNDECODED_WARNING =
 export const UNKNOWN_FIELDS_WARNING =
   `Fields that Kubernetes ${RELEASE} does not have are shown by number under x-undecoded. ` +
   'Newer API servers store them.';
+
+const REMOVED_FIELDS_WARNING =
+  'An older Kubernetes release wrote fields that were removed since. They are shown by number under ' +
+  'x-undecoded. Delete that member before you create the object.';
 
 /**
  * A whole object as kubectl has it. Protobuf of a kind that the descriptor lacks has its type and
@@ -164,11 +168,10 @@ interface Parts {
   readonly warning?: string;
 }
 
-function byName({ value, damage, hasUnknown }: NamedObject, type: ItemType, mask: Mask): Parts {
-  const whole = mask.whole({ ...type, ...value });
-  return hasUnknown
-    ? { value: whole, damage, warning: UNKNOWN_FIELDS_WARNING }
-    : { value: whole, damage };
+function byName(read: NamedObject, type: ItemType, mask: Mask): Parts {
+  const parts = { value: mask.whole({ ...type, ...read.value }), damage: read.damage };
+  if (read.hasUnknown) return { ...parts, warning: UNKNOWN_FIELDS_WARNING };
+  return read.hasRemoved ? { ...parts, warning: REMOVED_FIELDS_WARNING } : parts;
 }
 
 function readNumbered(raw: Uint8Array, type: ItemType, mask: Mask): Parts {

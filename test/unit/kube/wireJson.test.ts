@@ -60,6 +60,25 @@ describe('JSON straight from stored bytes', () => {
     expect(left.map((value) => decode(value).kind)).toEqual([]);
   });
 
+  it('drops the empty clusterName of 1.24, and the empty status of a policy of 1.27', () => {
+    const metadata = field(1, name, field(15));
+    const policy = concatBytes(metadata, field(3));
+    expect(isPrinted(pod(metadata))).toBe(true);
+    expect(isPrinted(encodeEnvelope('networking.k8s.io/v1', 'NetworkPolicy', policy))).toBe(true);
+  });
+
+  it.each([
+    [15, 'east', /^An older Kubernetes release wrote/],
+    [15, field(1, 'a'), /^An older Kubernetes release wrote/],
+    [99, '', /Newer API servers store them/],
+  ])('leaves field %i of the metadata to the reader that warns of it', (number, text, warning) => {
+    const value = pod(field(1, name, field(number, text)));
+    const printed = toPrintable(decode(value), { modRevision: 7n, key: utf8('/registry/pods/a') });
+    expect(isPrinted(value)).toBe(false);
+    expect(printed.warning).toMatch(warning);
+    expect(printed.value).toHaveProperty(['metadata', 'x-undecoded', String(number)]);
+  });
+
   it('prints a changed object as its value is printed, or not at all', () => {
     const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(3), fc.nat(255)));
     const changes = fc.array(change, { minLength: 1, maxLength: 3 });

@@ -20,6 +20,12 @@ const read = (message: string, ...parts: readonly Uint8Array[]) =>
 const many = (part: Uint8Array, times: number): Uint8Array =>
   Buffer.concat(Array.from({ length: times }, () => part));
 
+it('drops a removed field that is false, and keeps one that is true', () => {
+  const volume = (readOnly: number) => read('core.v1.EphemeralVolumeSource', varint(2, readOnly));
+  expect(volume(0)).toEqual({ value: {}, damage: [], hasUnknown: false, hasRemoved: false });
+  expect(volume(1)).toMatchObject({ hasUnknown: false, hasRemoved: true });
+});
+
 describe('the descriptor', () => {
   it('defines every message that it refers to', () => {
     const lines = tableText().split('\n');
