@@ -155,7 +155,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'breaks-selector': {
     effect:
-      'A Service loses endpoints, or a budget, policy or monitor no longer covers those Pods.',
+      'A Service loses endpoints, or a budget, policy or monitor no longer covers those Pods. Pods with required affinity stay Pending.',
     example: lines(
       head('Deployment', 'web'),
       '   selector: {matchLabels: {app: shop}}',

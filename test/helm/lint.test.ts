@@ -459,7 +459,7 @@ describeHelm('lint --helm', (helm) => {
     const outer = '{{ define "outer" }}{{ include "svc" . }}{{ end }}';
     const files = { ...CALLED, 'templates/_outer.tpl': outer, 'templates/off.yaml': text };
     const { found, hidden, stderr } = await lint(files);
-    expect(stderr).toContain(', 1 not checked');
+    expect(stderr).toContain('--verbose lists the rest');
     expect([found, hidden.selectors]).toEqual([[`off.yaml:${line} not-checked`], 1]);
   });
 

@@ -374,7 +374,7 @@ describe('"Check selectors in cluster"', () => {
       objects: 3,
       problems: [{ level: 'warning', code: 'selects-no-pod' }],
       notes: [
-        '2 of 3 selectors match; "etcd-list lint --verbose" lists the rest',
+        '2 of 3 selectors match',
         'Not checked, since you may not list them: networkpolicies.networking.k8s.io (cluster-wide)',
         expect.stringContaining(`from prod in ${lists.length} lists`),
       ],

@@ -108,7 +108,7 @@ describe('a manifest', () => {
       context: { diagnostics: [mismatch] },
     });
     const fixes = actions.filter(({ kind }) => kind === 'quickfix');
-    expect(fixes.map(({ edit }) => edit?.changes?.[uri] !== undefined)).toEqual([true, true]);
+    expect(fixes.map(({ edit }) => edit?.changes?.[uri] !== undefined)).toEqual([true]);
     const before = opened.published.length;
     expect(opened.published.at(-1)?.diagnostics).not.toEqual([]);
     await opened.client.notify('textDocument/didClose', { textDocument });

@@ -20,14 +20,20 @@ export function changedSelectors(applied: AppliedIndex, object: ObjectSummary): 
     ? [breakableSelectors(twin), breakableSelectors(object)]
     : [[], []];
   return written.flatMap((after) => {
-    const isAlike = (it: ObjectSelection): boolean =>
-      it.purpose === after.purpose && it.target === after.target;
-    const [old, now] = [stored.filter(isAlike), written.filter(isAlike)];
-    // If peers or terms are added or removed, nothing says which one became which.
-    const before = old.length === now.length ? old[now.indexOf(after)] : undefined;
-    return before && !now.some((each) => covers(each, before)) ? { before, after } : [];
+    const [old, now] = [alikeIn(stored, after), alikeIn(written, after)];
+    const lost = old.filter((before) => !now.some((each) => covers(each, before)));
+    const added = now.filter((each) => !old.some((it) => covers(it, each) && covers(each, it)));
+    // If there are fewer peers or terms than before, the lost one may be removed on purpose.
+    const before = now.length < old.length ? undefined : lost[added.indexOf(after)];
+    return before ? { before, after } : [];
   });
 }
+
+const alikeIn = (all: readonly ObjectSelection[], one: ObjectSelection): ObjectSelection[] =>
+  all.filter(
+    ({ purpose, target, direction }) =>
+      purpose === one.purpose && target === one.target && direction === one.direction,
+  );
 
 function covers(after: ObjectSelection, before: ObjectSelection): boolean {
   const asked = new Set(before.requirements.map(canonicalRequirement));
@@ -42,7 +48,7 @@ export function checkLostMatch(
   { before, after }: Change,
   isKnown: boolean,
 ): Diagnostic[] {
-  const alike = breakableSelectors(owner.object).filter((it) => it.purpose === after.purpose);
+  const alike = alikeIn(breakableSelectors(owner.object), after);
   const changed = { owner, selection: after };
   const isLost = ({ object }: IndexedObject): boolean => {
     const old = applied.twins.get(object) ?? object;

@@ -100,7 +100,7 @@ function patternProblem(pattern: string): string | undefined {
   const { length, brackets } = OPEN_BRACKET_LIMITS;
   const open = pattern.replace(SHORT_CLASS, '').split('[').length - 1;
   if (open > brackets || (open > 0 && pattern.length > length))
-    return `Close each "[" with "]", or use at most ${brackets} of them in ${length} characters.`;
+    return `Close each "[" with "]" within 64 characters, or use at most ${brackets} of them in ${length} characters.`;
   if (pattern.split('{').length - 1 > EXCLUDE_LIMITS.braces)
     return `Use at most ${EXCLUDE_LIMITS.braces} "{" in a pattern.`;
   if (pattern.startsWith('!')) return 'A pattern cannot start with "!": name only what to exclude.';

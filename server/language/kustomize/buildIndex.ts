@@ -135,5 +135,6 @@ export function checkSelector(
   const unmet = isJudged ? requirements.find((it) => !mayBeMet(it, object)) : undefined;
   if (unmet === undefined) return runRulesOn(search, owner, selection) ?? [];
   const found = diagnostic('template-labels', mismatchMessage(object.labels), anchor);
-  return [{ ...found, advice: bothSides(unmet, object.labels), related: [relatedTo(owner)] }];
+  const advice = bothSides(unmet, object.labels, object.kind === 'ReplicationController');
+  return [{ ...found, advice, related: [relatedTo(owner)] }];
 }

@@ -87,6 +87,11 @@ export class Builds {
     return overlays.at(path) !== undefined || overlays.editFiles.has(path);
   }
 
+  /** Whether a kustomization builds the file, or the file changes a build. */
+  isInBuild(path: string): boolean {
+    return this.mayWriteLabels(path) || this.index.overlays.topsOf(path).length > 0;
+  }
+
   /** Adds the selectors that the file's labels break, and leaves out the warnings that no build has. */
   apply(diagnostics: readonly Diagnostic[], path: string): Diagnostic[] {
     const suggested = diagnostics.filter((it) => awaitsBuild(it, { index: this.index, path }));

@@ -102,18 +102,23 @@ export function checkTemplateLabels(
   const mismatches = unmet.map((each) => ({ ...each, label: labels.get(each.key) }));
   // There is no fix: a change of either side may move the Pods into another app.
   const found = diagnostic('template-labels', message, typo?.span ?? anchor);
-  const advice = bothSides(shown, labels, typo?.part === 'key' ? typo.meant : key);
+  const isController = field.rule.options.goType === 'ReplicationControllerSpec';
+  const advice = bothSides(shown, labels, isController, typo?.part === 'key' ? typo.meant : key);
   const omission = isOmission && { omission: { label: key } };
   collector.push({ ...found, anchor, advice, mismatches, ...omission });
 }
 
 /** `key` names the label of the Pods that comes closest to the requirement. */
-export function bothSides(unmet: SelectorRequirement, labels: PodLabels, key = unmet.key): string {
+export function bothSides(
+  unmet: SelectorRequirement,
+  labels: PodLabels,
+  isReplicationController: boolean,
+  key = unmet.key,
+): string {
   const asked = labelSelectorOf([unmet]).toString();
   const has = labels.has(key) ? `${key}=${labels.get(key)}` : `no label ${key}`;
-  return cellText(
-    `The selector asks for ${asked}, but the Pod template has ${has}. An installed selector cannot change.`,
-  );
+  const immutable = isReplicationController ? '' : ' An installed selector cannot change.';
+  return cellText(`The selector asks for ${asked}, but the Pod template has ${has}.${immutable}`);
 }
 
 export function mismatchMessage(labels: ReadonlyMap<string, string> | null): string {

@@ -142,11 +142,12 @@ class SelectionReader {
 
   /** Skips the Pods of namespaces that are not selected by name. */
   private peer(
-    peer: ObjectSelection,
+    selection: ObjectSelection,
     { path, parent, value }: ManifestSelectorField,
   ): ObjectSelection | undefined {
     const direction = path.startsWith('spec.ingress') ? 'Ingress' : 'Egress';
     if (this.traffic?.restricts.includes(direction) === false) return undefined;
+    const peer: ObjectSelection = this.traffic ? { ...selection, direction } : selection;
     const isOuter = peer.namespace !== undefined && peer.namespace !== this.object.namespace;
     if (isOuter) return { ...peer, namesNamespace: true };
     const entry = this.tree.field(parent, 'namespaceSelector');

@@ -49,6 +49,8 @@ export interface ObjectSelection {
   readonly position?: LinePosition;
   /** For a NetworkPolicy, the directions that it restricts, and those with rules. */
   readonly traffic?: { readonly restricts: readonly string[]; readonly allows: readonly string[] };
+  /** For a NetworkPolicy's peer. */
+  readonly direction?: 'Ingress' | 'Egress';
   /** A peer that names its namespace, which no kustomization replaces. */
   readonly namesNamespace?: boolean;
   /** Only in `outerPeers`: the steps to its field. */

@@ -68,8 +68,7 @@ async function checkStored(
     if (name) problems.push(...problemsOf(view, path, objectUri({ cluster, ...name }), severities));
     selectors.push(...view.cover(entry, view.check(path), severities));
   }
-  if (selectors.length > 0)
-    notes.unshift(coverageText(countStates(selectors), '"etcd-list lint --verbose"'));
+  if (selectors.length > 0) notes.unshift(coverageText(countStates(selectors)));
   notes.push(costText({ name: cluster, read: reader.cost }));
   return { objects: entries.length, problems, notes };
 }

@@ -12,6 +12,7 @@ import type { Edit, Span } from '../../common/sourceText/span';
 import { chosenLevel, type Diagnostic, type CodeAction } from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ignoreAction, withoutIgnored } from '../../language/ignoreComments';
+import type { Builds } from '../../language/kustomize/builds';
 import { similarLabelFixes } from '../../language/stored/similarLabels';
 import { narrowestAt } from '../../language/manifest/selectorInfo';
 import type { SelectorInfo } from '../../language/model';
@@ -35,6 +36,7 @@ export const ACTION_KINDS: CodeActionKind[] = [
 
 export interface ActionParts extends SelectorParts {
   readonly severities: SeveritiesOf;
+  readonly builds?: Pick<Builds, 'isInBuild'>;
 }
 
 interface CodeActionRequest {
@@ -55,7 +57,8 @@ export async function codeActions(
   if (document.version !== version || !result.answered) return [];
   const start = document.offsetAt(range.start);
   const chosen = { start, end: document.offsetAt(range.end) };
-  const problems = projectProblems(localPath(document.uri) ?? '', document.getText());
+  const path = localPath(document.uri) ?? '';
+  const problems = projectProblems(path, document.getText());
   const near =
     problems ?? diagnosticsAt(result, { ...parts, severities: () => severities }, chosen);
   const diagnostics = withoutIgnored(document.getText(), near, false).filter(
@@ -64,7 +67,9 @@ export async function codeActions(
   const selectors = result.value.selectors.filter(
     ({ span, anchor }) => touches(span, chosen) || touches(anchor, chosen),
   );
-  const rewrites = wants(context, CodeActionKind.RefactorRewrite) && selectors.length > 0;
+  // Kustomize adds its labels only to `matchLabels`, so another form would select other Pods.
+  const mayRewrite = selectors.length > 0 && parts.builds?.isInBuild(path) !== true;
+  const rewrites = mayRewrite && wants(context, CodeActionKind.RefactorRewrite);
   const rewritten = rewrites
     ? await currentResult(parts.worker, document, 'codeActionsAt', start, request.signal)
     : undefined;

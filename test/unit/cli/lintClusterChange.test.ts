@@ -318,6 +318,24 @@ describe('a changed selector', () => {
     expect(codes).toEqual([]);
   });
 
+  it('gets a warning for a peer that changes beside an added one', async () => {
+    const stored = [...running, canary(), till, admitting('in', CART)];
+    const changed = admitting('in', { ...CART, ...WEB }, { app: 'till' });
+    expect((await lint(stored, [changed])).codes).toEqual(['breaks-selector']);
+  });
+
+  it('gets a warning for a changed peer that the other direction still has', async () => {
+    const peers = (matchLabels: object) => [{ podSelector: { matchLabels } }];
+    const both = (from: object) =>
+      object('networking.k8s.io/v1 NetworkPolicy', 'both', {
+        podSelector: {},
+        ingress: [{ from: peers(from) }],
+        egress: [{ to: peers(CART) }],
+      });
+    const { codes } = await lint([...running, till, both(CART)], [both({ app: 'till' })]);
+    expect(codes).toEqual(['breaks-selector']);
+  });
+
   it('gets no warning for a peer that is removed, moved or covered by another', async () => {
     const stored = [...running, canary(), till, admitting('in', CART, { app: 'till' })];
     for (const peers of [[{ app: 'till' }], [{ app: 'till' }, CART], [WEB, { track: 'canary' }]])

@@ -77,6 +77,14 @@ describe('a workload selector and its Pod template labels', () => {
     expect(diagnostics).toMatchObject([{ advice, fixes: [] }]);
   });
 
+  it('does not call the selector of a ReplicationController immutable', () => {
+    const template = '{metadata: {labels: {app: mailer}}, spec: {containers: [{name: a}]}}';
+    const text = `apiVersion: v1\nkind: ReplicationController\nspec: {selector: {app: web}, template: ${template}}`;
+    const { diagnostics } = openDocument({ uri: 'a.yaml', languageId: '', text })!.analyze();
+    const advice = 'The selector asks for app=web, but the Pod template has app=mailer.';
+    expect(diagnostics).toMatchObject([{ advice }]);
+  });
+
   it('still compares the labels when a selector value is a number', () => {
     const template = ['metadata: {labels: {app: x, tier: db}}', ...SPEC];
     expect(marks(deployment('{matchLabels: {app: web, tier: 1}}', ...template))).toEqual([

@@ -18,6 +18,7 @@ interface Given {
   readonly diagnostics?: Diagnostic[];
   /** Select the whole document instead of only the cursor position. */
   readonly wide?: boolean;
+  readonly isInBuild?: boolean;
 }
 
 /** Returns the code actions at `|`, and a function that applies one. */
@@ -34,6 +35,7 @@ async function actionsAt(marked: string, given: Given = {}) {
       analyses: new AnalysisCache(parts.worker),
       severities: () => ({}),
       counts: new MatchCounts(),
+      builds: { isInBuild: () => given.isInBuild === true },
     },
     {
       document,
@@ -91,6 +93,11 @@ describe('code actions of a selector', () => {
     expect(await titles(['refactor.re'])).toEqual([]);
     const { actions } = await actionsAt(POLICY);
     for (const { kind } of actions) expect(ACTION_KINDS).toContain(kind);
+  });
+
+  it('convert nothing in a file that Kustomize builds', async () => {
+    const { titles } = await actionsAt(POLICY, { isInBuild: true });
+    expect(titles).toEqual(['Copy as text', 'Copy for kubectl', 'Copy for a URL']);
   });
 
   it('work in queries too', async () => {
