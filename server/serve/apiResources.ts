@@ -1,6 +1,7 @@
 /** Finds the resources of the stored cluster, each in the versions that we can print it in. */
 import { concatBytes, prefixEnd, utf8 } from '../common/bytes';
 import { qualifiedName } from '../common/groupResource';
+import { canConvert } from '../kube/convert/convert';
 import { DecodeError, TransformError } from '../kube/decode/errors';
 import type { JsonObject } from '../kube/decode/jsonValue';
 import { decodeObject } from '../kube/decode/object';
@@ -8,7 +9,11 @@ import { readByKey } from '../kube/encryption/encryption';
 import { metadataFields } from '../kube/fields/selectableFields';
 import { toPrintable } from '../kube/print/printable';
 import { rootBytes, type Resource } from '../kube/resources/resources';
-import { servedVersions, type CustomDefinition } from '../lists/targets/customDefinition';
+import {
+  DEFINITIONS_PREFIX,
+  servedVersions,
+  type CustomDefinition,
+} from '../lists/targets/customDefinition';
 import { readNamesBelow, type StorageRead } from '../lists/targets/definitions';
 import { textAt, valueAt } from '../lists/targets/jsonFields';
 import { API_SERVICES } from '../lists/targets/storedKeys';
@@ -22,16 +27,24 @@ export interface ApiResource extends Pick<
   readonly namespaced: boolean;
   /** The name to give to `Source.prepare`. */
   readonly word: string;
+  /** Only for a custom resource. */
+  readonly definition?: CustomDefinition;
 }
 
+export function customResource(definition: CustomDefinition, version: string): ApiResource {
+  const { group, plural, kind, listKind = `${kind}List` } = definition;
+  const word = `${plural}.${version}.${group}`;
+  return { ...definition, resource: plural, version, listKind, word, definition };
+}
+
+/**
+ * Clients prefer the newest version, and only a webhook could convert objects to one that is newer
+ * than the storage version. So those are left out.
+ */
 export function customResources(definition: CustomDefinition): ApiResource[] {
-  const { group, plural, kind, listKind = `${kind}List`, hasWebhook } = definition;
-  return servedVersions(definition)
-    .filter(({ storage }) => storage || !hasWebhook)
-    .map(({ name: version }) => {
-      const word = `${plural}.${version}.${group}`;
-      return { ...definition, resource: plural, version, listKind, word };
-    });
+  const served = servedVersions(definition);
+  const newest = definition.hasWebhook ? served.findIndex(({ storage }) => storage) : 0;
+  return served.slice(Math.max(newest, 0)).map(({ name }) => customResource(definition, name));
 }
 
 /** Empty if the cluster does not have this resource. `isShadowed`: a custom one has its plural. */
@@ -40,30 +53,38 @@ export async function builtInResources(
   builtIn: Resource,
   isShadowed = false,
 ): Promise<ApiResource[]> {
-  const version = await findVersion(from, builtIn, isShadowed);
-  if (version === undefined) return [];
   const { kind, namespaced = true } = builtIn;
-  return [
-    { ...builtIn, version, namespaced, listKind: `${kind}List`, word: qualifiedName(builtIn) },
-  ];
+  const names = { ...builtIn, namespaced, listKind: `${kind}List`, word: qualifiedName(builtIn) };
+  const versions = new Set(await findVersions(from, builtIn, isShadowed));
+  return [...versions].map((version) => ({ ...names, version }));
 }
 
-/** Only an API server converts built-in objects, so the first stored one decides. */
-async function findVersion(
+/** The current versions, and that of the first stored object. */
+async function findVersions(
   from: StorageRead,
   builtIn: Resource,
   isShadowed: boolean,
-): Promise<string | undefined> {
-  const { group, prefix, versions, optional } = builtIn;
-  if (group === '' || prefix === 'events') return versions[0];
+): Promise<readonly string[]> {
+  const { group, kind, prefix, versions, optional } = builtIn;
+  // The stored version of events and definitions is not one that clients ask for.
+  if (group === '' || prefix === 'events' || prefix === DEFINITIONS_PREFIX) return versions;
   const first = await readFirst(from, `${prefix}/`);
-  const [storedGroup, stored] = textAt(first, 'apiVersion').split('/');
-  if (storedGroup === group && stored !== undefined) return stored;
-  if (!optional || first !== undefined) return versions[0];
+  const apiVersion = textAt(first, 'apiVersion');
+  const [storedGroup, stored] = apiVersion.split('/');
+  if (storedGroup === group && stored !== undefined) {
+    // Clients would prefer a newer version, and so get no object of an alpha API.
+    const isOffered = (version: string): boolean =>
+      !optional || canConvert({ apiVersion, kind }, `${group}/${version}`);
+    return [...versions.filter(isOffered), stored];
+  }
+  if (!optional) return versions;
+  const current = versions.slice(0, 1);
+  if (first !== undefined) return current;
   // kubectl would prefer this empty resource, which the cluster may not even have.
-  if (isShadowed) return undefined;
+  if (isShadowed) return [];
   const services = await readNamesBelow(from, API_SERVICES);
-  return versions.find((version) => services.includes(`${version}.${group}`));
+  const served = versions.find((version) => services.includes(`${version}.${group}`));
+  return served === undefined ? [] : [...current, served];
 }
 
 /** `name` is that of an APIService, such as `v1beta1.metrics.k8s.io`. */
@@ -83,7 +104,8 @@ async function readFirst(from: StorageRead, path: string): Promise<JsonObject | 
   if (stored === undefined) return undefined;
   try {
     const value = readByKey({ root, encryption }, stored.value, stored.key);
-    return toPrintable(decodeObject(value, metadataFields(false)), stored).value;
+    const options = { key: stored.key, modRevision: stored.modRevision, asStored: true };
+    return toPrintable(decodeObject(value, metadataFields(false)), options).value;
   } catch (error) {
     if (error instanceof DecodeError || error instanceof TransformError) return {};
     throw error;

@@ -13,7 +13,13 @@ import { hasVersion } from '../lists/targets/matchDefinitions';
 import { MAX_DEFINITIONS_MIB } from '../lists/targets/resolveResource';
 import { NEWEST_VERSION } from '../protocol/kubernetes';
 import type { Source } from '../sources/source';
-import { builtInResources, customResources, isAggregated, type ApiResource } from './apiResources';
+import {
+  builtInResources,
+  customResource,
+  customResources,
+  isAggregated,
+  type ApiResource,
+} from './apiResources';
 
 export const READ_VERBS: readonly string[] = ['get', 'list', 'watch'];
 
@@ -36,14 +42,18 @@ export class Discovery {
     if (path === '/readyz') await definitionNames(this.storage(signal), 1n);
     if (HEALTH_PATHS.includes(path)) return 'ok';
     if (path === '/version') return versionInfo((await this.source.describeServer(signal)).version);
-    if (path === '/api') return { kind: 'APIVersions', versions: ['v1'] };
+    if (path === '/api')
+      return { kind: 'APIVersions', versions: ['v1'], serverAddressByClientCIDRs: [] };
     // Clients start at /apis, and then ask for all groups at once.
     const mayBeStale = path === '/apis' && this.source.cannot.changes === undefined;
     if (this.resources === undefined || mayBeStale) this.resources = await this.readAll(signal);
     return describePath(path, this.resources);
   }
 
-  /** A string says why we refuse the resource. Undefined if the cluster does not have it. */
+  /**
+   * Also finds a version that discovery leaves out, since some objects may be stored in it. A string
+   * says why we refuse the resource. Undefined if the cluster does not have it.
+   */
   async find(
     group: string,
     version: string,
@@ -55,20 +65,14 @@ export class Discovery {
     const from = this.storage(signal);
     const builtIn = BUILT_IN.find(isNamed);
     if (builtIn !== undefined) {
-      const offered = this.resources?.find(isNamed) ?? (await builtInResources(from, builtIn))[0];
-      if (offered === undefined || offered.version === version) return offered;
-      return builtIn.versions.includes(version)
-        ? cannotConvert(resource, version, offered)
-        : undefined;
+      const known = this.resources?.filter(isNamed) ?? [];
+      const offered = known.length > 0 ? known : await builtInResources(from, builtIn);
+      const versions = [...builtIn.versions, ...offered.map((each) => each.version)];
+      return offered[0] && versions.includes(version) ? { ...offered[0], version } : undefined;
     }
     const definition = await readDefinition(from, `${resource}.${group}`);
-    if (definition?.plural === resource && hasVersion(definition, version)) {
-      const offered = customResources(definition);
-      return (
-        offered.find((each) => each.version === version) ??
-        cannotConvert(resource, version, offered[0])
-      );
-    }
+    if (definition?.plural === resource && hasVersion(definition, version))
+      return customResource(definition, version);
     if (!(await isAggregated(from, `${version}.${group}`))) return undefined;
     return `${group}/${version} is an aggregated API, which only its own server can answer`;
   }
@@ -101,10 +105,15 @@ export class Discovery {
   }
 }
 
-function cannotConvert(resource: string, version: string, offered?: ApiResource): string {
-  const advice = offered ? `: ask for ${resource}.${offered.version}.${offered.group}` : '';
-  return `only an API server can convert the stored ${resource} to ${version}${advice}`;
-}
+/** Upstream's OpenAPI requires these, but etcd does not have them. */
+const UNKNOWN_BUILD = {
+  gitCommit: '',
+  gitTreeState: '',
+  buildDate: '',
+  goVersion: '',
+  compiler: '',
+  platform: '',
+};
 
 /** Clients fail on a version that they cannot parse, so an unknown one is our engine's, marked. */
 function versionInfo(
@@ -112,7 +121,7 @@ function versionInfo(
 ): JsonObject {
   const gitVersion = version.replace(/^v?/, 'v');
   const [major = '', minor = ''] = gitVersion.slice(1).split('.');
-  return { major, minor, gitVersion };
+  return { major, minor, gitVersion, ...UNKNOWN_BUILD };
 }
 
 function describePath(path: string, all: readonly ApiResource[]): JsonObject | undefined {

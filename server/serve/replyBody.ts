@@ -1,5 +1,7 @@
 /** The JSON of one reply. Every object that we serve passes `objectText`, which guards Secrets. */
+import { untrustedShellWord } from '../common/shellWord';
 import type { ServedTable } from '../kube/columns/tableColumns';
+import { canConvert, currentVersion } from '../kube/convert/convert';
 import { DecodeError } from '../kube/decode/errors';
 import { isObject } from '../kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '../kube/decode/jsonValue';
@@ -16,10 +18,12 @@ import type { ApiResource } from './apiResources';
 import type { ServeOptions } from './model';
 import { StatusError } from './status';
 import { tableFor } from './table';
+import { acrossVersions } from './webhookVersions';
 
 export type Item = ListItem<StoredValue>;
 
-interface BodyOptions extends ReplyForm, Pick<ServeOptions, 'showSecrets' | 'revealSecrets'> {
+interface BodyOptions
+  extends ReplyForm, Pick<ServeOptions, 'showSecrets' | 'revealSecrets' | 'revision'> {
   readonly resource: ApiResource;
   readonly target: ListTarget;
   readonly isList: boolean;
@@ -34,16 +38,21 @@ export class ReplyBody {
   private readonly type: { readonly kind: string; readonly apiVersion: string };
   /** The rows of a table that the API server sorts. They wait for the end of the page. */
   private readonly unsorted: { readonly row: JsonObject; readonly text: string }[] = [];
+  /** The version in the request's path. */
+  private readonly apiVersion: string;
   private hasSentColumns = false;
 
   constructor(private readonly options: BodyOptions) {
     const { resource, content, isTable, target, metaVersion, showSecrets } = options;
-    const { group, version, kind } = resource;
+    const { group, version, kind, definition } = resource;
     if (content === 'Object' && isSecret(resource) && !showSecrets) throw this.forbidden();
-    this.table = isTable ? tableFor(target) : undefined;
+    const table = isTable ? tableFor(target) : undefined;
+    this.table =
+      table && definition?.hasWebhook ? acrossVersions(table, definition, version) : table;
+    this.apiVersion = group === '' ? version : `${group}/${version}`;
     this.type =
       content === 'Object'
-        ? { kind, apiVersion: group === '' ? version : `${group}/${version}` }
+        ? { kind, apiVersion: this.apiVersion }
         : { kind: 'PartialObjectMetadata', apiVersion: metaVersion };
   }
 
@@ -94,6 +103,12 @@ export class ReplyBody {
   private row(table: ServedTable, object: StoredObject, key: Uint8Array): JsonObject {
     const { name } = object.metadata;
     if (object.encoding === 'encrypted') return this.emptyRow(name);
+    const { resource, warn } = this.options;
+    if (resource.definition === undefined && !canConvert(object, this.apiVersion)) {
+      warn(
+        `some cells may be empty or wrong: etcd-list cannot convert ${object.apiVersion} to ${this.apiVersion}`,
+      );
+    }
     const row = table.row(object, Date.now());
     if (this.options.showSecrets) return row;
     if (hasMaskedColumns(object, key)) return this.emptyRow(maskOverrun(name));
@@ -111,7 +126,7 @@ export class ReplyBody {
   }
 
   private objectText(object: StoredObject, { key, modRevision }: Item): string {
-    const { content, showSecrets: reveal, resource, warn } = this.options;
+    const { content, showSecrets: reveal, warn } = this.options;
     if (content === 'None') return 'null';
     const isWhole = content === 'Object';
     const hasSecrets = !reveal && (isSecret(object) || isMasked(object, key));
@@ -121,7 +136,10 @@ export class ReplyBody {
       const metadata = { name, namespace, resourceVersion: String(modRevision) };
       return compactJson({ ...this.type, metadata });
     }
-    const options = { key, modRevision, reveal, group: resource.group, asStored: !isWhole };
+    // Metadata is that of the current version: an old one may keep newer fields in annotations.
+    const apiVersion = isWhole ? this.apiVersion : currentVersion(object);
+    const asStored = !isWhole && apiVersion === object.apiVersion;
+    const options = { key, modRevision, reveal, apiVersion, asStored };
     const text = this.wireJson.print(object, options);
     if (text && !isWhole) return this.openObject(this.type) + text.slice(1);
     if (text && object.apiVersion === this.type.apiVersion) return text;
@@ -157,12 +175,18 @@ export class ReplyBody {
     return new StatusError(403, `the content of Secrets is not served: ${revealSecrets}`);
   }
 
+  /** Some clients hide a 406, or take it for an empty list, so this also sends a warning. */
   private unconvertible({ kind, metadata, apiVersion }: StoredObject): StatusError {
-    const stored = `${kind} ${JSON.stringify(metadata.name)} is stored as ${apiVersion}`;
-    return new StatusError(
-      406,
-      `${stored}: etcd-list cannot convert it to ${this.type.apiVersion}`,
-    );
+    const { target, revision, warn } = this.options;
+    const { name, namespace } = metadata;
+    const words = ['get', target.name, name];
+    if (target.namespaced) words.push('-n', namespace);
+    if (revision !== undefined) words.push('--revision', String(revision));
+    const command = `etcd-list ${words.map(untrustedShellWord).join(' ')} -o yaml`;
+    const stored = `${kind} ${JSON.stringify(name)} is stored as ${apiVersion}`;
+    const message = `${stored}: etcd-list cannot convert it to ${this.apiVersion}`;
+    warn(`${message}. To print it, add your snapshot or connection to: ${command}`);
+    return new StatusError(406, message);
   }
 }
 

@@ -18,6 +18,7 @@ import { beginWatch, sendChanges, sendList, sendObject, type Read } from './read
 import type { Reply } from './reply';
 import { ReplyBody } from './replyBody';
 import { StatusError, unknownPath } from './status';
+import { prepareInVersion } from './webhookVersions';
 
 const READ_ONLY = 'etcd-list is read-only: it cannot create, change or delete anything';
 const NO_USERS = 'etcd-list does not apply RBAC, so it cannot answer as another user';
@@ -88,9 +89,13 @@ export class Router {
     throw new StatusError(405, READ_ONLY);
   }
 
-  private async findResource(route: ResourcePath, signal: AbortSignal): Promise<ApiResource> {
-    const found = await this.discovery.find(route.group, route.version, route.resource, signal);
-    if (typeof found === 'string') throw new StatusError(406, found);
+  private async findResource(route: ResourcePath, reply: Reply): Promise<ApiResource> {
+    const { group, version, resource } = route;
+    const found = await this.discovery.find(group, version, resource, reply.signal);
+    if (typeof found === 'string') {
+      reply.warn(found);
+      throw new StatusError(406, found);
+    }
     if (found === undefined) throw unknownPath();
     const isWholeList = route.namespace === '' && route.name === undefined;
     if (!isWholeList && found.namespaced !== (route.namespace !== '')) throw unknownPath();
@@ -106,7 +111,7 @@ export class Router {
     const { options, inTurn } = this;
     const { source, stream = 'auto', remedies, onList } = options;
     const { signal } = reply;
-    const resource = await this.findResource(route, signal);
+    const resource = await this.findResource(route, reply);
     const form = chooseForm(headers.accept ?? '', query);
     const { request, watch } = parseQuery(route, query);
     const warn = (text: string): void => reply.warn(text);
@@ -114,19 +119,19 @@ export class Router {
       addConfig: `${remedies.addEncryptionConfig} to read them.`,
       dropLimit: 'leave out the limit',
     };
+    const { definition, version, word } = resource;
     const notice = (each: ListNotice): void => {
+      // A built-in object is converted as by an API server, or `ReplyBody` says why not.
+      if (each.kind === 'storedAs' && definition === undefined) return;
       if (!UNSENT_NOTICES.includes(each.kind)) warn(noticeText(each, advice));
     };
     const isGet = request.name !== undefined;
-    const list = await source.prepare(
-      {
-        ...request,
-        resource: resource.word,
-        stream,
-        skipUnreadable: options.skipUnreadable && !isGet,
-      },
-      { signal, notice, needsContent: !form.isTable || form.content === 'Object' },
-    );
+    const skipUnreadable = options.skipUnreadable && !isGet;
+    const listRequest = { ...request, resource: word, stream, skipUnreadable };
+    const needsContent = !form.isTable || form.content === 'Object';
+    const list = definition?.hasWebhook
+      ? prepareInVersion(listRequest, source.etcd, { definition, version, needsContent, warn })
+      : await source.prepare(listRequest, { signal, notice, needsContent });
     const { target } = list;
     const isList = !isGet && watch === undefined;
     const body = new ReplyBody({ ...options, ...form, resource, target, isList, warn });

@@ -59,6 +59,7 @@ const PATHS = [
   '/api/v1/namespaces/gone/pods',
   '/apis/apps/v1/namespaces/press/deployments/gone',
   '/apis/apps/v9/deployments',
+  '/apis/autoscaling/v1/horizontalpodautoscalers',
   '/apis/events.k8s.io/v1/namespaces/press/events/gone',
   `${CUSTOM}/v1/books?fieldSelector=spec.pages%3D300`,
   `${CUSTOM}/v1/namespaces/press/books/gone`,

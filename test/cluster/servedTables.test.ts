@@ -28,6 +28,29 @@ interface Resources {
   readonly resources: readonly { readonly name: string }[];
 }
 
+interface Schema {
+  readonly $ref?: string;
+  readonly required?: readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly items?: Schema;
+}
+
+interface OpenApi {
+  readonly paths: Record<string, { get: { responses: { 200: { schema: Schema } } } } | undefined>;
+  readonly definitions: Record<string, Schema>;
+}
+
+function missingFields(value: unknown, given: Schema, openApi: OpenApi): string[] {
+  const schema = given.$ref ? openApi.definitions[given.$ref.split('/').at(-1)!]! : given;
+  if (Array.isArray(value))
+    return value.flatMap((item) => missingFields(item, schema.items!, openApi));
+  const members = value as Record<string, unknown>;
+  const inner = Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
+    members[name] === undefined ? [] : missingFields(members[name], property, openApi),
+  );
+  return [...(schema.required ?? []).filter((name) => members[name] === undefined), ...inner];
+}
+
 const under = await clusterUnderTest();
 const { signal } = new AbortController();
 
@@ -74,11 +97,24 @@ describe.skipIf(under === undefined)(
     async function preferred({ group, resource }: ServedResource): Promise<ApiResource> {
       const versions = groups.find(({ name }) => name === group)?.versions ?? [{ version: 'v1' }];
       for (const { version } of versions) {
+        const offered = await ours<Resources>(
+          group === '' ? '/api/v1' : `/apis/${group}/${version}`,
+        );
+        if (!offered.resources.some(({ name }) => name === resource)) continue;
         const found = await discovery.find(group, version, resource, signal);
         if (typeof found === 'object') return found;
       }
       throw new Error(`${resource} is not offered`);
     }
+
+    it("has the fields that the API server's OpenAPI requires", async () => {
+      const openApi = await theirs<OpenApi>('/openapi/v2');
+      for (const path of ['/version', '/api', '/api/v1', '/apis', '/apis/apps', '/apis/apps/v1']) {
+        const { schema } = openApi.paths[`${path}/`]!.get.responses[200];
+        expect(missingFields({}, schema, openApi), path).not.toEqual([]);
+        expect(missingFields(await ours(path), schema, openApi), path).toEqual([]);
+      }
+    });
 
     it('lists the groups in the same order', async () => {
       const stored = new Set(resources.map(({ group }) => group));

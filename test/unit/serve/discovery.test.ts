@@ -49,7 +49,12 @@ function emptyCluster() {
             categories: ['all'],
           },
           conversion: { strategy },
-          versions: [{ name: 'v1', storage: true }, { name: 'v2' }, { name: 'v3', served: false }],
+          versions: [
+            { name: 'v1', storage: true },
+            { name: 'v2' },
+            { name: 'v1beta1' },
+            { name: 'v3', served: false },
+          ],
         },
       ),
   };
@@ -64,27 +69,90 @@ it('offers a new definition in each served version, with its names', async () =>
   expect(await find('test', 'v1', 'carts.shop')).toBeUndefined();
   await get('/apis');
   expect(await get('/apis/shop.test')).toMatchObject({
-    versions: [{ version: 'v2' }, { version: 'v1' }],
+    versions: [{ version: 'v2' }, { version: 'v1' }, { version: 'v1beta1' }],
   });
   expect(await get('/apis/shop.test/v1')).toMatchObject({
     resources: [{ name: 'carts', shortNames: ['ct'], categories: ['all'] }],
   });
 });
 
-it('refuses versions that need a conversion', async () => {
-  const { get, find, define } = emptyCluster();
-  define('carts', 'Webhook');
-  expect(await get('/apis/shop.test/v2')).toBeUndefined();
-  expect(await find('shop.test', 'v2', 'carts')).toContain('ask for carts.v1.shop.test');
-  expect(await get('/apis/autoscaling/v1')).toBeUndefined();
-  expect(await find('autoscaling', 'v1', 'horizontalpodautoscalers')).toContain('.v2.autoscaling');
+const offers = (...versions: string[]) => ({
+  versions: versions.map((version) => ({ version })),
+  preferredVersion: { version: versions[0] },
 });
 
-it('offers the objects of an old cluster in their stored version', async () => {
-  const { get, find, put } = emptyCluster();
+it('offers the storage version and older ones if a webhook converts', async () => {
+  const { get, find, define } = emptyCluster();
+  define('carts', 'Webhook');
+  expect(await get('/apis/shop.test')).toMatchObject(offers('v1', 'v1beta1'));
+  expect(await find('shop.test', 'v2', 'carts')).toMatchObject({ version: 'v2' });
+});
+
+it('offers both versions of autoscalers', async () => {
+  expect(await emptyCluster().get('/apis/autoscaling')).toMatchObject(offers('v2', 'v1'));
+});
+
+it('offers the current version beside that of the first stored object', async () => {
+  const { get, find, put, define } = emptyCluster();
   put('cronjobs/shop/report', 'batch/v1beta1', 'CronJob');
-  expect(await get('/apis/batch/v1beta1')).toMatchObject({ resources: [{ name: 'cronjobs' }] });
-  expect(await find('batch', 'v1', 'cronjobs')).toContain('ask for cronjobs.v1beta1.batch');
+  put('deployments/shop/web', 'apps/v1beta1', 'Deployment');
+  put('volumeattributesclasses/fast', 'storage.k8s.io/v1beta1', 'VolumeAttributesClass');
+  define('carts');
+  for (const [group, name] of Object.entries({
+    batch: 'cronjobs',
+    apps: 'deployments',
+    'storage.k8s.io': 'volumeattributesclasses',
+  })) {
+    expect(await get(`/apis/${group}`)).toMatchObject(offers('v1', 'v1beta1'));
+    expect(JSON.stringify(await get(`/apis/${group}/v1`))).toContain(name);
+    expect(await find(group, 'v1beta1', name)).toMatchObject({ version: 'v1beta1' });
+  }
+  expect(await find('batch', 'v1beta1', 'jobs')).toBeUndefined();
+  expect(await get('/apis/apiextensions.k8s.io')).toMatchObject(offers('v1'));
+});
+
+it('offers an alpha API that it cannot convert only in its stored version', async () => {
+  const { get, find, put } = emptyCluster();
+  put('resourceclaims/shop/gpu', 'resource.k8s.io/v1alpha2', 'ResourceClaim');
+  expect(await get('/apis/resource.k8s.io')).toMatchObject(offers('v1alpha2'));
+  expect(await find('resource.k8s.io', 'v1', 'resourceclaims')).toMatchObject({ version: 'v1' });
+});
+
+it('offers an empty optional resource in the current and the registered version', async () => {
+  const { get, register } = emptyCluster();
+  register('v1beta1.resource.k8s.io');
+  expect(await get('/apis/resource.k8s.io')).toMatchObject(offers('v1', 'v1beta1'));
+});
+
+it("has the fields that upstream's OpenAPI requires in each document", async () => {
+  const { get, define } = emptyCluster();
+  define('carts');
+  const expectFields = (document: unknown, fields: string): void => {
+    for (const field of fields.split(' '))
+      expect(document).toHaveProperty(field, expect.anything());
+  };
+  const build = 'gitCommit gitTreeState buildDate goVersion compiler platform';
+  expectFields(await get('/version'), `major minor gitVersion ${build}`);
+  expectFields(await get('/api'), 'versions serverAddressByClientCIDRs');
+  const { groups } = (await get('/apis')) as {
+    groups: { name: string; versions: { groupVersion: string }[] }[];
+  };
+  const paths = ['/api/v1'];
+  for (const group of groups) {
+    for (const each of [group, await get(`/apis/${group.name}`)])
+      expectFields(each, 'name versions');
+    for (const version of group.versions) {
+      expectFields(version, 'groupVersion version');
+      paths.push(`/apis/${version.groupVersion}`);
+    }
+  }
+  expect(paths).toContain('/apis/shop.test/v1');
+  for (const path of paths) {
+    const list = (await get(path)) as { resources: Record<string, string>[] };
+    expectFields(list, 'groupVersion resources');
+    for (const each of list.resources)
+      expectFields(each, 'name singularName namespaced kind verbs');
+  }
 });
 
 it('leaves out an empty optional resource that would hide a custom one', async () => {
@@ -124,5 +192,5 @@ it("reports the version of the API server's Pod, or says that it is unknown", as
     image: 'kube-apiserver:v1.31.2',
   };
   put('pods/kube-system/kube-apiserver-a', 'v1', 'Pod', { containers: [container] });
-  expect(await get('/version')).toEqual({ major: '1', minor: '31', gitVersion: 'v1.31.2' });
+  expect(await get('/version')).toMatchObject({ major: '1', minor: '31', gitVersion: 'v1.31.2' });
 });
