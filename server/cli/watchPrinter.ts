@@ -9,7 +9,7 @@ import {
 } from '../lists/followList';
 import type { ListEngine, PreparedList } from '../lists/prepare';
 import { watchCostText } from '../protocol/costText';
-import { replayCostText } from '../protocol/history';
+import { catchUpText, replayCostText } from '../protocol/history';
 import type { Source } from '../sources/source';
 import { parseRequestedVersion } from '../store/resourceVersion';
 import type { GetPlan } from './args/plan';
@@ -56,14 +56,18 @@ export class WatchPrinter {
     let state: FollowState | undefined;
     let hasStarted = false;
     let answer: Promise<boolean> | undefined;
+    let agreedUpTo = 0n;
     let listed: RowsByKey = new Map();
     const skipped = new SkippedObjects((text) => warn(context, text));
     const handlers: FollowHandlers = {
-      // The user decides only about the start at a revision that they named. Later, we list again.
-      mayReplay: (revisions) =>
-        !hasStarted &&
-        parseRequestedVersion(list.request.resourceVersion) === revision &&
-        (answer ??= this.confirmReplay(revisions)),
+      // The user decides only about the start at a revision that they named. That replay may
+      // resume, as after a pause of the reader. Once it is over, we list again.
+      mayReplay: async (revisions, after) => {
+        const isNamed = parseRequestedVersion(list.request.resourceVersion) === revision;
+        if (isNamed && !hasStarted && (await (answer ??= this.confirmReplay(revisions))))
+          agreedUpTo = after + BigInt(revisions);
+        return after < agreedUpTo;
+      },
       change: ({ type, item }) => {
         if (type === 'DELETED') this.rows.delete(latin1(item.key));
         else addRows(this.rows, [item]);
@@ -141,10 +145,10 @@ function reportState(state: FollowState, before: FollowState | undefined, contex
     warn(context, `the watch broke, and keeps trying: ${describeError(state.error).text}`);
   } else if (state.kind === 'expired') {
     const when = state.retryInMs > 0 ? ` in ${duration(state.retryInMs)}` : '';
-    warn(
-      context,
-      `410 Gone: some changes can no longer be read. Listing again${when}, to print the differences`,
-    );
+    const reason = state.refusedReplay
+      ? catchUpText(state.refusedReplay)
+      : 'some changes can no longer be read';
+    warn(context, `410 Gone: ${reason}. Listing again${when}, to print the differences`);
   } else if (state.kind === 'watching' && before !== undefined && before.kind !== 'watching') {
     note(context, 'watching again');
   }

@@ -15,8 +15,8 @@ import type { StoredValue } from './targets/target';
 export type FollowState =
   | { readonly kind: 'watching' }
   | ({ readonly kind: 'broken' } & Interruption)
-  /** Changes were lost, so a new list follows after the pause. */
-  | ({ readonly kind: 'expired' } & Interruption)
+  /** Changes were lost, or are too many to replay, so a new list follows after the pause. */
+  | ({ readonly kind: 'expired'; readonly refusedReplay: number | undefined } & Interruption)
   /** A new set of rows begins. It replaces the old one at `listed`. */
   | { readonly kind: 'listing' }
   | { readonly kind: 'listed'; readonly revision: bigint };
@@ -124,7 +124,11 @@ class Follower {
     if (!isExpired && !this.source.isTransient(error)) throw error;
     if (isExpired) this.revision = undefined;
     const retryInMs = this.revision === undefined ? this.nextListPause() : backoff.next();
-    void this.handlers.state({ kind: isExpired ? 'expired' : 'broken', error, retryInMs });
+    void this.handlers.state(
+      isExpired
+        ? { kind: 'expired', error, retryInMs, refusedReplay: error.refusedReplay }
+        : { kind: 'broken', error, retryInMs },
+    );
     return retryInMs;
   }
 
@@ -141,7 +145,7 @@ class Follower {
     const events = source.watch(list, {
       afterRevision: this.revision,
       signal,
-      ...(handlers.mayReplay && { mayReplay: handlers.mayReplay }),
+      mayReplay: handlers.mayReplay ?? (() => false),
       onOpened: () => void handlers.state({ kind: 'watching' }),
       onInterrupted: (interruption) => void handlers.state({ kind: 'broken', ...interruption }),
       onUnreadable: list.request.skipUnreadable

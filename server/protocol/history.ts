@@ -69,6 +69,9 @@ export function fieldsText({ fields, unknown }: Change): string {
 export const replayCostText = (revisions: number): string =>
   `etcd must read ${thousands(revisions)} revisions of all keys, which can block its writes for seconds`;
 
+export const catchUpText = (revisions: number): string =>
+  `to catch up, ${replayCostText(revisions)}`;
+
 export const replayQuestion = (revisions: number): string =>
   `Search further back? ${replayCostText(revisions)}.`;
 

@@ -22,7 +22,11 @@ export type WatchStep =
   | { readonly kind: 'row'; readonly row: ListRow }
   | { readonly kind: 'listed'; readonly revision: string }
   | { readonly kind: 'watching' | 'listing' }
-  | { readonly kind: 'expired'; readonly retryInMs: number }
+  | {
+      readonly kind: 'expired';
+      readonly retryInMs: number;
+      readonly refusedReplay?: number | undefined;
+    }
   | { readonly kind: 'broken'; readonly reason: string };
 
 export interface WatchUpdate {

@@ -67,8 +67,7 @@ export function etcdSource(
       const isSnapshot = cannot.changes !== undefined;
       if (!isSnapshot) void progressSupport.checkAll(reader, options.signal);
       const config = { ...storeConfig(list, etcd, plainEngine()), progressSupport };
-      const mayReplay = async (revisions: number, after: bigint): Promise<boolean> =>
-        recentLists.has(after) || (await options.mayReplay?.(revisions, after)) === true;
+      const mayReplay = recentLists.limitReplay(options.mayReplay);
       yield* watchEtcd(config, list, { ...options, mayReplay }, isSnapshot);
     },
     isTransient: (error) =>

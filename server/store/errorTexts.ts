@@ -52,8 +52,10 @@ const INCONSISTENT_TEXT =
   'were created, modified, or deleted between the time the first chunk was returned and now may ' +
   'show up in the list.';
 
+const GONE = { code: 'expired', status: 410, reason: 'Expired' } as const;
+
 function gone(message: string, cause: unknown): StoreError {
-  return new StoreError({ code: 'expired', message, status: 410, reason: 'Expired', cause });
+  return new StoreError({ ...GONE, message, cause });
 }
 
 /** 410 for a list that carried no token. */
@@ -64,8 +66,10 @@ export const watchExpired = (cause: unknown): StoreError =>
   gone('The resourceVersion for the provided watch is too old.', cause);
 
 /** 410 for a watch that starts too many revisions back (rule W4). */
-export const watchTooFarBack = (revision: bigint, revisions: number): StoreError =>
-  gone(`too old resource version: ${String(revision)}: ${replayCostText(revisions)}`, undefined);
+export function watchTooFarBack(revision: bigint, revisions: number): StoreError {
+  const message = `too old resource version: ${String(revision)}: ${replayCostText(revisions)}`;
+  return new StoreError({ ...GONE, message, refusedReplay: revisions });
+}
 
 /** 410 for a list whose token cannot be renewed. */
 export const tokenExpired = (cause: unknown): StoreError => gone(`${TOKEN_EXPIRED_TEXT}.`, cause);

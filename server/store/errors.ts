@@ -76,6 +76,8 @@ export interface StoreErrorDetail {
   readonly objects?: readonly UnreadableObject[];
   /** The exceeded size limit. Also set on a 429 if the watch cache stopped for its size. */
   readonly oversize?: Oversize | undefined;
+  /** Set on a 410 of our own limit (rule W4): the revisions that etcd would have replayed. */
+  readonly refusedReplay?: number;
   readonly cause?: unknown;
 }
 
@@ -95,6 +97,7 @@ export class StoreError extends Error {
   readonly key: Uint8Array | undefined;
   readonly objects: readonly UnreadableObject[];
   readonly oversize: Oversize | undefined;
+  readonly refusedReplay: number | undefined;
 
   constructor(detail: StoreErrorDetail) {
     super(detail.message, { cause: detail.cause });
@@ -107,6 +110,7 @@ export class StoreError extends Error {
     this.key = detail.key;
     this.objects = detail.objects ?? [];
     this.oversize = detail.oversize;
+    this.refusedReplay = detail.refusedReplay;
   }
 }
 

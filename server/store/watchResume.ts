@@ -33,10 +33,17 @@ interface OpenStream {
   readonly endpoint: string;
 }
 
+/**
+ * etcd's watcher falls behind a reader that stalls, and then replays the whole gap. So a watch with
+ * a limit closes after this long, and opens again within that limit (rule W4).
+ */
+const STALLED_READER_MS = 5_000;
+
 export class ResumingWatch {
   readonly #context: WatchContext;
   readonly #backoff: Backoff;
   #open: OpenStream | undefined;
+  #stallTimer: NodeJS.Timeout | undefined;
   /** Whether a watch was ever acknowledged, which shows that etcd once had the revision. */
   #revisionExisted: boolean;
   #interrupted = false;
@@ -58,6 +65,7 @@ export class ResumingWatch {
    * events.
    */
   async next(): Promise<WatchBatch> {
+    clearTimeout(this.#stallTimer);
     for (;;) {
       try {
         const { iterator, endpoint } = this.#open ?? (await this.#begin());
@@ -66,6 +74,8 @@ export class ResumingWatch {
           : iterator.next());
         if (step.done === true) throw watchCancelled(this.#context.signal);
         this.#backoff.reset();
+        if (this.#context.options.mayReplay !== undefined)
+          this.#stallTimer = setTimeout(() => this.close(), STALLED_READER_MS).unref();
         return step.value;
       } catch (error) {
         await this.#recover(error);
@@ -86,6 +96,7 @@ export class ResumingWatch {
   }
 
   close(): void {
+    clearTimeout(this.#stallTimer);
     this.#open?.stream.cancel();
     this.#open = undefined;
   }

@@ -35,7 +35,7 @@ async function connect() {
       ? [update]
       : [update, ...(await readUntil(last))];
   };
-  return { client, put, watch, next, readUntil };
+  return { client, store: etcd.store, put, watch, next, readUntil };
 }
 
 it('sends all changes in bounded updates, and ends with the connection', async () => {
@@ -54,6 +54,17 @@ it('sends all changes in bounded updates, and ends with the connection', async (
   await client.request('etcdList/disconnect', null);
   expect((await ended).failure).toMatchObject({ sentence: 'The connection was closed.' });
   expect(await next()).toBeNull();
+});
+
+it('says how many revisions it refused to replay', async () => {
+  const { client, store, watch, readUntil } = await connect();
+  const revision = String(store.revision);
+  store.putAll(Buffer.from('/busy'), Array(5001).fill(Buffer.from('1')) as Uint8Array[]);
+  const ended = watch({ revision });
+  const steps = (await readUntil('watching')).flatMap((update) => update.steps);
+  expect(steps[0]).toEqual({ kind: 'expired', retryInMs: 0, refusedReplay: 5001 });
+  await client.request('etcdList/disconnect', null);
+  await ended;
 });
 
 it('refuses the rows of another connection, and an invalid revision', async () => {

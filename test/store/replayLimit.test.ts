@@ -35,10 +35,13 @@ describe.each(allEtcdVersions)('on etcd %s', (version) => {
     const { etcd, writer, first, passLimit } = await start();
     await writer.put('/app/b', '1');
     await passLimit();
-    const seen = await follow(await openEtcd({ endpoints: [etcd.url] }), APP, { revision: first });
+    const source = await openEtcd({ endpoints: [etcd.url] });
+    const seen = await follow(source, APP, { revision: first });
     await seen.reaches('watching');
     expect(seen.kinds()).toEqual(['expired', 'listing', 'listed', 'watching']);
     expect(seen.events()).toEqual([]);
+    // Only the refusal of a served watch expires a list.
+    expect((await follow(source, { ...APP, resourceVersion: `${first}` })).revision).toBe(first);
   });
 
   test('lists again in place of a resume beyond the limit, also with --yes', async () => {

@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { thousands } from '../../server/common/text/numbers';
 import { timeOfDay } from '../../server/common/text/time';
 import { watchCostText } from '../../server/protocol/costText';
+import { catchUpText } from '../../server/protocol/history';
 import type { PanelState } from '../panelState';
 import { isElsewhere } from '../run';
 import { isOn } from '../watchState';
@@ -46,7 +47,10 @@ function watchProblem({ watch: { status }, status: connection }: PanelState): st
   if (status.kind === 'listing') return 'Listing again…';
   if (status.kind === 'expired') {
     const pause = status.retryInMs > 0 ? ` in ${Math.ceil(status.retryInMs / 1000)} s` : '';
-    return `410 Gone: the watch's revision is no longer available. Listing again${pause}…`;
+    const reason = status.refusedReplay
+      ? catchUpText(status.refusedReplay)
+      : "the watch's revision is no longer available";
+    return `410 Gone: ${reason}. Listing again${pause}…`;
   }
   // Another request may notice an outage before the watch does.
   const outage =

@@ -108,6 +108,7 @@ async function follow(
 function toStep(state: FollowState, { remedies }: OpenConnection): WatchStep {
   const { kind } = state;
   if (kind === 'broken') return { kind, reason: failureOf(state.error, remedies).sentence };
-  if (kind === 'expired') return { kind, retryInMs: state.retryInMs };
+  if (kind === 'expired')
+    return { kind, retryInMs: state.retryInMs, refusedReplay: state.refusedReplay };
   return kind === 'listed' ? { kind, revision: String(state.revision) } : { kind };
 }

@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { startDemoEtcd, type DemoEtcdOptions } from '../../../server/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
@@ -108,6 +108,7 @@ describe('get --watch', () => {
     it('lists again after a no', async () => {
       const { lines, stderr } = await watchFarBack([], false);
       await expect.poll(stderr, PATIENT).toMatch(/410 Gone.*watching again/s);
+      expect(stderr()).toContain(`410 Gone: to catch up, ${COST} for seconds. Listing again`);
       expect(lines()).toEqual(['secret/a']);
     });
 
@@ -115,6 +116,49 @@ describe('get --watch', () => {
       const { lines, stderr, questions } = await watchFarBack(['--yes'], false);
       await expect.poll(lines, PATIENT).toEqual(EVERY_CHANGE);
       expect([questions, stderr()]).toEqual([[], expect.not.stringContaining(COST)]);
+    });
+  });
+
+  describe('behind a reader that stalls while etcd passes the limit', () => {
+    async function stall(revisionsBefore: number) {
+      const { put, store, env } = await cluster();
+      const busy = (count: number) =>
+        store.putAll(utf8('/busy'), Array(count).fill(utf8('1')) as Uint8Array[]);
+      const named = [`--resource-version=${store.revision}`, '--resource-version-match=Exact'];
+      put('a');
+      busy(revisionsBefore);
+      const lines: string[] = [];
+      let release = (): void => undefined;
+      const held = new Promise<void>((resolve) => (release = resolve));
+      const write = async (text: string): Promise<void> => {
+        if (text === '') return;
+        lines.push(text.trimEnd());
+        await held;
+      };
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+      onTestFinished(() => void vi.useRealTimers());
+      const words = ['secrets', '--watch-only', '-oname', '--yes', ...named];
+      const rows = { isTTY: false, columns: undefined, write };
+      const { stderr } = await runningWatch(words, env, { rows });
+      await expect.poll(() => lines, PATIENT).toEqual(['secret/a']);
+      vi.advanceTimersByTime(5000);
+      put('b');
+      put('b');
+      busy(5000);
+      release();
+      return { lines, stderr };
+    }
+
+    it('lists again', async () => {
+      const { lines, stderr } = await stall(0);
+      await expect.poll(stderr, PATIENT).toMatch(/410 Gone: to catch up.*watching again/s);
+      expect(lines).toEqual(['secret/a', 'secret/b']);
+    });
+
+    it('goes on with a replay that the user agreed to', async () => {
+      const { lines, stderr } = await stall(5000);
+      await expect.poll(() => lines, PATIENT).toEqual(['secret/a', 'secret/b', 'secret/b']);
+      expect(stderr()).not.toContain('410');
     });
   });
 

@@ -352,6 +352,17 @@ describe('a watch from the past', () => {
     await (await watch(`${MAPS}?watch=1&resourceVersion=${start + 1n}`)).shows('ADDED');
   });
 
+  it('makes an informer list the latest state after its watch is refused', async () => {
+    const { etcd, get, watch } = await serve();
+    const old = `${MAPS}?resourceVersion=${etcd.store.revision}`;
+    etcd.store.putAll(utf8('/busy'), busy(5001));
+    expect((await get(`${old}&limit=500`)).code).toBe(200);
+    await (await watch(`${old}&watch=1`)).shows('ERROR');
+    expect((await get(`${old}&limit=500`)).body).toMatchObject({ code: 410, reason: 'Expired' });
+    const others = [old, `${old}&limit=500&resourceVersionMatch=Exact`, `${MAPS}?limit=500`];
+    for (const path of others) expect((await get(path)).code, path).toBe(200);
+  });
+
   it('follows a list of the latest state, but not a list of an old revision', async () => {
     const { etcd, putMap, get, watch } = await serve();
     const latest = (await get(MAPS)).body.metadata['resourceVersion']!;

@@ -11,7 +11,13 @@ function start() {
   });
   const read = (resourceVersion: string, continueToken = '') =>
     store.getList({ resourceVersion, predicate: { continueToken } } as ListOptions);
-  return { time, lists, read };
+  const relist = () =>
+    store.getList({
+      resourceVersion: '3',
+      resourceVersionMatch: '',
+      predicate: { continueToken: '', limit: 500n },
+    } as ListOptions);
+  return { time, lists, read, relist };
 }
 
 it('forgets a list one minute after its last page', async () => {
@@ -24,6 +30,15 @@ it('forgets a list one minute after its last page', async () => {
   expect(lists.has(7n)).toBe(true);
   time.ms += 1;
   expect(lists.has(7n)).toBe(false);
+});
+
+it('refuses the list of a revision for one minute after its watch', async () => {
+  const { time, lists, relist } = start();
+  expect(lists.limitReplay(undefined)(6000, 3n)).toBe(false);
+  time.ms += RECENT_LIST_MS;
+  await expect(relist()).rejects.toMatchObject({ status: 410 });
+  time.ms += 1;
+  await expect(relist()).resolves.toBeDefined();
 });
 
 it('ignores a list of a named revision, and an unknown continue token', async () => {

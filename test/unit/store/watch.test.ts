@@ -1,5 +1,5 @@
 import { getEventListeners } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8Lossy } from '../../../server/common/bytes';
 import type { EtcdErrorCode } from '../../../server/etcd/errors';
 import type { EtcdReader, RangeReply } from '../../../server/etcd/interfaces';
@@ -369,5 +369,35 @@ describe('ending a feed', () => {
     const { feeds } = rig([{}]);
     const signal = AbortSignal.abort();
     expect(await failureOf(feeds, { signal })).toMatchObject({ code: 'cancelled' });
+  });
+});
+
+describe('a reader that pauses after each change', () => {
+  async function read(options: FeedOptions, pauseMs: number): Promise<OpenedCall[]> {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const steps = [11n, 12n, 13n].map((revision) => batch([created(key('a'), revision)]));
+    const { feeds, calls } = rig([{ steps }]);
+    const seen: string[] = [];
+    for await (const event of feeds.open({ ...after(10n), ...options })) {
+      if (seen.push(told(event)) === 3) break;
+      vi.advanceTimersByTime(pauseMs);
+    }
+    expect(seen).toEqual(['created a@11', 'created a@12', 'created a@13']);
+    return calls;
+  }
+  const limited = { mayReplay: () => false };
+
+  it('resumes after each stall, and misses nothing', async () => {
+    const calls = await read(limited, 5000);
+    expect(calls.map(({ request }) => request.startRevision)).toEqual([11n, 12n, 13n]);
+  });
+
+  it('keeps its watch if the pauses are short', async () => {
+    expect(await read(limited, 4999)).toHaveLength(1);
+  });
+
+  it('keeps a watch that has no limit', async () => {
+    expect(await read({}, 60_000)).toHaveLength(1);
   });
 });

@@ -161,6 +161,14 @@ describe.skipIf(noBrowser)('Watch', () => {
     expect(panel.host.called('watch')).toEqual([]);
   });
 
+  it('says why it lists again', async () => {
+    await watch();
+    await send({ kind: 'expired', retryInMs: 0 });
+    await panel.says("410 Gone: the watch's revision is no longer available.");
+    await send({ kind: 'expired', retryInMs: 0, refusedReplay: 5001 });
+    await panel.says('410 Gone: to catch up, etcd must read 5,001 revisions');
+  });
+
   it('opens each row at its own revision, and exports the rows shown', async () => {
     await watch();
     const open = (number: number) => rowOf(number).locator('.name').click();
