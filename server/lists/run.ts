@@ -3,7 +3,7 @@ import type { EtcdReader } from '../etcd/interfaces';
 import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
 import { MisplacedNotes, StorageNotes, UnconvertedNotes } from './targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
-import type { StoredValue } from './targets/target';
+import { wantedForm, type StoredValue } from './targets/target';
 import { NotFoundError } from './errors';
 import { readingNotices, type ListNotice } from './notices';
 import {
@@ -65,7 +65,7 @@ export async function runList(
   }
   const paged = { ...list, store, toEnd: list.request.toEnd };
   const onPage = (page: Page): Promise<void> => handlers.page(page, totals);
-  const storage = new StorageNotes(list.target);
+  const storage = new StorageNotes(list.target, wantedForm(list.request.resource, list.target));
   const hooks = { ...createPageHooks(list, handlers, storage), onPage, signal, measured };
   let outcome = await readPages(paged, hooks, totals);
   if (mayBeKey(list, outcome)) {
@@ -88,7 +88,8 @@ function createPageHooks(
   handlers: ListHandlers,
   storage: StorageNotes,
 ): Omit<PageHooks<StoredValue>, 'signal'> {
-  const itemNotes = [new MisplacedNotes(target), new UnconvertedNotes(request.resource, target)];
+  const form = wantedForm(request.resource, target);
+  const itemNotes = [new MisplacedNotes(target), new UnconvertedNotes(form)];
   let hasFallenBack = false;
   return {
     stream: request.stream,

@@ -145,8 +145,8 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
   });
 
   it('adds a note when it shows another version than the requested one', async () => {
-    const [etcd, saved, served] = await onAll('get horizontalpodautoscalers.v1.autoscaling');
-    const note = 'stored version autoscaling/v2: only an API server converts it to autoscaling/v1';
+    const [etcd, saved, served] = await onAll('get deviceclasses.v1beta1.resource.k8s.io');
+    const note = 'only an API server converts it to resource.k8s.io/v1beta1';
     expect([etcd, saved, served].map(({ stderr }) => stderr.includes(note))).toEqual([
       true,
       true,
@@ -159,7 +159,7 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
     'horizontalpodautoscalers.v1.autoscaling',
     'horizontalpodautoscalers',
     'deviceclasses.v1beta2.resource.k8s.io',
-  ])('only an API server converts %s to the version that kubectl shows', async (word) => {
+  ])('an API server converts %s to the version that kubectl shows', async (word) => {
     const items = (json: string): unknown => (JSON.parse(json) as { items: unknown }).items;
     const args = `get ${word} -A -o json --show-managed-fields`;
     const theirs = await kubectlOutput(cluster, args.split(' '));

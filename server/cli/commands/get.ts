@@ -6,6 +6,7 @@ import { TokenLoopError } from '../../lists/errors';
 import { checkListRequest, type PreparedList } from '../../lists/prepare';
 import { isPrefix } from '../../lists/request';
 import { runList, type ListHandlers, type ListOutcome, type Page } from '../../lists/run';
+import { wantedForm } from '../../lists/targets/target';
 import type { Ability } from '../../protocol/sources';
 import type { OpenList, Source } from '../../sources/source';
 import { sourceAtRevision } from '../../sources/sourceAtRevision';
@@ -209,7 +210,7 @@ function createWriter({
       terminal: context.rows.isTTY,
       style: makeStyle(wantsColour(context.rows.isTTY, context.env)),
       clock: context.clock,
-      group: target.groupResource.group,
+      form: wantedForm(request.resource, target),
       served: served.servedFrom === 'apiServer',
       notice: (text) => warn(context, text),
     },

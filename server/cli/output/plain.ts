@@ -2,6 +2,7 @@
 import { utf8Strict } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { keyText } from '../../kube/print/keyText';
+import type { WantedForm } from '../../kube/convert/convert';
 import { DecodeError } from '../../kube/decode/errors';
 import type { MemberOrder } from '../../kube/print/order';
 import { withoutManagedFields } from '../../kube/print/managedFields';
@@ -21,8 +22,7 @@ export interface PlainOptions {
   readonly single: boolean;
   readonly showSecrets: boolean;
   readonly showManagedFields: boolean;
-  /** The API group that was asked for. */
-  readonly group?: string;
+  readonly form?: WantedForm;
   /** An API server returned the objects, so they keep their version. */
   readonly served?: boolean;
   /** Skips, with a notice, an object whose damage shows only when it is fully decoded. */
@@ -83,7 +83,7 @@ const printOptions = ({ key, modRevision }: PrintedItem, choice: PlainOptions): 
   key,
   modRevision,
   reveal: choice.showSecrets,
-  group: choice.group ?? '',
+  ...choice.form,
   asStored: choice.served === true,
   dropsManagedFields: !choice.showManagedFields,
 });

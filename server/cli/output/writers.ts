@@ -36,7 +36,7 @@ export function rowWriter(options: WriterOptions, write: Write): RowWriter {
     case 'wide':
       return tableWriter(tableColumns(options), write, { ...options, ...options.table });
     case 'name':
-      return lineWriter((item) => nameLine(item, options.group, options.showSecrets), write);
+      return lineWriter((item) => nameLine(item, options.form?.group, options.showSecrets), write);
     case 'json':
       return options.single ? singleWriter('json', toPlain, write) : jsonWriter(options, write);
     case 'yaml':

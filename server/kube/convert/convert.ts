@@ -1,10 +1,9 @@
 /** Converts stored objects as an API server does when it reads them. */
 import type { ItemType } from '../decode/envelope';
-import { toServedEvent, withClaimTypes, withPhase } from './core';
-import { toServedDefinition } from './definitions';
+import { withClaimTypes, withPhase } from './core';
+import type { Conversion } from './edit';
+import { BASIC_STEPS, CURRENT_STEPS, FURTHER_STEPS, type Step } from './versions';
 import type { JsonObject } from '../decode/jsonValue';
-
-type Conversion = (stored: JsonObject) => JsonObject;
 
 /** The form in which an object is asked for. */
 export interface WantedForm {
@@ -15,53 +14,61 @@ export interface WantedForm {
    * be converted to it, keeps its stored version.
    */
   readonly apiVersion?: string;
+  /** True for a prefix and for history, which show what an older release has stored. */
+  readonly isByKey?: boolean;
 }
 
-/**
- * Stored versions that differ from the current one in their name alone. Upstream:
- * `NewStorageFactoryConfigEffectiveVersion` in `pkg/kubeapiserver/default_storage_factory_builder.go`.
- */
-const RENAMED: ReadonlyMap<string, string> = new Map([
-  ['admissionregistration.k8s.io/v1alpha1 MutatingAdmissionPolicy', 'v1beta1'],
-  ['admissionregistration.k8s.io/v1alpha1 MutatingAdmissionPolicyBinding', 'v1beta1'],
-  ['apiextensions.k8s.io/v1beta1 CustomResourceDefinition', 'v1'],
-  ['batch/v1beta1 CronJob', 'v1'],
-  ['networking.k8s.io/v1beta1 IPAddress', 'v1'],
-  ['networking.k8s.io/v1beta1 ServiceCIDR', 'v1'],
-  ['resource.k8s.io/v1beta2 DeviceClass', 'v1'],
-  ['resource.k8s.io/v1beta2 ResourceClaim', 'v1'],
-  ['resource.k8s.io/v1beta2 ResourceClaimTemplate', 'v1'],
-  ['resource.k8s.io/v1beta2 ResourceSlice', 'v1'],
-  ['storage.k8s.io/v1beta1 VolumeAttributesClass', 'v1'],
+const typeName = ({ apiVersion, kind }: ItemType): string => `${apiVersion} ${kind}`;
+
+const byType = (steps: readonly Step[]): ReadonlyMap<string, Step> =>
+  new Map(steps.map((step) => [typeName({ apiVersion: step.from, kind: step.kind }), step]));
+
+const BASIC = byType(BASIC_STEPS);
+const TO_CURRENT = byType(CURRENT_STEPS);
+const FURTHER = byType(FURTHER_STEPS);
+
+/** What an API server adds without a change of version. */
+const COMPLETIONS: ReadonlyMap<string, Conversion> = new Map([
+  ['v1 PersistentVolume', withPhase],
+  ['v1 PersistentVolumeClaim', withPhase],
+  ['apps/v1 StatefulSet', withClaimTypes],
 ]);
 
 /** The `apiVersion` that objects of this stored type are printed in, unless another is wanted. */
-export function currentVersion({ apiVersion, kind }: ItemType): string {
-  const version = RENAMED.get(`${apiVersion} ${kind}`);
-  return version ? `${apiVersion.slice(0, apiVersion.indexOf('/'))}/${version}` : apiVersion;
+export function currentVersion(stored: ItemType): string {
+  return printedVersion(stored, {});
 }
 
 /** Whether objects of this stored type can be printed in `apiVersion`, their own included. */
 export function canConvert(stored: ItemType, apiVersion: string): boolean {
-  if (apiVersion === stored.apiVersion || apiVersion === currentVersion(stored)) return true;
-  return stored.apiVersion === 'v1' && stored.kind === 'Event' && apiVersion === 'events.k8s.io/v1';
+  return printedVersion(stored, { apiVersion }) === apiVersion;
+}
+
+export function printedVersion(stored: ItemType, wanted: WantedForm): string {
+  return route(stored, wanted).at(-1)?.to ?? stored.apiVersion;
 }
 
 /** Converts a stored object to the form that an API server returns. */
 export function toServedVersion(stored: JsonObject, wanted: WantedForm = {}): JsonObject {
   const type = { apiVersion: stored['apiVersion'] as string, kind: stored['kind'] as string };
-  return conversionOf(type, wanted)?.(stored) ?? stored;
+  return route(type, wanted).reduce<JsonObject>(
+    (object, { convert, to }) => ({ ...(convert?.(object) ?? object), apiVersion: to }),
+    COMPLETIONS.get(typeName(type))?.(stored) ?? stored,
+  );
 }
 
-/** Undefined for a type that is served as it is stored. */
-export function conversionOf(stored: ItemType, wanted: WantedForm): Conversion | undefined {
-  const type = `${stored.apiVersion} ${stored.kind}`;
-  const isNewEvent = wanted.group === 'events.k8s.io' || wanted.apiVersion === 'events.k8s.io/v1';
-  if (type === 'v1 Event' && isNewEvent) return toServedEvent;
-  if (type === 'v1 PersistentVolumeClaim' || type === 'v1 PersistentVolume') return withPhase;
-  if (type === 'apps/v1 StatefulSet') return withClaimTypes;
-  const { apiVersion = currentVersion(stored) } = wanted;
-  if (apiVersion === stored.apiVersion || !canConvert(stored, apiVersion)) return undefined;
-  if (stored.kind === 'CustomResourceDefinition') return toServedDefinition;
-  return (object) => ({ ...object, apiVersion });
+export function isServedAsStored(stored: ItemType, wanted: WantedForm): boolean {
+  return !COMPLETIONS.has(typeName(stored)) && route(stored, wanted).length === 0;
+}
+
+/** Empty if the object keeps its version. */
+function route(stored: ItemType, { group, apiVersion, isByKey }: WantedForm): readonly Step[] {
+  const first = (isByKey === true ? BASIC : TO_CURRENT).get(typeName(stored));
+  const toCurrent = first === undefined ? [] : [first];
+  const current = first?.to ?? stored.apiVersion;
+  const wanted = apiVersion ?? (group === 'events.k8s.io' ? 'events.k8s.io/v1' : current);
+  if (wanted === stored.apiVersion) return [];
+  if (wanted === current) return toCurrent;
+  const further = FURTHER.get(typeName({ apiVersion: current, kind: stored.kind }));
+  return further?.to === wanted ? [...toCurrent, further] : [];
 }

@@ -41,5 +41,5 @@ export function toServedEvent(event: JsonObject): JsonObject {
   const members = Object.entries(event)
     .map(([name, value]): [string, JsonValue] => [NAMES.get(name) ?? name, value])
     .filter(([name, value]) => value !== '' || !OPTIONAL.includes(name));
-  return { ...Object.fromEntries(members), apiVersion: 'events.k8s.io/v1' };
+  return Object.fromEntries(members);
 }

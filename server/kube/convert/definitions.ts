@@ -3,6 +3,7 @@
  * `apiextensions-apiserver/pkg/apis/apiextensions/v1/conversion.go`.
  */
 import { isObject, member } from '../decode/jsonText';
+import { edit } from './edit';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
 
 /** Members that `v1beta1` may have once for all versions, with their names in each version of `v1`. */
@@ -14,9 +15,7 @@ const SHARED: readonly (readonly [stored: string, served: string])[] = [
 ];
 
 export function toServedDefinition(stored: JsonObject): JsonObject {
-  const definition = { ...stored, apiVersion: 'apiextensions.k8s.io/v1' };
-  const spec = member(stored, 'spec');
-  return isObject(spec) ? { ...definition, spec: servedSpec(spec) } : definition;
+  return edit(stored, 'spec', servedSpec);
 }
 
 function servedSpec(spec: JsonObject): JsonObject {

@@ -1,5 +1,5 @@
 /** Stored objects as people see them: one form for the panel and the command line. */
-import { conversionOf, toServedVersion, type WantedForm } from '../convert/convert';
+import { isServedAsStored, toServedVersion, type WantedForm } from '../convert/convert';
 import { Budget } from '../decode/budget';
 import { type ItemType, openEnvelope } from '../decode/envelope';
 import { DecodeError } from '../decode/errors';
@@ -94,7 +94,7 @@ export function toPrintable(object: StoredObject, options: PrintOptions): Printa
 /** Whether `toPrintable` neither masks nor converts the object. */
 export function isPrintedAsStored(object: StoredObject, options: PrintOptions): boolean {
   if (options.reveal !== true && (isSecret(object) || isMasked(object, options.key))) return false;
-  return options.asStored === true || conversionOf(object, options) === undefined;
+  return options.asStored === true || isServedAsStored(object, options);
 }
 
 function printMembers(object: StoredObject, options: PrintOptions): Printable {

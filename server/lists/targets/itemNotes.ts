@@ -3,16 +3,19 @@ import { utf8Lossy } from '../../common/bytes';
 import { namesOf } from '../../kube/decode/object';
 import type { StoredObject } from '../../kube/decode/storedObject';
 import { EncryptedObject } from '../../kube/encryption/encryptedObject';
-import { currentVersion } from '../../kube/convert/convert';
+import { canConvert, printedVersion, type WantedForm } from '../../kube/convert/convert';
 import { isSecretKey, maskOverrun } from '../../kube/print/secrets';
 import type { ListItem } from '../../store/interfaces';
-import { namesBuiltInVersion, type ListTarget, type StoredValue } from './target';
+import type { ListTarget, StoredValue } from './target';
 
 /**
  * Without a cap, every object could add a note: each may have its own encryption key, or be
  * misplaced.
  */
 const MAX_NOTES = 5;
+
+/** Every cluster stores these in another version than it serves, so a note would say nothing. */
+const ALWAYS_CONVERTED = ['CustomResourceDefinition', 'Event'];
 
 type StoredState =
   | { readonly kind: 'encrypted'; readonly error: EncryptedObject['error'] }
@@ -34,22 +37,21 @@ export interface UnconvertedNote {
   readonly wanted: string;
 }
 
-/** Only an API server converts built-in objects to the version that the user named. */
+/** Says that we cannot convert built-in objects to the version that the user named. */
 export class UnconvertedNotes {
   private wanted: string | undefined;
 
-  constructor(word: string, target: ListTarget) {
-    const { groupResource, version } = target;
-    if (!namesBuiltInVersion(word, target)) return;
-    this.wanted = groupResource.group === '' ? version : `${groupResource.group}/${version}`;
+  constructor({ apiVersion }: WantedForm) {
+    this.wanted = apiVersion;
   }
 
   /** At most one note for a list. */
   notesFor(items: readonly ListItem<StoredValue>[]): UnconvertedNote[] {
     const { wanted } = this;
     if (wanted === undefined) return [];
-    const versions = items.map(({ object }) => object.object?.apiVersion ?? '');
-    const shown = versions.find((each) => each !== '' && each !== wanted);
+    const shown = items
+      .map(({ object }) => object.object)
+      .find((each) => each && each.apiVersion !== '' && !canConvert(each, wanted))?.apiVersion;
     if (shown === undefined) return [];
     this.wanted = undefined;
     return [{ kind: 'unconverted', shown, wanted }];
@@ -63,7 +65,10 @@ export class StorageNotes {
   /** By the reason why it stays encrypted, or else by its stored version. */
   private readonly groups = new Map<string, { state: StoredState | undefined; count: number }>();
 
-  constructor(private readonly target: ListTarget) {}
+  constructor(
+    private readonly target: ListTarget,
+    private readonly form: WantedForm,
+  ) {}
 
   add(items: readonly ListItem<StoredValue>[]): void {
     if (this.target.kind !== 'objects') return;
@@ -94,8 +99,10 @@ export class StorageNotes {
     const { objectKind, groupResource, version } = this.target;
     const stored = object.storedVersion ?? object.apiVersion;
     const isCustom = objectKind !== undefined && version !== '';
-    const shown = isCustom ? `${groupResource.group}/${version}` : currentVersion(object);
-    return shown !== stored && object.kind !== 'CustomResourceDefinition'
+    const shown = isCustom
+      ? `${groupResource.group}/${version}`
+      : printedVersion(object, this.form);
+    return shown !== stored && (isCustom || !ALWAYS_CONVERTED.includes(object.kind))
       ? { kind: 'storedAs', stored, shown }
       : undefined;
   }

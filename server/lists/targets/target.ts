@@ -22,6 +22,7 @@ import {
 import { builtInColumns } from '../../kube/columns/builtInColumns';
 import { customColumns, type ColumnDefinition } from '../../kube/columns/customColumns';
 import type { TableColumns } from '../../kube/columns/tableColumns';
+import type { WantedForm } from '../../kube/convert/convert';
 import { itemTypeOf, type FoundResource } from '../../kube/resources/resources';
 import type { FieldTransform } from '../../kube/selectors/types';
 import type { GroupResource, InPlaceDecoder, ItemDecoder } from '../../store/interfaces';
@@ -71,6 +72,14 @@ export const namesBuiltInVersion = (word: string, target: ListTarget): boolean =
   target.kind === 'objects' &&
   target.objectKind === undefined &&
   word.includes(`.${target.version}.`);
+
+/** The form in which the objects of a list are printed. `word` names the resource. */
+export function wantedForm(word: string, target: ListTarget): WantedForm {
+  const { groupResource, version, kind } = target;
+  const { group } = groupResource;
+  if (!namesBuiltInVersion(word, target)) return { group, isByKey: kind === 'values' };
+  return { group, apiVersion: group === '' ? version : `${group}/${version}` };
+}
 
 export interface DecoderOptions {
   /** A field selector will ask for the selectable fields. */

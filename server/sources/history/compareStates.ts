@@ -75,8 +75,8 @@ export function withObject<T>(
 function readState(kv: KeyValue, storage: EncryptedStorage, reveal: boolean): State {
   const { key, value, modRevision } = kv;
   const state = withObject(kv, storage, (object) => ({
-    shown: toPrintable(object, { key, modRevision, reveal }).value,
-    whole: toPrintable(object, { key, modRevision, reveal: true }).value,
+    shown: toPrintable(object, { key, modRevision, reveal, isByKey: true }).value,
+    whole: toPrintable(object, { key, modRevision, reveal: true, isByKey: true }).value,
   }));
   if (state !== undefined) return state;
   const text = isEncrypted(value) || value.includes(0) ? undefined : utf8Strict(value);

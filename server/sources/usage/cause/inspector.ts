@@ -161,7 +161,8 @@ export class Inspector {
     return withObject(kv, this.storage, (object) => {
       // Even the field names of these may be secret.
       if (isMasked(object, key)) return undefined;
-      const { value, damage } = toPrintable(object, { key, modRevision, reveal: true });
+      const options = { key, modRevision, reveal: true, isByKey: true };
+      const { value, damage } = toPrintable(object, options);
       return damage === undefined ? value : undefined;
     });
   }

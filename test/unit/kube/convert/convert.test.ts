@@ -4,7 +4,7 @@ import { toServedVersion } from '../../../../server/kube/convert/convert';
 it('names the version that an API server serves', () => {
   const claim = { apiVersion: 'resource.k8s.io/v1beta2', kind: 'ResourceClaim', spec: {} };
   expect(toServedVersion(claim)).toEqual({ ...claim, apiVersion: 'resource.k8s.io/v1' });
-  const older = { ...claim, apiVersion: 'resource.k8s.io/v1beta1' };
+  const older = { ...claim, apiVersion: 'resource.k8s.io/v1alpha3' };
   expect(toServedVersion(older)).toBe(older);
 });
 
