@@ -17,7 +17,7 @@ import type { Known } from './checkFile';
 import { selectionsOf, startOf } from './cluster/withCluster';
 
 export const WHY_NOT_CHECKED = {
-  template: 'a template or variable decides its labels, or those of its objects',
+  template: 'its labels, or those of an object that it may match, are templated or invalid',
   unrendered: 'Helm did not render all of it with these values',
   overlay: 'an overlay may change it, or its objects',
   unread: 'its objects may be among those that were not read',

@@ -39,11 +39,16 @@ interface OpenStream {
  */
 const STALLED_READER_MS = 5_000;
 
+/** A quiet watch gets progress sooner, so a longer gap may mean that our process was suspended. */
+const SUSPENDED_MS = 2 * ETCD_PING_MS;
+
 export class ResumingWatch {
   readonly #context: WatchContext;
   readonly #backoff: Backoff;
   #open: OpenStream | undefined;
   #stallTimer: NodeJS.Timeout | undefined;
+  /** Wall-clock time, which also passes while the machine sleeps. */
+  #heardAt = 0;
   /** Whether a watch was ever acknowledged, which shows that etcd once had the revision. */
   #revisionExisted: boolean;
   #interrupted = false;
@@ -74,8 +79,7 @@ export class ResumingWatch {
           : iterator.next());
         if (step.done === true) throw watchCancelled(this.#context.signal);
         this.#backoff.reset();
-        if (this.#context.options.mayReplay !== undefined)
-          this.#stallTimer = setTimeout(() => this.close(), STALLED_READER_MS).unref();
+        if (this.#context.options.mayReplay !== undefined) this.#closeIfStalled();
         return step.value;
       } catch (error) {
         await this.#recover(error);
@@ -99,6 +103,13 @@ export class ResumingWatch {
     clearTimeout(this.#stallTimer);
     this.#open?.stream.cancel();
     this.#open = undefined;
+  }
+
+  #closeIfStalled(): void {
+    const before = this.#heardAt;
+    this.#heardAt = this.#context.read.clock.now();
+    if (this.#heardAt - before > SUSPENDED_MS) this.close();
+    else this.#stallTimer = setTimeout(() => this.close(), STALLED_READER_MS).unref();
   }
 
   /** A refusal is an answer too. */
@@ -133,6 +144,7 @@ export class ResumingWatch {
     }
     const { endpoint } = await stream.opened;
     this.#revisionExisted = true;
+    this.#heardAt = read.clock.now();
     if (this.#progressWanted) stream.requestProgress();
     this.#open = { stream, iterator: stream[Symbol.asyncIterator](), endpoint };
     if (this.#interrupted) options.onResumed?.();

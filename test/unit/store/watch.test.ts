@@ -373,15 +373,20 @@ describe('ending a feed', () => {
 });
 
 describe('a reader that pauses after each change', () => {
-  async function read(options: FeedOptions, pauseMs: number): Promise<OpenedCall[]> {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  async function read(
+    options: FeedOptions,
+    pauseMs: number,
+    isSuspended = false,
+  ): Promise<OpenedCall[]> {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
     onTestFinished(() => void vi.useRealTimers());
     const steps = [11n, 12n, 13n].map((revision) => batch([created(key('a'), revision)]));
     const { feeds, calls } = rig([{ steps }]);
     const seen: string[] = [];
     for await (const event of feeds.open({ ...after(10n), ...options })) {
       if (seen.push(told(event)) === 3) break;
-      vi.advanceTimersByTime(pauseMs);
+      if (isSuspended) vi.setSystemTime(Date.now() + pauseMs);
+      else vi.advanceTimersByTime(pauseMs);
     }
     expect(seen).toEqual(['created a@11', 'created a@12', 'created a@13']);
     return calls;
@@ -395,6 +400,11 @@ describe('a reader that pauses after each change', () => {
 
   it('keeps its watch if the pauses are short', async () => {
     expect(await read(limited, 4999)).toHaveLength(1);
+  });
+
+  it('resumes after its process was suspended, when no timer could run', async () => {
+    const calls = await read(limited, 10_001, true);
+    expect(calls.map(({ request }) => request.startRevision)).toEqual([11n, 13n]);
   });
 
   it('keeps a watch that has no limit', async () => {
