@@ -34,7 +34,7 @@ function emptyCluster() {
         'APIService',
         spec,
       ),
-    define: (plural: string, strategy = 'None') =>
+    define: (plural: string, strategy = 'None', storage = 'v1') =>
       put(
         `${DEFINITIONS}/${plural}.shop.test`,
         'apiextensions.k8s.io/v1beta1',
@@ -50,10 +50,10 @@ function emptyCluster() {
           },
           conversion: { strategy },
           versions: [
-            { name: 'v1', storage: true },
+            { name: 'v1', storage: storage === 'v1' },
             { name: 'v2' },
             { name: 'v1beta1' },
-            { name: 'v3', served: false },
+            { name: 'v3', storage: storage === 'v3', served: false },
           ],
         },
       ),
@@ -86,6 +86,18 @@ it('offers the storage version and older ones if a webhook converts', async () =
   define('carts', 'Webhook');
   expect(await get('/apis/shop.test')).toMatchObject(offers('v1', 'v1beta1'));
   expect(await find('shop.test', 'v2', 'carts')).toMatchObject({ version: 'v2' });
+});
+
+it('offers every served version if the storage version is not served', async () => {
+  const { get, define } = emptyCluster();
+  define('carts', 'Webhook', 'v3');
+  expect(await get('/apis/shop.test')).toMatchObject(offers('v2', 'v1', 'v1beta1'));
+});
+
+it('offers an optional resource whose first object is unreadable', async () => {
+  const { get, stored } = emptyCluster();
+  stored.set('/registry/resourceclaims/shop/gpu', utf8('damaged'));
+  expect(await get('/apis/resource.k8s.io')).toMatchObject(offers('v1'));
 });
 
 it('offers both versions of autoscalers', async () => {

@@ -38,6 +38,26 @@ describe('built-in objects in several versions', () => {
     expect(warning).toContain('etcd-list get cronjobs.batch job-1 -n shop -o yaml');
   });
 
+  it('serves autoscalers in both versions, and their metadata in the current one', async () => {
+    const { get, put } = await serve();
+    const annotations = { 'autoscaling.alpha.kubernetes.io/behavior': '{}' };
+    for (const name of ['v1', 'v2']) {
+      put(`horizontalpodautoscalers/shop/${name}`, {
+        apiVersion: `autoscaling/${name}`,
+        kind: 'HorizontalPodAutoscaler',
+        metadata: { name, namespace: 'shop', ...(name === 'v1' && { annotations }) },
+        spec: { maxReplicas: 3 },
+      });
+    }
+    for (const version of ['v1', 'v2']) {
+      const path = `/apis/autoscaling/${version}/horizontalpodautoscalers`;
+      expect(names((await get(path)).body)).toEqual(['v1', 'v2']);
+      const { body, text } = await get(path, METADATA);
+      expect(names(body)).toEqual(['v1', 'v2']);
+      expect(text).not.toContain('behavior');
+    }
+  });
+
   it('warns of a row whose version it cannot convert', async () => {
     const { get } = await serveCronJobs('v1', 'v2alpha1');
     const { body, warning } = await get('/apis/batch/v1/cronjobs', TABLE);
@@ -132,6 +152,7 @@ describe('a custom resource with a conversion webhook', () => {
       ['old', '<unknown>', 'blue'],
     ]);
     expect(warning).toContain('stored as home.test/v1beta1');
+    expect(warning).not.toContain('cells may be');
   });
 
   it('warns if a field selector meets another version, unless it reads only names', async () => {
