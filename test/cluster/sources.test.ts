@@ -145,8 +145,10 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server', () =>
   });
 
   it('adds a note when it shows another version than the requested one', async () => {
-    const [etcd, saved, served] = await onAll('get deviceclasses.v1beta1.resource.k8s.io');
-    const note = 'only an API server converts it to resource.k8s.io/v1beta1';
+    // A version that is served, and older than the stored one.
+    const older = cluster.minor < 35 ? 'v1beta1' : 'v1beta2';
+    const [etcd, saved, served] = await onAll(`get deviceclasses.${older}.resource.k8s.io`);
+    const note = `only an API server converts it to resource.k8s.io/${older}`;
     expect([etcd, saved, served].map(({ stderr }) => stderr.includes(note))).toEqual([
       true,
       true,

@@ -92,3 +92,13 @@ it.each([
   const text = await opened(resource, '/registry/events/web/a', event);
   for (const each of texts) expect(text).toContain(each);
 });
+
+it.each([
+  ['hpa', 'autoscaling/v2'],
+  ['hpa.v1.autoscaling', 'autoscaling/v1'],
+  ['/registry/', 'autoscaling/v1'],
+])('an old autoscaler listed as %s is shown in %s', async (resource, apiVersion) => {
+  const scaler = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata };
+  const text = await opened(resource, '/registry/horizontalpodautoscalers/web/a', scaler);
+  expect(text).toContain(`apiVersion: ${apiVersion}\n`);
+});
