@@ -18,8 +18,6 @@ export interface SourceRequest extends Expected {
   readonly args: string;
   readonly snapshot?: Exception;
   readonly context?: Exception;
-  /** Only an API server converts the objects, so their YAML differs. */
-  readonly isConverted?: true;
 }
 
 export const EXIT_CODES: Partial<Record<FailureCode, number>> = {
@@ -63,7 +61,7 @@ export const REQUESTS: readonly SourceRequest[] = [
   lists('deploy.app -o name', 'deployment.apps/web'),
   lists('events.events.k8s.io -n press -o name', 'event.events.k8s.io/web.2'),
   lists('po -n default -o name', 'could also match lower priority resource presses'),
-  { ...lists('horizontalpodautoscalers.v1.autoscaling -o wide', 'cpu: '), isConverted: true },
+  lists('horizontalpodautoscalers.v1.autoscaling -o wide', 'cpu: '),
   lists('books -o wide', 'PAGES GENRE'),
   lists('bk -o name', '"bk" is books.press.example.com'),
   lists('Book.v1.press.example.com -o json', '"rate": 1e+21'),

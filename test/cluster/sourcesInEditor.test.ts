@@ -110,9 +110,7 @@ describe.skipIf(under === undefined)('etcd, a snapshot and an API server in the 
     expect(etcd?.failure?.code).toBe(request.failure);
     expect(etcd?.opened === '').toBe(request.failure !== undefined || args.includes('app=none'));
     expect(etcd?.opened).not.toMatch(PASSWORD);
-    const opened: unknown = request.isConverted
-      ? expect.stringMatching(/^apiVersion: /)
-      : etcd?.opened;
+    const opened = etcd?.opened;
     for (const [source, answer] of Object.entries({ snapshot, context })) {
       const exception = request[source as 'snapshot' | 'context'];
       if (exception) expect.soft(answer?.failure?.code, exception.why).toBe(exception.failure);
