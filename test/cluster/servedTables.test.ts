@@ -94,13 +94,17 @@ describe.skipIf(under === undefined)(
       api.close();
     });
 
+    /** In the newest version that both offer: our current one may be newer than the release. */
     async function preferred({ group, resource }: ServedResource): Promise<ApiResource> {
       const versions = groups.find(({ name }) => name === group)?.versions ?? [{ version: 'v1' }];
       for (const { version } of versions) {
-        const offered = await ours<Resources>(
-          group === '' ? '/api/v1' : `/apis/${group}/${version}`,
-        );
-        if (!offered.resources.some(({ name }) => name === resource)) continue;
+        const path = group === '' ? '/api/v1' : `/apis/${group}/${version}`;
+        const lists = [
+          await ours<Resources>(path),
+          await theirs<Partial<Resources>>(path).catch(() => undefined),
+        ];
+        if (!lists.every((list) => list?.resources?.some(({ name }) => name === resource)))
+          continue;
         const found = await discovery.find(group, version, resource, signal);
         if (typeof found === 'object') return found;
       }
