@@ -5,6 +5,7 @@ import {
   lifetimeText,
   readsEarlierState,
 } from '../server/common/text/laterPages';
+import { isKeyPrefix } from '../server/common/text/keyPrefix';
 import { counted } from '../server/common/text/numbers';
 import { listCost } from '../server/protocol/listCost';
 import type { ListTotal } from '../server/protocol/model';
@@ -21,7 +22,9 @@ export function afterPageTexts(run: Run, index: number): string[] {
   const readSince = (total.continue === '' ? run.rowCount : (tokens.at(-1)?.rows ?? rows)) - rows;
   const unread = countUnread(run, total);
   // The first revision of a list that continued at the latest one has expired already.
-  const mayExpire = run.source?.kind !== 'snapshot' && snapshots.length === 0;
+  const isLive = run.source?.kind !== 'snapshot' && snapshots.length === 0;
+  // A prefix may be on an etcd that no API server compacts.
+  const mayExpire = isLive && !isKeyPrefix(query.resource);
   const isEarlier = readsEarlierState(query, query.continueToken !== '');
   if (unread === null) {
     const keys = keysLeft(run, total);

@@ -186,6 +186,8 @@ export interface EtcdUsage extends MeasuredUsage, Cluster, Breakdown {
   readonly root: string;
   readonly isSnapshot: boolean;
   readonly isNarrowed: boolean;
+  /** False for an etcd that no API server uses. */
+  readonly hasKubernetes: boolean;
   /** The user may not read the keys outside of the root. */
   readonly isOutsideUnread: boolean;
   readonly history: HistoryBasis;

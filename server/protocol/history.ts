@@ -20,6 +20,8 @@ export interface Change {
   readonly before?: string;
   readonly after?: string;
   readonly fields?: readonly string[];
+  /** The size of the new value, if it is neither text nor an object. */
+  readonly binaryBytes?: number;
   /** Why the two states cannot be compared. */
   readonly unknown?: 'compacted' | 'unreadable';
   readonly writer?: string;
@@ -49,6 +51,8 @@ export interface History {
   readonly oldestRevision: string;
   readonly latestRevision: string;
   readonly isLive: boolean;
+  /** False for an etcd that no API server uses. */
+  readonly hasKubernetes: boolean;
   /** The limit left out older changes. */
   readonly hasMore: boolean;
   readonly unsearched?: Unsearched;
@@ -57,9 +61,11 @@ export interface History {
   readonly cost: HistoryCost;
 }
 
-export function fieldsText({ fields, unknown }: Change): string {
+export function fieldsText({ fields, unknown, binaryBytes }: Change): string {
   if (unknown === 'compacted') return '(the state before is compacted)';
   if (unknown === 'unreadable') return '(encrypted or unreadable)';
+  if (binaryBytes !== undefined && fields?.length !== 0)
+    return `(binary, ${bytesText(binaryBytes)})`;
   if (fields === undefined) return '';
   const named = cellText(fields.slice(0, MAX_NAMED_FIELDS).join(', ')) || '(same content)';
   const more = fields.length - MAX_NAMED_FIELDS;
@@ -89,8 +95,9 @@ export function unsearchedText(unsearched: Unsearched): string {
 
 export function historyNotes(history: History): string[] {
   const { oldestRevision, latestRevision, unreadable, cost } = history;
+  const lifetime = history.hasKubernetes ? '; Kubernetes keeps only 5 to 10 minutes' : '';
   const notes = [
-    `the history begins at revision ${oldestRevision} and ends at ${latestRevision}; Kubernetes keeps only 5 to 10 minutes`,
+    `the history begins at revision ${oldestRevision} and ends at ${latestRevision}${lifetime}`,
   ];
   if (unreadable > 0) notes.push(`skipped ${counted(unreadable, 'change')} with unreadable labels`);
   if (!history.isLive) return notes;

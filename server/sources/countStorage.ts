@@ -4,12 +4,14 @@ import { qualifiedName } from '../common/groupResource';
 import type { KeyValue } from '../etcd/interfaces';
 import { encryptionKeyOf } from '../kube/decode/encoding';
 import { DecodeError, TransformError } from '../kube/decode/errors';
+import { nameMayContinue } from '../kube/decode/keyName';
 import { decodeObject } from '../kube/decode/object';
 import { readByKey } from '../kube/encryption/encryption';
 import { metadataFields } from '../kube/fields/selectableFields';
 import { keyText } from '../kube/print/keyText';
 import {
   itemTypeOf,
+  normalizeRoot,
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
@@ -22,6 +24,8 @@ import { readValuePages } from '../store/readPages';
 
 export const MAX_NAMED_KEYS = 1000;
 const MAX_PAGE = 5000;
+/** OpenShift's own API servers store their resources here, under names without a group. */
+export const OPENSHIFT_ROOT = '/openshift.io/';
 
 /** Counts all keys, and names the first ones. */
 export class NamedKeys {
@@ -33,31 +37,44 @@ export class NamedKeys {
   }
 }
 
+export interface StoredCount extends StoredForm {
+  objects: number;
+  /** How many of them were not decrypted, and may have a longer key name. */
+  cutNames: number;
+}
+
 export interface ResourceStorage {
+  /** For an unknown resource, its prefix. */
   readonly resource: string;
   readonly isCustom: boolean;
   /** Undefined without a readable definition. */
   readonly storageVersion: string | undefined;
-  readonly stored: readonly (StoredForm & { readonly objects: number })[];
+  readonly stored: readonly StoredCount[];
   readonly notInStorageVersion: NamedKeys;
   readonly unreadable: NamedKeys;
 }
 
-/** Undefined if the prefix belongs to no resource. */
+/** Undefined if the prefix belongs to no resource, and has nothing encrypted. */
 export async function countStorage(
   from: StorageRead,
   prefix: StoredPrefix,
   onPage: (resource: string) => void,
 ): Promise<ResourceStorage | undefined> {
   const { root, encryption } = from;
-  const owner = resourceOfOwner(resourceOfPrefix(utf8Lossy(prefix.prefix)));
-  if (owner === undefined || prefix.isKey) return undefined;
-  const [resource, isCustom] = [qualifiedName(owner), owner.custom];
+  const owner = prefix.isKey
+    ? undefined
+    : resourceOfOwner(resourceOfPrefix(utf8Lossy(prefix.prefix)));
+  const { key: start, rangeEnd: end } = rangeOfPrefix(rootBytes(root), prefix);
+  const resource = owner ? qualifiedName(owner) : keyText(start);
+  const isCustom = owner?.custom ?? false;
   const versions = isCustom ? await definedVersions(from, resource) : [];
   const storageVersion = versions.find(({ storage }) => storage)?.apiVersion;
   const defined = new Set(versions.map(({ apiVersion }) => apiVersion));
-  const [fields, itemType] = [metadataFields(true), isCustom ? undefined : itemTypeOf(owner)];
+  const fields = metadataFields(true);
+  const itemType = owner && !isCustom ? itemTypeOf(owner) : undefined;
   const [notInStorageVersion, unreadable] = [new NamedKeys(), new NamedKeys()];
+
+  const isOpenShift = normalizeRoot(root) === OPENSHIFT_ROOT;
 
   const checkVersion = (kv: KeyValue): string | undefined => {
     let apiVersion: string | undefined;
@@ -70,25 +87,33 @@ export async function countStorage(
       }
       requireVersion(object, defined);
     } catch (error) {
+      if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
+      // Without a resource and its group, we cannot tell which providers apply.
+      if (owner === undefined || (isOpenShift && error instanceof TransformError)) return undefined;
       if (error instanceof DecodeError) unreadable.add(kv, error.message);
-      else if (!(error instanceof TransformError)) throw error;
       // In these two cases, nothing suggests that the API server lacks the key too.
       else if (!['noConfig', 'kms'].includes(error.reason)) unreadable.add(kv, error.sentence);
     }
     return apiVersion;
   };
 
-  const counts = new Map<string, ResourceStorage['stored'][number]>();
-  const { key: start, rangeEnd: end } = rangeOfPrefix(rootBytes(root), prefix);
+  const counts = new Map<string, StoredCount>();
   for await (const { kvs } of readValuePages({ ...from, start, end }, MAX_PAGE)) {
     for (const kv of kvs) {
-      const form = { apiVersion: checkVersion(kv), encryption: encryptionKeyOf(kv.value) };
+      const key = encryptionKeyOf(kv.value, encryption?.keyNames);
+      const form = { apiVersion: checkVersion(kv), encryption: key };
       const id = JSON.stringify(form);
-      counts.set(id, { ...form, objects: (counts.get(id)?.objects ?? 0) + 1 });
+      const count = counts.get(id) ?? { ...form, objects: 0, cutNames: 0 };
+      counts.set(id, count);
+      count.objects++;
+      if (key && !form.apiVersion && nameMayContinue(kv.value, key.provider, key.keyName))
+        count.cutNames++;
     }
     onPage(resource);
   }
   const stored = [...counts.values()].sort((a, b) => b.objects - a.objects);
+  if (!owner && !isOpenShift && stored.every((each) => each.encryption === undefined))
+    return undefined;
   return { resource, isCustom, storageVersion, stored, notInStorageVersion, unreadable };
 }
 

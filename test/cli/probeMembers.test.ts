@@ -104,3 +104,34 @@ describe.skipIf(isMissing)('probe', () => {
     expect(stderr).toBe('');
   });
 });
+
+describe.skipIf(isMissing)('probe on single etcds', () => {
+  async function startSingle(extraArgs: string[] = []) {
+    const etcd = await startEtcd('3.5', { extraArgs });
+    onTestFinished(() => etcd.stop());
+    return etcd;
+  }
+  const probe = async (...endpoints: string[]): Promise<string> =>
+    (await runCommand(['probe', `--endpoints=${endpoints.join(',')}`])).stderr;
+
+  it('warns of different cluster IDs, but not of two ways to one member', async () => {
+    const [one, other] = [await startSingle(), await startSingle()];
+    expect(await probe(one.endpoint, other.endpoint)).toContain(`clusters: ${one.endpoint} to `);
+    const proxy = await startFaultProxy(one.endpoint);
+    onTestFinished(() => proxy.close());
+    expect(await probe(one.endpoint, proxy.endpoint)).toBe('');
+  });
+
+  it('warns of equal IDs with different revisions, in either order', async () => {
+    const peer = `http://127.0.0.1:${(await reservePorts(1))[0]}`;
+    const identity = [
+      '--name=m',
+      `--initial-advertise-peer-urls=${peer}`,
+      `--initial-cluster=m=${peer}`,
+    ];
+    const [one, other] = [await startSingle(identity), await startSingle(identity)];
+    await one.writer.put('a', 'b');
+    expect(await probe(one.endpoint, other.endpoint)).toContain('have the same member ID');
+    expect(await probe(other.endpoint, one.endpoint)).toContain('have the same member ID');
+  });
+});

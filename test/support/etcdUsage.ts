@@ -67,6 +67,7 @@ export function etcdUsage(
     root: '/registry/',
     isSnapshot: false,
     isNarrowed: false,
+    hasKubernetes: true,
     isOutsideUnread: false,
     history: { kind: 'estimated', sinceRevision: 1, lacksDeleted: false, isPartial: false },
     compacted: 0,

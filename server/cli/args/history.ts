@@ -1,16 +1,20 @@
 /** The arguments of `history`. */
+import { utf8 } from '../../common/bytes';
+import { rawPrefixWord } from '../../common/rawPrefix';
 import type { ListRequest } from '../../lists/request';
 import { DEFAULT_CHANGES } from '../../protocol/history';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';
 import { contextFlags, sourceWords } from './contextFlags';
-import { parsed, readFlags, toggle, type CommandSpec, type Values } from './flags';
+import { parsed, readFlags, text, toggle, type CommandSpec, type Values } from './flags';
 import { getPlan, SELECTION_FLAGS } from './get';
+import { refuseRewrittenPath } from './gitBash';
 import { historyHelp } from './help';
 import { outputFlag, SHOW_SECRETS } from './sharedFlags';
 
 const OWN_FLAGS = {
+  prefix: text('--prefix <text>', 'Show all keys that start with this text'),
   deleted: toggle('--deleted', 'Show only deletions'),
   diff: toggle('--diff', 'Show each change line by line'),
   limit: parsed(
@@ -46,10 +50,19 @@ export const historyCommand: CommandSpec<typeof FLAGS, HistoryPlan> = {
   operands: { '[resource|key]': '', '[name]': '' },
   flags: FLAGS,
   plan(operands, given, { env }) {
-    if (operands.length === 0) throw usageError('history needs a resource, such as pods, or a key');
+    if (operands.length === 0 && given.prefix === undefined)
+      throw usageError('history needs a resource, such as pods, or a key');
     const own = readFlags(OWN_FLAGS, given);
     const { limit: _limit, ...selection } = given;
-    const { request, connection } = getPlan(operands, selection, env);
+    const { request, connection } = getPlan(quoteKey(operands), selection, env);
     return { command: 'history', ...own, request, connection, connectionWords: sourceWords(given) };
   },
 };
+
+/** `config/` and `a/b/c` cannot be `RESOURCE/NAME`, so they are keys. */
+function quoteKey(operands: readonly string[]): readonly string[] {
+  const [first = '', ...rest] = operands;
+  if (!/^[^/"\s][^/]*\/(?:$|.*\/)/s.test(first)) return operands;
+  refuseRewrittenPath(first);
+  return [rawPrefixWord(utf8(first)), ...rest];
+}

@@ -1,5 +1,6 @@
 /** `history`: the revisions that etcd still has. */
 import { createPatch, OMIT_HEADERS } from 'diff';
+import { utf8Lossy } from '../../common/bytes';
 import { rawPrefixWord } from '../../common/rawPrefix';
 import { keepSlashes, untrustedShellWord } from '../../common/shellWord';
 import { cellText } from '../../common/text/escape';
@@ -19,6 +20,8 @@ import {
   type History,
 } from '../../protocol/history';
 import { keysOf, readHistory } from '../../sources/history/readHistory';
+import { findKnownRoots } from '../../sources/kubernetesRoots';
+import type { Source } from '../../sources/source';
 import type { HistoryPlan } from '../args/history';
 import { note, throttledStatus, type Context } from '../context';
 import { failure, usageError } from '../exit';
@@ -30,7 +33,7 @@ import type { Style } from '../style';
 export const MAX_DIFF_LINES = 3000;
 
 const ADD_CONFIG = 'to compare encrypted objects, give their keys with --encryption-config';
-const NOT_DECRYPTED = 'some values are damaged or binary, or the encryption config lacks their key';
+const NOT_DECRYPTED = 'some values are damaged, or the encryption config lacks their key';
 
 export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
   const { request, limit = DEFAULT_CHANGES, deleted, diff, showSecrets } = plan;
@@ -44,12 +47,21 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
           note(context, 'if a definition was deleted, give a prefix: /registry/GROUP/PLURAL/');
         throw error;
       });
-    const isOneKey = keysOf(list).rangeEnd === undefined;
+    const hasPrefixFlag = plan.prefix !== undefined;
+    const keys = keysOf(list, hasPrefixFlag);
+    const isOneKey = keys.rangeEnd === undefined;
     if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace))
       throw usageError('-l and -n cannot be used with one key: end a prefix with a slash');
     const showStatus = throttledStatus(context);
     notes.status('reading the history …');
-    const query = { list, limit, onlyDeleted: deleted, withTexts: diff, reveal: showSecrets };
+    const query = {
+      list,
+      isPrefix: hasPrefixFlag,
+      limit,
+      onlyDeleted: deleted,
+      withTexts: diff,
+      reveal: showSecrets,
+    };
     const history = await readHistory(source, query, {
       signal,
       onProgress: ({ bytes }) => showStatus(() => `reading the history: ${bytesText(bytes)} …`),
@@ -63,10 +75,12 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     if (plan.output === 'json') {
       await rows.write(`${JSON.stringify(history, undefined, 2)}\n`);
     } else if (changes.length === 0) {
-      const hint = isOneKey && isPrefix(request) ? '; end a prefix with a slash' : '';
+      const hint =
+        isOneKey && isPrefix(request) ? '; end a prefix with a slash, or use --prefix' : '';
       if (!isIncomplete(history, plan))
         notes.line(`no ${deleted ? 'deletions' : 'changes'} found${hint}`);
-      if (!isPrefix(request)) await noteEmptyRoot(source, context);
+      if (isPrefix(request)) await noteOtherRoots(utf8Lossy(keys.key), source, context);
+      else await noteEmptyRoot(source, context);
     } else if (diff) {
       const diffs = await mapInTurns(changes, (each) => diffText(each, context.rowStyle), context);
       for (const text of diffs) await rows.write(text);
@@ -77,6 +91,14 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
       note(context, source.etcd?.encryption ? NOT_DECRYPTED : ADD_CONFIG);
     printFooter(history, plan, context);
   });
+}
+
+/** Names the roots that have keys, unless the search covered a part of one. */
+async function noteOtherRoots(key: string, { etcd }: Source, context: Context): Promise<void> {
+  // A single NUL stands for all keys.
+  const roots = etcd && key !== '\0' ? await findKnownRoots(etcd.reader, context.signal) : [];
+  if (roots.length > 0 && !roots.some((root) => key.startsWith(root) || root.startsWith(key)))
+    note(context, `this cluster stores its objects below ${roots.join(' and ')}`);
 }
 
 function tableText(changes: readonly Change[], plan: HistoryPlan, isOneKey: boolean): string {
@@ -100,7 +122,8 @@ const objectName = ({ namespace, name }: Change): string =>
 function diffText(change: Change, style: Style): string {
   const { revision, key, type, writer, time, texts, unknown } = change;
   const origin = (writer ? ` by ${writer}` : '') + (time ? ` at ${time}` : '');
-  const title = style.bold(cellText(`revision ${revision}: ${key} ${type}${origin}`));
+  const size = change.binaryBytes ? ` (binary, ${bytesText(change.binaryBytes)})` : '';
+  const title = style.bold(cellText(`revision ${revision}: ${key} ${type}${origin}${size}`));
   if (unknown !== undefined || texts === undefined) return `${title}\n${fieldsText(change)}\n\n`;
   const maxEditLength = type === 'changed' ? MAX_DIFF_LINES : Infinity;
   const options = { context: 3, maxEditLength, headerOptions: OMIT_HEADERS };

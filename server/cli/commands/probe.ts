@@ -1,4 +1,5 @@
 /** `probe`: which etcd this is, and whether it has RangeStream. */
+import { groupBy } from '../../common/groupBy';
 import { cellText } from '../../common/text/escape';
 import { bytesText } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
@@ -29,12 +30,12 @@ async function memberLines(etcd: EtcdReader, context: Context): Promise<string[]
   const rows = [['ENDPOINT', 'VERSION', 'REVISION', 'DB SIZE', 'MEMBER', 'ROLE']];
   const problems: string[] = [];
   const failures: unknown[] = [];
-  const members: string[] = [];
+  const members: MemberStatus[] = [];
   for (const endpoint of etcd.endpoints) {
     try {
       const status = await etcd.status(endpoint, { signal: context.signal });
       rows.push([endpoint, ...memberCells(status)]);
-      if (!status.isKine) members.push(endpoint);
+      if (!status.isKine) members.push(status);
       problems.push(...status.errors.map((text) => `${endpoint} reports: ${cellText(text)}`));
     } catch (error) {
       if (context.signal.aborted) throw error;
@@ -44,9 +45,39 @@ async function memberLines(etcd: EtcdReader, context: Context): Promise<string[]
     }
   }
   if (failures.length === etcd.endpoints.length) throw failures[0];
-  const diverged = await findDivergence(etcd, members, context.signal);
+  const clusters = await describeClusters(etcd, members, context.signal);
+  if (clusters)
+    warn(
+      context,
+      `the endpoints belong to different clusters: ${clusters}. A read may go to any of them, so give the endpoints of only one.`,
+    );
+  const endpoints = members.map(({ endpoint }) => endpoint);
+  const diverged = await findDivergence(etcd, endpoints, context.signal);
   if (diverged.length > 0) warn(context, divergenceText(diverged));
   return [...alignTable(rows, { isRight: isRightAligned }), ...problems];
+}
+
+/** What shows that the members are of different clusters; undefined if nothing does. */
+async function describeClusters(
+  etcd: EtcdReader,
+  members: readonly MemberStatus[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const names = (group: readonly MemberStatus[]): string =>
+    group.map(({ endpoint }) => endpoint).join(', ');
+  const clusters = [...groupBy(members, ({ clusterId = 0n }) => clusterId.toString(16))];
+  if (clusters.length > 1)
+    return clusters.map(([id, group]) => `${names(group)} to ${id}`).join('; ');
+  // Single etcds with default flags all have the same IDs. But one member's revision never falls.
+  for (const twins of groupBy(members, ({ memberId }) => String(memberId)).values()) {
+    const [first, second] = twins;
+    if (first === undefined || second === undefined) continue;
+    const again = await etcd.status(first.endpoint, { signal });
+    const seen = again.memberId === first.memberId ? [...twins, again] : twins;
+    if (seen.some(({ revision }, i) => revision < (seen[i - 1]?.revision ?? 0n)))
+      return `${names(twins)} have the same member ID, but different revisions`;
+  }
+  return undefined;
 }
 
 function divergenceText(members: readonly MemberStatus[]): string {

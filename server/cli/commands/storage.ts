@@ -1,20 +1,27 @@
 /** `resources --storage`: the versions and encryption keys that objects are stored with. */
-import { utf8 } from '../../common/bytes';
+import { concatBytes, utf8, utf8Lossy } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
+import type { EtcdReader } from '../../etcd/interfaces';
 import type { JsonObject } from '../../kube/decode/jsonValue';
 import { indentedJson } from '../../kube/print/json';
 import { keyText } from '../../kube/print/keyText';
-import { rootBytes } from '../../kube/resources/resources';
-import { discoverPrefixes, MAX_PREFIXES } from '../../lists/targets/discover';
-import { countStorage, type NamedKeys, type ResourceStorage } from '../../sources/countStorage';
+import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
+import { discoverPrefixes, MAX_PREFIXES, type StoredPrefix } from '../../lists/targets/discover';
+import {
+  countStorage,
+  OPENSHIFT_ROOT,
+  type NamedKeys,
+  type ResourceStorage,
+} from '../../sources/countStorage';
+import { findKnownRoots } from '../../sources/kubernetesRoots';
 import type { Source } from '../../sources/source';
 import { CountingReader, PinnedReader } from '../../sources/usage/readers';
 import type { ResourcesPlan } from '../args/resources';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot, noticePrinter } from '../notices';
-import { storageText } from '../output/storageText';
+import { storageText, uncountedRootText } from '../output/storageText';
 import { requireEtcd } from '../session';
 
 export async function printStorage(
@@ -31,7 +38,7 @@ export async function printStorage(
   const target = resource && (await source.findTarget({ resource, namespace: '' }, lookup));
   const prefixes = target
     ? [{ prefix: utf8(target.path.slice(1)), isKey: false, namespaced: target.namespaced }]
-    : await discoverPrefixes(etcd, rootBytes(root), signal);
+    : await findPrefixes(etcd, root, signal);
   const onPage = (name: string): void =>
     notes.status(`${bytesText(cost.bytes)} read; counting ${cellText(name)} …`);
   const resources: ResourceStorage[] = [];
@@ -41,13 +48,17 @@ export async function printStorage(
     if (storage === undefined) skipped.push(keyText(prefix.prefix));
     else if (storage.stored.length > 0) resources.push(storage);
   }
+  const otherRoots = (await findKnownRoots(reader, signal))
+    .filter((other) => !other.startsWith(normalizeRoot(root)))
+    .map((other) => other.slice(0, -1));
   notes.clearStatus();
-  const report = { resources: resources.map(resourceJson), skipped, cost };
-  const textOptions = { grouped: rows.isTTY, hasConfig: encryption !== undefined };
+  const report = { resources: resources.map(resourceJson), skipped, otherRoots, cost };
+  const textOptions = { grouped: rows.isTTY, hasConfig: encryption !== undefined, otherRoots };
   if (output === 'json') await rows.write(`${indentedJson(report)}\n`);
   else if (resources.length > 0) await rows.write(storageText(resources, textOptions));
   else notes.line('no objects found');
   if (resources.length === 0) await noteEmptyRoot(source, context);
+  if (output === 'json') for (const other of otherRoots) warn(context, uncountedRootText(other));
   if (prefixes.length >= MAX_PREFIXES) {
     warn(context, `more than ${thousands(MAX_PREFIXES)} prefixes: the rest is not shown`);
   }
@@ -55,6 +66,21 @@ export async function printStorage(
     note(context, `skipped, since they are not resources: ${skipped.join(', ')}`);
   note(context, `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}`);
   note(context, 'older revisions and backups may need keys and versions that are not listed here');
+}
+
+async function findPrefixes(
+  etcd: Pick<EtcdReader, 'range'>,
+  root: string,
+  signal: AbortSignal,
+): Promise<StoredPrefix[]> {
+  const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal);
+  if (normalizeRoot(root) !== OPENSHIFT_ROOT) return prefixes;
+  // Several resources share `oauth/`, and only its tokens are encrypted.
+  const oauth = await discoverPrefixes(etcd, utf8(`${OPENSHIFT_ROOT}oauth/`), signal);
+  return [
+    ...prefixes.filter(({ prefix }) => utf8Lossy(prefix) !== 'oauth'),
+    ...oauth.map((each) => ({ ...each, prefix: concatBytes(utf8('oauth/'), each.prefix) })),
+  ];
 }
 
 function resourceJson({ resource, storageVersion, stored, ...keys }: ResourceStorage): JsonObject {

@@ -3,11 +3,19 @@ import { groupBy } from '../../common/groupBy';
 import { sum } from '../../common/sum';
 import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
+import { asSentence } from '../../common/text/sentences';
 import { alignTable } from '../../common/text/table';
 import { formCells } from '../../lists/targets/storedForm';
-import type { NamedKeys, ResourceStorage } from '../../sources/countStorage';
+import type { NamedKeys, ResourceStorage, StoredCount } from '../../sources/countStorage';
 
-type Counts = ResourceStorage['stored'];
+type Counts = readonly StoredCount[];
+
+interface StorageTextOptions {
+  readonly grouped: boolean;
+  readonly hasConfig: boolean;
+  /** Roots that have keys, and were not counted. */
+  readonly otherRoots: readonly string[];
+}
 
 const SHOWN_KEYS = 5;
 
@@ -15,11 +23,14 @@ const total = (counts: Counts): number => sum(counts.map(({ objects }) => object
 
 export function storageText(
   resources: readonly ResourceStorage[],
-  { grouped, hasConfig }: { grouped: boolean; hasConfig: boolean },
+  { grouped, hasConfig, otherRoots }: StorageTextOptions,
 ): string {
   const lines = resources.flatMap(findings);
-  if (lines.length === 0) lines.push('No resource mixes encryption keys or known versions.');
   const all = resources.flatMap(({ stored }) => stored);
+  const gaps = [...unknownKeys(all), ...otherRoots.map(uncountedRootText)];
+  if (lines.length > 0) lines.push(...gaps.map(asSentence));
+  else if (gaps.length === 0) lines.push('No resource mixes encryption keys or known versions.');
+  else lines.push(`Resources may still mix encryption keys: ${gaps.join('; ')}.`);
   const closed = total(all.filter((each) => each.encryption && each.apiVersion === undefined));
   if (closed > 0) {
     const advice = hasConfig ? '' : ' --encryption-config FILE decrypts all providers but kms.';
@@ -36,6 +47,24 @@ export function storageText(
   );
   const table = [['RESOURCE', 'OBJECTS', 'STORED AS', 'ENCRYPTION'], ...rows];
   return [...lines, '', ...alignTable(table, { isRight: (i) => i === 1 }), ''].join('\n');
+}
+
+export const uncountedRootText = (root: string): string =>
+  `the keys below ${root} were not counted (run again with --root ${root})`;
+
+function unknownKeys(all: Counts): string[] {
+  const reasons: Record<string, (count: StoredCount) => boolean> = {
+    'only kms v2 stores a key ID': ({ encryption: key }) =>
+      key?.keyId === null && key.version === 'v1',
+    'the value is damaged': ({ encryption: key }) =>
+      key?.version !== 'v1' && (key?.keyName === '' || key?.keyId === null),
+    // A few ciphertexts look like the rest of a name.
+    'its name seems to go on after a colon': ({ cutNames, objects }) => cutNames > objects / 2,
+  };
+  return Object.entries(reasons).flatMap(([reason, applies]) => {
+    const objects = total(all.filter(applies));
+    return objects === 0 ? [] : [`the key of ${counted(objects, 'object')} is unknown (${reason})`];
+  });
 }
 
 function findings({ resource, storageVersion = '', stored, ...keys }: ResourceStorage): string[] {

@@ -5,6 +5,9 @@
  * of `apiserver/pkg/server/options/encryptionconfig`.
  */
 import { startsWithBytes, toHex, utf8, utf8Lossy } from '../../common/bytes';
+import { DecodeError } from './errors';
+import { keyNameLength } from './keyName';
+import { WireReader, WireType } from './wire';
 
 export type StoredEncoding =
   | { readonly kind: 'protobuf' | 'cbor' | 'json' | 'empty' }
@@ -41,12 +44,42 @@ export function detectEncoding(value: Uint8Array): StoredEncoding {
 export interface EncryptionKey {
   readonly provider: string;
   readonly keyName: string;
+  /** Only for `kms`: `v1` or `v2`. */
+  readonly version?: string;
+  /** Only for `kms`: the plugin's key. Null if unknown, since only v2 stores it. */
+  readonly keyId?: string | null;
 }
 
-export function encryptionKeyOf(value: Uint8Array): EncryptionKey | undefined {
+/** `knownNames` are those of the encryption config. They show where a name with colons ends. */
+export function encryptionKeyOf(
+  value: Uint8Array,
+  knownNames: readonly string[] = [],
+): EncryptionKey | undefined {
   const encoding = detectEncoding(value);
   if (encoding.kind !== 'encrypted') return undefined;
-  return { provider: encoding.provider, keyName: encoding.keyName };
+  const { provider, version } = encoding;
+  const prefixFor = (name: string): Uint8Array => utf8(`k8s:enc:${provider}:${version}:${name}:`);
+  let { keyName } = encoding;
+  for (const name of knownNames) {
+    if (name.startsWith(`${keyName}:`) && startsWithBytes(value, prefixFor(name))) keyName = name;
+  }
+  if (provider !== 'kms') return { provider, keyName };
+  const keyId = version === 'v2' ? readKeyId(value.subarray(prefixFor(keyName).length)) : null;
+  return { provider, keyName, version, keyId };
+}
+
+/** Upstream: `EncryptedObject` in `apiserver/pkg/storage/value/encrypt/envelope/kmsv2/v2/api.proto`. */
+function readKeyId(message: Uint8Array): string | null {
+  const reader = new WireReader(message);
+  try {
+    while (reader.next('EncryptedObject')) {
+      if (reader.field === 2 && reader.wireType === WireType.bytes) return reader.text() || null;
+      reader.skip();
+    }
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+  }
+  return null;
 }
 
 /** Printable ASCII, or any non-ASCII byte. */
@@ -64,7 +97,10 @@ function encrypted(value: Uint8Array): StoredEncoding {
   while (parts.length < 3) {
     const end = value.subarray(0, MAX_PREFIX_LENGTH).indexOf(COLON, start);
     if (end < 0) break;
-    parts.push(utf8Lossy(value.subarray(start, end)));
+    const rest = value.subarray(start);
+    const isName = parts.length === 2;
+    const length = isName ? keyNameLength(rest, end - start, parts.join(':')) : end - start;
+    parts.push(utf8Lossy(rest.subarray(0, length)));
     start = end + 1;
   }
   const [provider = '', version = '', keyName = ''] = parts;

@@ -5,7 +5,7 @@
 import { utf8, utf8Lossy } from '../../common/bytes';
 import { qualifiedName, type GroupResource } from '../../common/groupResource';
 import { decompress, decompressIfReadable } from '../compression';
-import { detectEncoding } from '../decode/encoding';
+import { encryptionKeyOf, type EncryptionKey } from '../decode/encoding';
 import { TransformError } from '../decode/errors';
 import { readUnencrypted } from '../decode/readUnencrypted';
 import { resourceOfPrefix, rootBytes } from '../resources/resources';
@@ -40,9 +40,14 @@ export class Encryption {
   /** For each resource, the providers of each entry that names it. */
   readonly #chains: ReadonlyMap<string, readonly (readonly PrefixTransformer[])[]>;
   readonly #readers = new Map<string, ValueReader>();
+  readonly keyNames: readonly string[];
 
   private constructor(configuration: EncryptionConfiguration) {
     this.#chains = chainsOf(configuration);
+    this.keyNames = configuration.resources
+      .flatMap(({ providers }) => providers)
+      .flatMap(({ aescbc, aesgcm, secretbox: box }) => (aescbc ?? aesgcm ?? box)?.keys ?? [])
+      .map(({ name }) => name);
   }
 
   /** Takes YAML or JSON. Throws `EncryptionConfigError`. */
@@ -61,7 +66,7 @@ export class Encryption {
     const known = this.#readers.get(name);
     if (known !== undefined) return known;
     const takesPlain = this.chainFor(resource)?.some(({ prefix }) => prefix.length === 0) ?? true;
-    const reader = valueReader(this.transformerFor(resource), takesPlain);
+    const reader = valueReader(this.transformerFor(resource), takesPlain, this.keyNames);
     this.#readers.set(name, reader);
     return reader;
   }
@@ -75,7 +80,11 @@ export class Encryption {
   }
 }
 
-function valueReader(transform: Transformer, takesPlain: boolean): ValueReader {
+function valueReader(
+  transform: Transformer,
+  takesPlain: boolean,
+  keyNames: readonly string[],
+): ValueReader {
   return {
     takesPlain,
     read: (value, key) => {
@@ -84,16 +93,15 @@ function valueReader(transform: Transformer, takesPlain: boolean): ValueReader {
         return decompress(transform(value, key).value);
       } catch (error) {
         if (!(error instanceof TransformFailure)) throw error;
-        throw transformError(value, error);
+        throw transformError(encryptionKeyOf(value, keyNames), error);
       }
     },
   };
 }
 
-function transformError(value: Uint8Array, { closedBy, message }: TransformFailure) {
-  const encoding = detectEncoding(value);
-  if (encoding.kind !== 'encrypted') return new TransformError(message, 'notEncrypted');
-  const { provider, keyName } = encoding;
+function transformError(key: EncryptionKey | undefined, { closedBy, message }: TransformFailure) {
+  if (key === undefined) return new TransformError(message, 'notEncrypted');
+  const { provider, keyName } = key;
   return new TransformError(message, provider === 'kms' ? 'kms' : closedBy, provider, keyName);
 }
 

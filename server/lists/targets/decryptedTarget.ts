@@ -33,7 +33,7 @@ export function decryptedTarget(
   needsContent = false,
 ): ListTarget {
   const named = (decoder: Decoder): Decoder =>
-    storage.encryption ? withKeyNames(decoder) : decoder;
+    storage.encryption ? withKeyNames(decoder, storage.encryption.keyNames) : decoder;
   if (target.kind === 'values') {
     const transform: Decoder['transform'] = (value, { key }) => readIfPossible(storage, value, key);
     return { ...target, decoder: (options) => named({ ...target.decoder(options), transform }) };
@@ -58,13 +58,13 @@ function decryptedObjects(decoder: Decoder, { read, takesPlain }: ValueReader): 
 }
 
 /** Sets `decryptedWith`. Only `transform` sees the prefix that names the key. */
-function withKeyNames(decoder: Decoder): Decoder {
+function withKeyNames(decoder: Decoder, knownNames: readonly string[]): Decoder {
   const keys = new WeakMap<Uint8Array, EncryptionKey | undefined>();
   return {
     ...decoder,
     transform: (value, context) => {
       const plain = decoder.transform(value, context);
-      if (plain !== value) keys.set(plain, encryptionKeyOf(value));
+      if (plain !== value) keys.set(plain, encryptionKeyOf(value, knownNames));
       return plain;
     },
     decode: (plain, item) => ({ ...decoder.decode(plain, item), decryptedWith: keys.get(plain) }),

@@ -21,8 +21,13 @@ export function storedForm({ object, value, decryptedWith }: StoredValue): Store
 
 export const formCells = ({ apiVersion, encryption }: StoredForm): [string, string] => [
   apiVersion ?? 'unknown',
-  encryption === undefined ? 'none' : `${encryption.provider} (${encryption.keyName})`,
+  encryption === undefined ? 'none' : keyCell(encryption),
 ];
+
+function keyCell({ provider, keyName, version, keyId }: EncryptionKey): string {
+  if (version === undefined) return `${provider} (${keyName})`;
+  return `${provider} ${version} (${keyName}, ${keyId ? `key ID ${keyId}` : 'key unknown'})`;
+}
 
 export const storageCells = (stored: StoredValue): [version: string, encryption: string] =>
   formCells(storedForm(stored));

@@ -3,7 +3,7 @@ import { plainText } from '../../common/text/escape';
 import { shareText } from '../../common/text/figures';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { lowerFirst } from '../../common/text/sentences';
-import { BUILT_IN } from '../../kube/resources/resources';
+import { BUILT_IN, KNOWN_ROOTS } from '../../kube/resources/resources';
 import { qualifiedName } from '../../common/groupResource';
 import type {
   DatabaseUsage,
@@ -118,7 +118,7 @@ function writesText(object: RewrittenObject): string {
 const CONTROL_PLANE = /\b(?:kube-(?:apiserver|controller-manager|scheduler)|kubelet|k3s)\b/;
 
 function stopText(writer: string | undefined, what: string, place: Place): string {
-  if (place.isOutside) {
+  if (place.isOutside && !KNOWN_ROOTS.includes(place.resource)) {
     return `Find the program that writes below ${plainText(place.resource)}, and make it write less.`;
   }
   if (writer === undefined) {
@@ -270,8 +270,14 @@ function wholeGroup(group: GroupTotals, usage: EtcdUsage): CauseText {
   const which = `${objectsText(live.objects, group, !isSampled)} of ${sizesText(live)}`;
   const name = plainText(resource);
   if (isOutside) {
+    const clause = `keys outside of ${plainText(usage.root)} take ${share}: ${which}`;
+    if (KNOWN_ROOTS.includes(resource)) {
+      const advice = `To see its resources, measure again with the storage root ${name}.`;
+      const title = `The cluster has another storage root, ${name}`;
+      return { clause, advice, title, figures: [share, which], nextStep: advice };
+    }
     return {
-      clause: `keys outside of ${plainText(usage.root)} take ${share}: ${which}`,
+      clause,
       advice: `Find the program that writes below ${name}. Have it clean up, or give it an etcd of its own.`,
       title: `Another program stores keys below ${name}`,
       figures: [share, which],

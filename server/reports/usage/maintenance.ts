@@ -120,7 +120,12 @@ const MAX_USUAL_AGE_MS = 15 * 60_000;
 const SETTING = "the API server's --etcd-compaction-interval (default 5m)";
 
 /** etcd stores no times, so `managedFields` date its history. */
-export function describeCompaction({ compacted, historyAgeMs: age, alarms }: EtcdUsage): string {
+export function describeCompaction(usage: EtcdUsage): string {
+  const { compacted, historyAgeMs: age, alarms } = usage;
+  if (!usage.hasKubernetes) {
+    const state = compacted === 0 ? '' : `Compaction has run, up to revision ${compacted}. `;
+    return `${state}To limit history for good, set etcd's --auto-compaction-retention on each member, such as to 1h. Clients then cannot read or watch from older revisions.`;
+  }
   if (age !== undefined && age > MAX_USUAL_AGE_MS) {
     const state = compacted === 0 ? 'has never run' : 'has stopped or is rare';
     return `Compaction ${state}, and history goes back at least ${duration(age)}: check ${SETTING}.`;

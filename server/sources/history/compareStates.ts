@@ -1,7 +1,9 @@
 /** Compares the states of a key before and after a write. */
 import { isDeepStrictEqual } from 'node:util';
-import { utf8Strict } from '../../common/bytes';
+import { toHex, utf8Strict } from '../../common/bytes';
 import type { KeyValue } from '../../etcd/interfaces';
+import { isCompressed } from '../../kube/compression';
+import { detectEncoding } from '../../kube/decode/encoding';
 import { DecodeError, TransformError } from '../../kube/decode/errors';
 import { isObject, member } from '../../kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
@@ -29,9 +31,13 @@ interface State {
   readonly shown: JsonObject;
   /** Unmasked. Undefined if the value cannot be read. */
   readonly whole: JsonObject | undefined;
+  readonly binaryBytes?: number;
 }
 
-type Comparison = Pick<Change, 'type' | 'fields' | 'unknown' | 'writer' | 'time' | 'texts'>;
+type Comparison = Pick<
+  Change,
+  'type' | 'fields' | 'binaryBytes' | 'unknown' | 'writer' | 'time' | 'texts'
+>;
 
 export function compareStates(
   [before, after]: readonly (KeyValue | undefined)[],
@@ -46,6 +52,7 @@ export function compareStates(
   const putType = after?.version === 1n ? 'created' : 'changed';
   const change: Comparison = {
     type: after === undefined ? 'deleted' : putType,
+    ...(newer?.binaryBytes && { binaryBytes: newer.binaryBytes }),
     ...(withTexts && {
       texts: { before: stateText(older?.shown), after: stateText(shown), masked },
     }),
@@ -80,10 +87,18 @@ function readState(kv: KeyValue, storage: EncryptedStorage, reveal: boolean): St
   }));
   if (state !== undefined) return state;
   const text = isEncrypted(value) || value.includes(0) ? undefined : utf8Strict(value);
-  if (text === undefined) return { shown: { unreadableBytes: value.length }, whole: undefined };
   const isHidden = !reveal && mayBeSecret(key, value);
-  return { shown: { value: isHidden ? MASK : text }, whole: { value: text } };
+  if (text !== undefined)
+    return { shown: { value: isHidden ? MASK : text }, whole: { value: text } };
+  const size = value.length;
+  if (isKubernetesFormat(value)) return { shown: { unreadableBytes: size }, whole: undefined };
+  // Short lines let a diff show where the bytes differ.
+  const whole = { encoding: 'binary', size, value: toHex(value).match(/.{1,64}/g) ?? [] };
+  return { shown: isHidden ? { ...whole, value: MASK } : whole, whole, binaryBytes: size };
 }
+
+const isKubernetesFormat = (value: Uint8Array): boolean =>
+  isCompressed(value) || ['encrypted', 'protobuf', 'cbor'].includes(detectEncoding(value).kind);
 
 /** Gives each masked value that changed another mask, so that a diff shows its line. */
 function markChanges(shown: JsonObject, older?: JsonValue, newer?: JsonValue): JsonObject {

@@ -6,12 +6,13 @@ import { attributesOf } from '../../kube/decode/object';
 import { keyText } from '../../kube/print/keyText';
 import type { PreparedList } from '../../lists/prepare';
 import type { Change, History } from '../../protocol/history';
+import { holdsKubernetes } from '../kubernetesRoots';
 import type { Source } from '../source';
 import { compareStates, withObject, type CompareOptions } from './compareStates';
 import { NoHistoryError } from './errors';
 import { keyBytes, KeyPlaces } from './keyPlaces';
 import type { HistoryOptions, Search, Write } from './search';
-import { searchLive } from './searchLive';
+import { countingReader, searchLive } from './searchLive';
 import { searchSnapshot } from './searchSnapshot';
 
 export interface HistoryQuery extends CompareOptions {
@@ -19,6 +20,8 @@ export interface HistoryQuery extends CompareOptions {
   readonly list: PreparedList;
   /** Read this key in place of the list's keys. */
   readonly key?: Uint8Array | undefined;
+  /** Read all keys that start with the list's key, even if it does not end in a slash. */
+  readonly isPrefix?: boolean;
   readonly onlyDeleted: boolean;
   readonly limit: number;
 }
@@ -31,7 +34,7 @@ export async function readHistory(
 ): Promise<History> {
   if (etcd === undefined) throw new NoHistoryError(cannot.history);
   const { list, limit, onlyDeleted } = query;
-  const keys = query.key ? { key: query.key } : keysOf(list);
+  const keys = query.key ? { key: query.key } : keysOf(list, query.isPrefix);
   const places = new KeyPlaces(etcd.root);
   const { label } = list.options.predicate;
   const inNamespace = list.target.kind === 'values' ? list.request.namespace : '';
@@ -53,6 +56,10 @@ export async function readHistory(
   const isLive = etcd.reader.visitRevisions === undefined;
   const findWrites = isLive ? searchLive : searchSnapshot;
   const { writes, oldest, latest, unsearched } = await findWrites(etcd.reader, search);
+  const reader = isLive ? countingReader(etcd.reader, search) : etcd.reader;
+  const hasKubernetes =
+    (list.target.kind === 'objects' && writes.length > 0) ||
+    (await holdsKubernetes(reader, etcd.root, options.signal));
 
   const describe = (write: Write): Change => {
     const [before, after] = [write.before(), write.after()];
@@ -74,6 +81,7 @@ export async function readHistory(
     oldestRevision: String(oldest),
     latestRevision: String(latest),
     isLive,
+    hasKubernetes,
     hasMore: writes.length > limit,
     ...(unsearched && { unsearched }),
     unreadable,
@@ -81,10 +89,13 @@ export async function readHistory(
   };
 }
 
-/** A key that the user typed is a prefix only if it ends in a slash. */
-export function keysOf({ target, options, keyPrefix }: PreparedList): Search['keys'] {
+/** A key that the user typed is a prefix if it ends in a slash, or if `isPrefix` says so. */
+export function keysOf(
+  { target, options, keyPrefix }: PreparedList,
+  isPrefix = false,
+): Search['keys'] {
   if (!options.recursive) return { key: keyPrefix.subarray(0, -1) };
   const key = target.kind === 'values' ? (target.rawPrefix ?? utf8(target.path)) : keyPrefix;
   if (key.length === 0) return { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  return keyText(key).endsWith('/') ? { key, rangeEnd: prefixEnd(key) } : { key };
+  return isPrefix || keyText(key).endsWith('/') ? { key, rangeEnd: prefixEnd(key) } : { key };
 }

@@ -160,7 +160,7 @@ const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({
   after: () => (type === 'delete' ? undefined : kv),
 });
 
-const countingReader = (etcd: EtcdReader, search: Search): Pick<EtcdReader, 'range'> => ({
+export const countingReader = (etcd: EtcdReader, search: Search): Pick<EtcdReader, 'range'> => ({
   async range(request, options) {
     search.cost.requests++;
     const reply = await etcd.range(request, options);

@@ -27,6 +27,12 @@ it.each([
   ]);
 });
 
+it("does not assume an API server's compaction for a prefix", () => {
+  expect(afterPageTexts(firstPage({}, { resource: 'config/' }), 0)).toEqual([
+    '12,500 more objects follow. The list has 26 pages.',
+  ]);
+});
+
 it('leaves our own samples out of the pace', () => {
   const samples = { requests: 1, keys: 10, bytes: 20_000, durationMs: 300 };
   const run = firstPage({ samples, durationMs: 312 });

@@ -1,7 +1,8 @@
 /** Measures an etcd, and adds up what fills it: objects, their history, and their writers. */
+import { qualifiedName } from '../../../common/groupResource';
 import { isEtcdError } from '../../../etcd/errors';
 import type { EtcdReader, Member, MemberStatus } from '../../../etcd/interfaces';
-import { normalizeRoot } from '../../../kube/resources/resources';
+import { BUILT_IN, normalizeRoot } from '../../../kube/resources/resources';
 import type { ListConnection } from '../../../lists/prepare';
 import type {
   Cluster,
@@ -15,6 +16,7 @@ import { parseAlarms } from '../alarms';
 import { measureUsage } from '../measureUsage';
 import { chooseBudget } from '../readBudget';
 import { readSizes, type RangeVisitor } from '../readSizes';
+import { holdsKubernetes } from '../../kubernetesRoots';
 import { CountingReader } from '../readers';
 import { openHistory, type HistoryReader } from './historyReader';
 import { Inspector } from './inspector';
@@ -54,6 +56,10 @@ export async function explainUsage(
   const historyAgeMs = isWorthReading(totals.total.historyBytes, totals)
     ? await inspector.findHistoryAge(mostRewritten, compacted)
     : undefined;
+  const hasKubernetes =
+    measured.resources.some(({ resource }) =>
+      BUILT_IN.some((each) => qualifiedName(each) === resource),
+    ) || (await holdsKubernetes(counting, root, signal));
   const { namespace } = selection;
   return {
     ...withHistory(measured, {
@@ -67,6 +73,7 @@ export async function explainUsage(
     root: normalizeRoot(root),
     isSnapshot,
     isNarrowed,
+    hasKubernetes,
     isOutsideUnread,
     history: basis,
     compacted,

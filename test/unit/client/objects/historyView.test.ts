@@ -18,6 +18,7 @@ const history: History = {
   oldestRevision: '1',
   latestRevision: '9000',
   isLive: true,
+  hasKubernetes: true,
   hasMore: false,
   unreadable: 0,
   cost: { requests: 3, bytes: 0, replayedRevisions: 5000 },

@@ -179,6 +179,13 @@ describe('the first sentence', () => {
     },
   );
 
+  it("does not call OpenShift's second root another program", async () => {
+    times(50, (i) => put(`/openshift.io/images/${i}`, 'x'.repeat(20_000)));
+    const { text, remedies } = await explain();
+    expect(remedies[0]?.text).toContain('measure again with the storage root /openshift.io/');
+    expect(text).not.toContain('program');
+  });
+
   it('names free space, and advises only defragmenting', async () => {
     times(100, (i) => writeMap(`shop/tenant-${i}`, 20_000));
     const { first, remedies } = await explain({ dbSizeBytes: 90_000_000n });
