@@ -50,6 +50,7 @@ export function etcdSource(
   return {
     cannot,
     etcd,
+    snapshot: etcd.snapshot,
     root,
     definitions,
     servedBuiltIns,

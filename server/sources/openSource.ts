@@ -73,8 +73,9 @@ async function openSnapshotSource(
 ): Promise<EtcdSource> {
   const { openSnapshot } = await import('./snapshot/openSnapshot');
   const reader = await openSnapshot(path, { ...how, clock });
+  const features = createFeatureChecker(clock, log);
   return etcdSource(
-    { reader, root, encryption, features: createFeatureChecker(clock, log) },
+    { reader, root, encryption, features, snapshot: reader.health },
     {
       changes: 'a snapshot does not change',
       watchCache: 'a snapshot does not change, so it cannot be watched',

@@ -13,6 +13,7 @@ import type { ServerUsage } from '../metrics/scrape/serverUsage';
 import type { EtcdUsage, UsageScope } from '../protocol/etcdUsage';
 import type { StoredResource } from '../protocol/explorer';
 import type { ServedPage } from '../protocol/served';
+import type { SnapshotHealth } from '../protocol/snapshotHealth';
 import type { Cannot } from '../protocol/sources';
 import type { ServerDescription } from '../store/cache/versions/serverDescription';
 import type { StoreConfig } from '../store/list';
@@ -25,6 +26,7 @@ export const MAX_NAMESPACES = 2000;
 
 export interface EtcdAccess extends ListConnection {
   readonly features: FeatureChecker;
+  readonly snapshot?: SnapshotHealth | undefined;
 }
 
 export interface Source
@@ -32,6 +34,8 @@ export interface Source
   readonly cannot: Cannot;
   /** For jobs that need etcd's keys. Undefined if `cannot.keys` is set. */
   readonly etcd: EtcdAccess | undefined;
+  /** Only for a snapshot or a data file. */
+  readonly snapshot?: SnapshotHealth | undefined;
   /** Maximum bytes of one reply. */
   readonly byteBudget: number;
   /** The namespace that a kubeconfig context sets. Known after `readContext` or a request. */

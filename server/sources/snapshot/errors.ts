@@ -14,6 +14,8 @@ export class SnapshotFileError extends Error {
   constructor(
     readonly path: string,
     cause: Error,
+    /** With `skipsDamage`, a part of the file can be read. */
+    readonly canSkip = false,
   ) {
     super(cause.message, { cause });
   }

@@ -39,7 +39,9 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     if (damage !== undefined) how.onDamage?.(damage);
     const state = await readState(file, how);
     const { byteBudget, clock } = how;
-    return new SnapshotReader({ fd, name: basename(path), size, state, byteBudget, clock });
+    const hasChecksum = fileSize % 512 !== 0;
+    const health = { hasChecksum, ...(damage && { damage: { why: damage, lost: [] } }) };
+    return new SnapshotReader({ fd, name: basename(path), size, state, health, byteBudget, clock });
   } catch (error) {
     closeSync(fd);
     if (damage !== undefined && (error instanceof BoltError || error instanceof RangeError)) {

@@ -19,6 +19,7 @@ import type {
   WatchStream,
 } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
+import type { SnapshotHealth } from '../../protocol/snapshotHealth';
 import { keyBounds } from '../history/keyPlaces';
 import type { PageFilter } from './boltFile';
 import { BoltError, UnusableSnapshotError } from './errors';
@@ -37,6 +38,7 @@ export interface SnapshotSource {
   readonly name: string;
   readonly size: number;
   readonly state: StoredState;
+  readonly health: SnapshotHealth;
   readonly byteBudget: number;
   readonly clock: Clock;
 }
@@ -46,6 +48,7 @@ export class SnapshotReader implements EtcdReader {
   readonly currentEndpoint: string;
   readonly serializable = false;
   readonly byteBudget: number;
+  readonly health: SnapshotHealth;
 
   private readonly turns: Turns;
   private isClosed = false;
@@ -57,6 +60,7 @@ export class SnapshotReader implements EtcdReader {
     this.endpoints = [source.name];
     this.currentEndpoint = source.name;
     this.byteBudget = source.byteBudget;
+    this.health = source.health;
   }
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {

@@ -35,6 +35,8 @@ export interface ReadState {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly runStep?: RunStep;
+  /** Pass over damaged pages and read the rest, instead of refusing the file. */
+  readonly skipsDamage?: boolean;
   /** Called with the number of bytes that the step has done. */
   readonly onProgress?: (bytes: number, step: 'unpacking' | 'checking' | 'reading') => void;
   /** Called with the end of a sentence about the file, if its data may be wrong. */

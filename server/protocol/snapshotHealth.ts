@@ -1,0 +1,21 @@
+/** How far a snapshot or a data file can be trusted. */
+export interface SnapshotHealth {
+  /** False for a data folder or a copied data file, which also lack the writes that are only in `wal`. */
+  readonly hasChecksum: boolean;
+  /** If set, objects may be missing or old, and deleted ones may be back. */
+  readonly damage?: SnapshotDamage;
+}
+
+export interface SnapshotDamage {
+  /** The end of a sentence about the file, such as "its SHA-256 does not match". */
+  readonly why: string;
+  /** Oldest first. Empty if the damage has no known place. It can have thousands of ranges. */
+  readonly lost: readonly LostRevisions[];
+}
+
+/** Decimal revisions. Both ends are included. */
+export interface LostRevisions {
+  readonly from: string;
+  /** Missing if the newest revisions are lost, so that the end is unknown. */
+  readonly to?: string;
+}
