@@ -227,6 +227,8 @@ export interface EtcdReader {
     visit: (stored: StoredRevision) => void,
     options?: CallOptions,
   ): Promise<void>;
+  /** What a snapshot holds of these revisions, oldest first. Both ends are included. */
+  revisionsBetween?(from: bigint, to: bigint): Iterable<StoredRevision>;
   /** What was put at exactly this revision of a snapshot, also before the compaction. */
   readWrite?(key: Uint8Array, revision: bigint): KeyValue | undefined;
   /** A call that costs etcd nothing. It needs no login, and the observer does not see it. */

@@ -1,5 +1,42 @@
+/** How old and how whole a snapshot is. Each text is the inside of a sentence. */
+import { counted } from '../common/text/numbers';
+import { duration } from '../common/text/time';
+import { utcClock, utcDay } from '../common/text/utcTime';
+import type { LostRevisions, SnapshotDamage } from '../protocol/snapshotHealth';
 import { plainMessage } from './failureText';
 
+const MAX_RANGES = 5;
+
+export const NO_CHECKSUM =
+  'this data file has no checksum, and lacks the writes that are only in the wal folder';
+
 /** For a snapshot that is read although it is damaged: it may be the only backup. */
-export const describeDamage = (path: string, why: string): string =>
-  `the snapshot ${plainMessage(path)} is damaged: ${why}. Its data may be wrong. Use another copy if you have one`;
+export function describeDamage(path: string, damage: SnapshotDamage | string): string {
+  const { why, lost } = typeof damage === 'string' ? { why: damage, lost: [] } : damage;
+  const sentences = [`the snapshot ${plainMessage(path)} is damaged: ${why}`];
+  if (lost.length > 0) sentences.push(`Lost revisions: ${rangesText(lost)}`);
+  sentences.push(
+    'Objects may be missing or old, and deleted ones may be back',
+    'Use another copy if you have one',
+  );
+  return sentences.join('. ');
+}
+
+function rangesText(lost: readonly LostRevisions[]): string {
+  const ranges = lost.map(({ from, to }) => {
+    if (to === undefined) return `${from} and later`;
+    return from === to ? from : `${from} to ${to}`;
+  });
+  if (ranges.length <= MAX_RANGES) return ranges.join(', ');
+  // The newest losses matter most.
+  const older = counted(ranges.length - MAX_RANGES, 'older range');
+  return `${ranges.slice(-MAX_RANGES).join(', ')}, and ${older}`;
+}
+
+/** `at` is the result of `findWriteTime`, for `revision` if there is one. */
+export function describeWriteTime(at: number | undefined, now: number, revision?: bigint): string {
+  const write = revision === undefined ? "the snapshot's newest write" : `revision ${revision}`;
+  if (at === undefined) return `the time of ${write} is unknown`;
+  const age = now - at >= 1000 ? `, ${duration(now - at)} ago` : '';
+  return `${write} is from ${utcDay(at)} ${utcClock(at)} UTC${age}`;
+}

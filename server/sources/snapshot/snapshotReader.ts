@@ -23,7 +23,14 @@ import type { SnapshotHealth } from '../../protocol/snapshotHealth';
 import { keyBounds } from '../history/keyPlaces';
 import type { PageFilter } from './boltFile';
 import { BoltError, UnusableSnapshotError } from './errors';
-import { findWrite, revisionPages, revisionsOn, toOldRevision, type FileRevision } from './history';
+import {
+  findWrite,
+  pagesFrom,
+  revisionPages,
+  revisionsOn,
+  toOldRevision,
+  type FileRevision,
+} from './history';
 import { readPastIndex, type KeyIndex, type ValuePlace } from './pastIndex';
 import type { StoredState } from './storedState';
 
@@ -91,6 +98,17 @@ export class SnapshotReader implements EtcdReader {
       const place = { offset, length: message.length };
       visit({ key, revision, isDeletion, read: () => this.valueAt(place) });
     });
+  }
+
+  *revisionsBetween(from: bigint, to: bigint): Generator<StoredRevision, void, undefined> {
+    this.checkOpen();
+    for (const page of revisionPages(this.source, pagesFrom(from))) {
+      for (const { key, revision, isDeletion, offset, message } of revisionsOn(page)) {
+        if (revision > to) return;
+        const place = { offset, length: message.length };
+        if (revision >= from) yield { key, revision, isDeletion, read: () => this.valueAt(place) };
+      }
+    }
   }
 
   readWrite(key: Uint8Array, revision: bigint): KeyValue | undefined {
