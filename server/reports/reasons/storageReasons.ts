@@ -34,6 +34,19 @@ export const STORAGE_REASONS: readonly Reason[] = [
       'Back up every member, then find the one that differs with "etcdctl endpoint hashkv --cluster".',
   },
   {
+    id: 'etcd-damaged-file',
+    fault: 'etcd',
+    line: /(?:panic: )?(?:freepages: failed to get all reachable pages|(?:assertion failed: )?Page expected to be: \d+, but self identifies as \d|assertion failed: page \d+: has unexpected type\/flags)/,
+    minCount: 1,
+    title: () => "etcd's database file is damaged",
+    meaning:
+      'Its storage library, bbolt, found a broken page and stopped the program. A power loss, a failing disk or a copy of a running member can cause this. Other programs that use bbolt fail with the same words.',
+    advice:
+      'Keep a copy of the data folder. If most members are healthy, replace this one; otherwise restore a snapshot, which loses later writes. With neither, read what is left with "etcd-list serve --snapshot COPY --skip-unreadable".',
+    nextStep:
+      'Keep a copy of the data folder. Recover from healthy members, or else from a snapshot.',
+  },
+  {
     id: 'etcd-no-leader',
     fault: 'etcd',
     message: /etcdserver: (?:no leader|leader changed)/,

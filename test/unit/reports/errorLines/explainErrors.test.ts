@@ -74,3 +74,21 @@ describe('a line of any file', () => {
     expect(explainLoggedError(line)?.reason).toBe(reason);
   });
 });
+
+describe('a panic of bbolt', () => {
+  it.each([
+    'panic: assertion failed: Page expected to be: 412, but self identifies as 0',
+    'panic: freepages: failed to get all reachable pages (page 77: multiple references)',
+  ])('is explained with its stack, and in any file: %s', (panic) => {
+    const stack = ['', 'goroutine 9 [running]:', '\tgo.etcd.io/bbolt@v1.3.13/db.go:1204 +0x8d'];
+    const { errors } = explainPaste([panic, ...stack].join('\n'));
+    expect(errors.map(({ summary }) => summary)).toEqual(["etcd's database file is damaged."]);
+    expect(errors[0]?.advice).toMatch(/^Keep a copy .* healthy.* snapshot.*--skip-unreadable/);
+    expect(explainLoggedError(panic)).toEqual(errors[0]);
+  });
+
+  it('is not found in the source code that prints it', () => {
+    const code = 'panic(fmt.Sprintf("freepages: failed to get all reachable pages (%v)", e))';
+    expect(explainLoggedError(code)).toBeUndefined();
+  });
+});
