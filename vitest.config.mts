@@ -161,6 +161,7 @@ export default defineConfig({
       project('helm', ['test/helm/**/*.test.ts'], 160, programs),
       project('drill', ['test/drill/**/*.test.ts'], 900, { ...programs, exclude: [receipts] }),
       project('drill-others', ['test/drill/drill.test.ts', receipts], 900),
+      project('upgrade', ['test/upgrade/**/*.test.ts'], 900),
       project('incidents', ['test/incidents/record.test.ts'], 900),
       project('referee', ['test/referee/**/*.test.ts'], 160, {
         globalSetup: ['test/programs/oracle/setup.mjs', sharedEtcd],

@@ -84,6 +84,7 @@ export const BREADTH = [
   get('older-helm'),
   // After the oracle, Go's build cache has half of the newest API server.
   get('other-kubernetes', ['get-kubernetes', 'get-oracle']),
+  get('older-api-servers', ['get-kubernetes']),
   stage('versions', [], ['npm', 'run', 'test:versions']),
   tests('wine', ['get-etcd'], node('test/wine/run.mjs'), {
     // Windows forbids a file name in the first. The others are in test/wine/leftOut.ts.
@@ -96,6 +97,7 @@ export const BREADTH = [
   }),
   vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
   vitest('cluster-newest', [...onOtherKubernetes, ...clients], projects('cluster-newest')),
+  vitest('upgrade', [...onKubernetes, 'get-older-api-servers'], projects('upgrade')),
   tests('e2e-older', ['package', 'get-etcd', 'get-older-vscode'], node('test/e2e/run.mjs'), {
     ...others,
     // Both keep their logs in one folder.

@@ -17,6 +17,8 @@ export const controlPlaneReleases = ['1.31.4', '1.34.3'];
 /** Only its API server is built. It runs with the controllers and kubectl of `kubernetesRelease`. */
 export const newestRelease = /^require k8s\.io\/kubernetes v(\S+)/m.exec(moduleFile('go.mod'))[1];
 export const drillReleases = [...controlPlaneReleases, newestRelease];
+/** One etcd goes through these in turn. Of the older ones, only the API server is installed. */
+export const upgradeReleases = ['1.21.2', '1.29.4', '1.33.4', kubernetesRelease];
 
 /** 38 for `1.38.0-rc.0`. */
 export const minorOf = (release) => Number(release.split('.')[1]);
@@ -40,6 +42,18 @@ const packagedControlPlane = (release) => ({
   names: ['kube-apiserver', ...CONTROLLERS],
   fill: installPackages,
 });
+
+const packagedApiServer = (release) => ({
+  title: `kube-apiserver ${release}`,
+  folder: `api-server-${release}`,
+  release,
+  packages: ['kubernetes-server'],
+  names: ['kube-apiserver'],
+  fill: installPackages,
+});
+
+const apiServer = (release) =>
+  release === kubernetesRelease ? serverAndClient : packagedApiServer(release);
 
 function builtControlPlane() {
   const hash = createHash('sha256').update(moduleFile('go.sum')).digest('hex').slice(0, 12);
@@ -67,6 +81,9 @@ export const findKubernetes = () => find(serverAndClient);
 
 /** The folder with the API server, the controller manager and the scheduler, or undefined. */
 export const findControlPlane = (release) => find(controlPlane(release));
+
+/** The folder with the API server of one of `upgradeReleases`, or undefined. */
+export const findApiServer = (release) => find(apiServer(release));
 
 function installPackages(dir, { release, packages, names }) {
   const env = join(dir, 'env');
@@ -99,9 +116,9 @@ function install(programs) {
 }
 
 /** Installs what is needed and prints one line for each folder. Returns the titles of those that failed. */
-export function installKubernetes(releases) {
+function installAll(wanted) {
   const missing = [];
-  for (const programs of [serverAndClient, ...releases.map(controlPlane)]) {
+  for (const programs of wanted) {
     try {
       console.log(`${programs.title}: ${find(programs) ?? install(programs)}`);
     } catch (error) {
@@ -111,3 +128,8 @@ export function installKubernetes(releases) {
   }
   return missing;
 }
+
+export const installKubernetes = (releases) =>
+  installAll([serverAndClient, ...releases.map(controlPlane)]);
+
+export const installApiServers = (releases) => installAll(releases.map(apiServer));

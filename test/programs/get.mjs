@@ -1,6 +1,12 @@
 // Gets the programs that the stages need, into a cache outside the clone: those that the arguments name,
 // or all. Prints which are missing, and fails for them under REQUIRE_ALL=1.
-import { drillReleases, installKubernetes, kubernetesRelease } from '../cluster/programs.mjs';
+import {
+  drillReleases,
+  installApiServers,
+  installKubernetes,
+  kubernetesRelease,
+  upgradeReleases,
+} from '../cluster/programs.mjs';
 import { installDuckdb } from '../duckdb/duckdb.mjs';
 import { newestVSCode, oldestVSCode } from '../e2e/codeServers.mjs';
 import { getCodeServers } from '../e2e/get.mjs';
@@ -20,6 +26,7 @@ const getters = {
   'client-go': () => (getGoClient() ? [] : ['client-go']),
   kubernetes: () => installKubernetes([kubernetesRelease]),
   'other-kubernetes': () => installKubernetes(drillReleases),
+  'older-api-servers': () => installApiServers(upgradeReleases),
   vscode: () => getCodeServers([newestVSCode]),
   'older-vscode': () => getCodeServers([oldestVSCode]),
   nodes: installNodes,
