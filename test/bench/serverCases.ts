@@ -9,7 +9,7 @@ import { startApiServer } from '../cluster/apiServer';
 import { makeCertificates } from '../support/certificates';
 import { startEtcd, type EtcdOptions, type RunningEtcd } from '../support/etcdServer';
 import { ONE_PERCENT, storedPods } from '../support/storedPods';
-import { digests, fromJson, type Output } from './answers';
+import { digests, fromJson, wholeText, type Output } from './answers';
 import { runSide, type Answer, type Case, type Side } from './measure';
 import { BROKEN, storedWorkloads } from './storedWorkloads';
 import { etcdctl, etcdList, kubernetes, oracle } from './peers';
@@ -148,16 +148,28 @@ export async function saveWithHistory(
   return file;
 }
 
+const NAMESPACE_KEY = '/registry/namespaces/shop';
+const NAMESPACE = '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"shop"}}';
+
 export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
   const pods = Math.ceil(PODS * scale);
   return withPods(pods, async function* (etcd, bytes) {
+    await etcd.writer.put(NAMESPACE_KEY, NAMESPACE);
     const file = await saveWithHistory(etcd, pods, dir);
+    const floor: Side = { name: 'openssl sha256', command: ['openssl', 'sha256', file] };
+    yield {
+      name: `get namespaces in a snapshot of ${bytesText(statSync(file).size)}`,
+      ours: etcdList(['get', 'namespaces', '--snapshot', file, '-oname'], wholeText),
+      floor,
+      peers: [],
+      expected: 'namespace/shop',
+    };
     yield {
       name: `usage of a snapshot of ${bytesText(statSync(file).size)}`,
       ours: etcdList(['usage', '--snapshot', file, '-ojson'], readUsage),
-      floor: { name: 'openssl sha256', command: ['openssl', 'sha256', file] },
+      floor,
       peers: [],
-      expected: `${pods} objects, ${bytes} bytes`,
+      expected: `${pods + 1} objects, ${bytes + NAMESPACE_KEY.length + NAMESPACE.length} bytes`,
     };
     const [first] = storedPods(pods);
     const [namespace = '', name = ''] = first![0].split('/').slice(-2);
