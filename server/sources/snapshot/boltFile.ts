@@ -1,6 +1,6 @@
 /** Reads a bbolt database, the format of etcd's data file and of its snapshots. Never writes to it. */
 import { readSync } from 'node:fs';
-import { BoltError } from './errors';
+import { BoltError, MisplacedPageError } from './errors';
 
 /** Pages and their elements both begin with 16 bytes. */
 const HEADER = 16;
@@ -10,9 +10,24 @@ const MAX_PAGE_BYTES = 65_536;
 const PAGE_SIZES = [512, 1024, 2048, 4096, 8192, 16_384, 32_768, MAX_PAGE_BYTES];
 const Flag = { branch: 0x01, leaf: 0x02 } as const;
 const BUCKET_ELEMENT = 0x01;
+/** A deeper tree has a loop. */
+const MAX_DEPTH = 64;
+const BLANK_PAGE = Buffer.alloc(MAX_PAGE_BYTES);
 
 /** A bucket's tree: the number of its first page, or the page itself where the bucket is small. */
 export type BoltTree = number | { readonly page: Buffer; readonly offset: number };
+
+/** What a branch says about one of its pages. A tree's root has no keys here. */
+export interface PageLink {
+  readonly id: number;
+  /** Where the link is in the file; 0 for a root. In a damaged file, two links may have one `id`. */
+  readonly at: number;
+  readonly depth: number;
+  /** The page's first key. */
+  readonly first?: Buffer | undefined;
+  /** The first key after the page. */
+  readonly next?: Buffer | undefined;
+}
 
 /** A page of keys and values. Its bytes are valid until the next page is read. */
 export interface LeafPage {
@@ -20,6 +35,7 @@ export interface LeafPage {
   /** Where the bytes are in the file. */
   readonly offset: number;
   readonly elements: number;
+  readonly link: PageLink;
 }
 
 export interface PageFilter {
@@ -27,6 +43,12 @@ export interface PageFilter {
   readonly from?: Buffer;
   /** 1 at the number of each page that is not read. */
   readonly skipped?: Uint8Array;
+  /** The `at` of each link that is not followed. */
+  readonly lostLinks?: ReadonlySet<number>;
+  /** With it, a damaged page below the root is passed over. */
+  readonly onDamage?: (link: PageLink, error: BoltError) => void;
+  /** Take a long value with a page of zeros for damage. A whole file may have such values too. */
+  readonly distrustsZeros?: boolean;
 }
 
 export interface BoltElement {
@@ -60,6 +82,8 @@ export class BoltFile {
   readonly pageSize: number;
   /** Up to its last page, used or free. A whole file is at least this long. */
   readonly neededBytes: number;
+  /** If so, the other one may describe the database before its last write. */
+  readonly hasLostMeta: boolean;
   /** Pages that were read so far: all that are in use, once each bucket was read to its end. */
   pagesRead = 0;
   private readonly root: number;
@@ -70,43 +94,44 @@ export class BoltFile {
     private readonly fd: number,
     readonly size: number,
   ) {
-    const meta = latestMeta(fd);
+    const [meta, older] = readMetas(fd);
     if (meta === undefined) throw new BoltError('it is not a bbolt database');
     this.pageSize = meta.pageSize;
     this.neededBytes = meta.pages * meta.pageSize;
     this.root = meta.root;
+    this.hasLostMeta = older === undefined;
   }
 
   /** The buckets by name, such as `key`, where etcd has its keys. */
   buckets(): Map<string, BoltTree> {
     const found = new Map<string, BoltTree>();
     for (const { isBucket, key, value, offset } of this.elements(this.root)) {
-      if (isBucket) found.set(key.toString('latin1'), treeOf(value, offset));
+      if (!isBucket) throw new BoltError('a bucket is damaged');
+      found.set(key.toString('latin1'), treeOf(value, offset));
     }
     return found;
   }
 
   /** The pages with a tree's keys and values, in key order. */
-  *leaves(
-    tree: BoltTree,
-    { from, skipped }: PageFilter = {},
-  ): Generator<LeafPage, void, undefined> {
+  *leaves(tree: BoltTree, filter: PageFilter = {}): Generator<LeafPage, void, undefined> {
+    const { from, skipped, lostLinks, onDamage } = filter;
     if (typeof tree !== 'number') {
-      yield leafOf(tree.page, tree.offset);
+      yield leafOf(tree.page, tree.offset, { id: 0, at: 0, depth: 0 });
       return;
     }
-    const waiting = [tree];
-    // No page belongs to two trees, and each tree is read once.
-    const most = this.size / this.pageSize;
-    for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
-      if (skipped?.[id] === 1) continue;
-      if (this.pagesRead > most) throw new BoltError('its pages refer to each other in a loop');
-      const bytes = this.read(id);
-      const flags = bytes.readUInt16LE(8);
-      if (flags === Flag.leaf) yield leafOf(bytes, id * this.pageSize);
-      else if (flags === Flag.branch)
-        waiting.push(...childrenOf(bytes).slice(childWith(bytes, from)).reverse());
-      else throw new BoltError(`page ${id} has neither keys nor other pages`);
+    const waiting: PageLink[] = [{ id: tree, at: 0, depth: 0 }];
+    for (let link = waiting.pop(); link !== undefined; link = waiting.pop()) {
+      if (skipped?.[link.id] === 1 || lostLinks?.has(link.at) === true) continue;
+      if (from !== undefined && link.next !== undefined && link.next.compare(from) <= 0) continue;
+      try {
+        const found = this.follow(link, filter);
+        if (Array.isArray(found)) waiting.push(...found.reverse());
+        else yield found;
+      } catch (error) {
+        if (onDamage === undefined || link.depth === 0 || !(error instanceof BoltError))
+          throw error;
+        onDamage(link, error);
+      }
     }
   }
 
@@ -123,18 +148,36 @@ export class BoltFile {
     while (pages.next().done !== true);
   }
 
+  /** Returns a leaf, or the links of a branch. */
+  private follow(link: PageLink, { distrustsZeros }: PageFilter): LeafPage | PageLink[] {
+    if (link.depth > MAX_DEPTH) throw new BoltError('its pages refer to each other in a loop');
+    const { pageSize } = this;
+    const bytes = this.read(link.id);
+    for (let at = pageSize; at + HEADER <= bytes.length; at += pageSize) {
+      // An overflow page has no header, unless etcd has used it again.
+      const isReused = hasHeader(bytes, at, link.id + at / pageSize);
+      const isBlank = distrustsZeros === true && isZeros(bytes.subarray(at, at + pageSize));
+      if (isReused || isBlank) throw damagedPage(link.id + at / pageSize);
+    }
+    checkKeys(bytes, link);
+    const offset = link.id * pageSize;
+    return isLeaf(bytes) ? leafOf(bytes, offset, link) : linksOf(bytes, offset, link);
+  }
+
   /** Reads a page and its overflow pages. */
   private read(id: number): Buffer {
     const start = id * this.pageSize;
-    if (start + this.pageSize > this.size) throw new BoltError('it ends too early');
+    if (start + this.pageSize > this.size) throw missingPage(id);
     const first = this.fill(start, 0, this.pageSize);
-    if (first.readBigUInt64LE(0) !== BigInt(id)) throw new BoltError(`page ${id} is damaged`);
+    if (!hasHeader(first, 0, id)) throw damagedPage(id);
     const more = first.readUInt32LE(12);
+    // Only a page with few keys overflows. They confirm its length, which may be gigabytes if damaged.
+    const length = more === 0 ? 0 : elementEnd(first, countOf(first) - 1);
+    if (more > length / this.pageSize) throw damagedPage(id);
+    if (length > (1 + more) * this.pageSize) throw damagedPage(id);
+    if (start + length > this.size) throw missingPage(id);
     this.pagesRead += 1 + more;
-    if (more === 0) return first;
-    const length = (1 + more) * this.pageSize;
-    if (start + length > this.size) throw new BoltError('it ends too early');
-    return this.fill(start, this.pageSize, length);
+    return length <= this.pageSize ? first : this.fill(start, this.pageSize, length);
   }
 
   /** Reads on from `from` to `length` bytes of the buffer. */
@@ -154,8 +197,19 @@ export class BoltFile {
   }
 }
 
-function leafOf(bytes: Buffer, offset: number): LeafPage {
-  return { bytes, offset, elements: countOf(bytes) };
+export const damagedPage = (id: number): BoltError => new BoltError(`page ${id} is damaged`);
+const missingPage = (id: number): BoltError => new BoltError(`page ${id} is missing`);
+
+const isLeaf = (bytes: Buffer): boolean => bytes.readUInt16LE(8) === Flag.leaf;
+const isZeros = (bytes: Buffer): boolean => bytes.equals(BLANK_PAGE.subarray(0, bytes.length));
+
+function hasHeader(bytes: Buffer, at: number, id: number): boolean {
+  const flags = bytes.readUInt16LE(at + 8);
+  return (flags === Flag.leaf || flags === Flag.branch) && bytes.readBigUInt64LE(at) === BigInt(id);
+}
+
+function leafOf(bytes: Buffer, offset: number, link: PageLink): LeafPage {
+  return { bytes, offset, link, elements: countOf(bytes) };
 }
 
 /** How many elements a page has. All of their headers are inside the page. */
@@ -165,21 +219,47 @@ function countOf(bytes: Buffer): number {
   return count;
 }
 
-const childrenOf = (bytes: Buffer): number[] =>
-  Array.from({ length: countOf(bytes) }, (_, i) =>
-    Number(bytes.readBigUInt64LE(HEADER + i * HEADER + 8)),
-  );
+/** Where an element's key begins and ends. A leaf's elements have flags before these numbers. */
+function keyExtent(bytes: Buffer, index: number): [number, number] {
+  const at = HEADER + index * HEADER;
+  const numbers = isLeaf(bytes) ? at + 4 : at;
+  const start = at + bytes.readUInt32LE(numbers);
+  return [start, start + bytes.readUInt32LE(numbers + 4)];
+}
 
-/** The last child of a branch whose first key is not after this one. */
-function childWith(bytes: Buffer, key: Buffer | undefined): number {
-  let child = 0;
-  while (key !== undefined && child + 1 < countOf(bytes)) {
-    const at = HEADER + (child + 1) * HEADER;
-    const start = at + bytes.readUInt32LE(at);
-    if (key.compare(bytes.subarray(start, start + bytes.readUInt32LE(at + 4))) < 0) break;
-    child++;
+function elementEnd(bytes: Buffer, index: number): number {
+  const valueBytes = isLeaf(bytes) ? bytes.readUInt32LE(HEADER + index * HEADER + 12) : 0;
+  return keyExtent(bytes, index)[1] + valueBytes;
+}
+
+/** bbolt copies each page's first key into its branch, and keeps all keys in order. */
+function checkKeys(bytes: Buffer, { id, first, next }: PageLink): void {
+  const count = countOf(bytes);
+  // Only a root may be empty.
+  if (count === 0 && (first !== undefined || !isLeaf(bytes))) throw damagedPage(id);
+  let last: Buffer | undefined;
+  let isInRange = true;
+  for (let i = 0; i < count; i++) {
+    const key = bytes.subarray(...keyExtent(bytes, i));
+    if (last === undefined) isInRange = first === undefined || key.equals(first);
+    else if (key.compare(last) <= 0) throw damagedPage(id);
+    last = key;
   }
-  return child;
+  if (!isInRange || (next !== undefined && last !== undefined && last.compare(next) >= 0)) {
+    throw new MisplacedPageError(`page ${id} has keys outside its branch's range`);
+  }
+}
+
+function linksOf(page: Buffer, offset: number, { depth, next }: PageLink): PageLink[] {
+  const bytes = Buffer.from(page);
+  const keys = Array.from({ length: countOf(bytes) }, (_, i) =>
+    bytes.subarray(...keyExtent(bytes, i)),
+  );
+  return keys.map((first, i) => {
+    const at = HEADER + i * HEADER;
+    const id = Number(bytes.readBigUInt64LE(at + 8));
+    return { id, at: offset + at, depth: depth + 1, first, next: keys[i + 1] ?? next };
+  });
 }
 
 /** A bucket's value is the number of its first page. 0 means the page follows inline. */
@@ -198,14 +278,14 @@ interface Meta {
   readonly transaction: bigint;
 }
 
-/** The first two pages describe the database. Uses the newer valid one. */
-function latestMeta(fd: number): Meta | undefined {
+/** The first two pages describe the database. Returns the valid ones, newest first. */
+function readMetas(fd: number): Meta[] {
   const first = metaAt(fd, 0);
   let second: Meta | undefined;
   const sizes = first === undefined ? PAGE_SIZES : [first.pageSize];
   for (const size of sizes) second ??= metaAt(fd, size);
-  if (first === undefined || second === undefined) return first ?? second;
-  return second.transaction > first.transaction ? second : first;
+  const metas = [first, second].filter((meta) => meta !== undefined);
+  return metas.sort((a, b) => Number(b.transaction - a.transaction));
 }
 
 function metaAt(fd: number, start: number): Meta | undefined {

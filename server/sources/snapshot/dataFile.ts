@@ -1,5 +1,5 @@
 /** Finds etcd's data file in what the user named: the file itself, an archive, or a data folder. */
-import { createReadStream, openSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, openSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isGzip, unpackGzip } from '../../common/unpackGzip';
 import { UnpackLimit } from '../../common/unpackLimit';
@@ -14,6 +14,7 @@ const DATA_FILES = ['member/snap/db', 'snap/db', 'db', 'etcd/member/snap/db', 's
 const HEAD_BYTES = 512;
 const MAX_ZIP_ENTRIES = 1000;
 
+const NOT_A_FILE = 'it is not a file: save it to a disk first';
 const KINE =
   'it is an SQLite database, as kine keeps for k3s and others, and not an etcd snapshot; run kine on a copy of it, and connect to that as to an etcd';
 const unpackFirst = (kind: string): string => `it is ${kind}; unpack it first`;
@@ -30,9 +31,10 @@ type Unpacking = Pick<ReadState, 'signal' | 'onProgress'>;
 
 /** Returns a file descriptor. Closing it also frees the space of an unpacked copy. */
 export async function openDataFile(path: string, how: Unpacking): Promise<number> {
+  if (path === '-' && !existsSync(path)) throw new BoltError(NOT_A_FILE);
   const file = statSync(path).isDirectory() ? findInFolder(path) : path;
   // Opening a pipe would block until it has a writer.
-  if (!statSync(file).isFile()) throw new BoltError('it is not a file: save it to a disk first');
+  if (!statSync(file).isFile()) throw new BoltError(NOT_A_FILE);
   const head = await takeHead(createReadStream(file));
   if (isZip(head)) return unpackZip(file, how);
   if (isGzip(head)) {

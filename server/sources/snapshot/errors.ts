@@ -3,6 +3,9 @@ export class BoltError extends Error {
   override readonly name = 'BoltError';
 }
 
+/** A page is whole, but has other keys than its branch says. etcd reuses pages while a file is copied. */
+export class MisplacedPageError extends BoltError {}
+
 /** We know what the file is, or what failed. The message also says what to do. */
 export class UnusableSnapshotError extends Error {
   override readonly name = 'UnusableSnapshotError';

@@ -2,18 +2,23 @@
 import type { KeyValue, OldRevision, StoredRevision } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
 import { BoltFile, elementOf, type LeafPage, type PageFilter } from './boltFile';
-import { keyOf, REVISION_BYTES, type StoredState } from './storedState';
+import { REVISION_BYTES } from './losses';
+import { keyOf, type StoredState } from './storedState';
 
 interface DataFile {
   readonly fd: number;
   readonly size: number;
+  readonly state: Pick<StoredState, 'losses'>;
 }
 
-/** The pages of all revisions, oldest first. */
-export function revisionPages({ fd, size }: DataFile, filter: PageFilter): Iterable<LeafPage> {
+/** The pages of all revisions, oldest first, without those that the index passed over. */
+export function revisionPages(
+  { fd, size, state }: DataFile,
+  filter: PageFilter,
+): Iterable<LeafPage> {
   const file = new BoltFile(fd, size);
   const tree = file.buckets().get('key');
-  return tree === undefined ? [] : file.leaves(tree, filter);
+  return tree === undefined ? [] : file.leaves(tree, { ...filter, lostLinks: state.losses.links });
 }
 
 export interface FileRevision extends Omit<StoredRevision, 'read'> {

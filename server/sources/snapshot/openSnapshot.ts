@@ -4,18 +4,19 @@ import { basename } from 'node:path';
 import { GzipError } from '../../common/unpackGzip';
 import { UnpackLimitError } from '../../common/unpackLimit';
 import { ZipError } from '../../common/zipEntries';
+import type { SnapshotHealth } from '../../protocol/snapshotHealth';
 import { BoltFile } from './boltFile';
 import { openDataFile } from './dataFile';
 import { BoltError, SnapshotFileError, UnusableSnapshotError } from './errors';
-import { findDamage, HASH_BYTES } from './findDamage';
+import { findDamage, HASH_BYTES, SECTOR_BYTES, WRONG_HASH } from './findDamage';
 import { SnapshotReader } from './snapshotReader';
-import { readState, type ReadState } from './storedState';
+import { readState, type ReadState, type StoredState } from './storedState';
 
 type OpenSnapshot = ReadState & { readonly byteBudget: number };
 
 const FILE_ERRORS = [BoltError, UnusableSnapshotError, GzipError, ZipError, UnpackLimitError];
 
-/** Reads the whole file to check it, and again to index its keys. Throws `SnapshotFileError`. */
+/** Reads the whole file to check it and to index its keys. Throws `SnapshotFileError`. */
 export async function openSnapshot(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
   try {
     return await indexFile(path, how);
@@ -28,28 +29,76 @@ export async function openSnapshot(path: string, how: OpenSnapshot): Promise<Sna
 
 async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
   const fd = await openDataFile(path, how);
-  let damage: string | undefined;
   try {
     const { size: fileSize } = fstatSync(fd);
     const file = new BoltFile(fd, fileSize);
-    const needed = file.neededBytes;
-    damage = await findDamage(fd, { size: fileSize, needed }, how);
+    const { fileDamage, state } = await checkAndIndex(fd, file, how);
+    const hasChecksum = fileSize % SECTOR_BYTES !== 0;
+    const describe = (pageDamage: string | undefined): string => {
+      const why = [fileDamage, pageDamage].filter(Boolean).join(', and ');
+      return hasChecksum ? why : `${why} (a likely cause is copying the file of a running member)`;
+    };
+    if (state === undefined) {
+      throw refusal(describe('the root of its pages is lost, so its keys cannot be found'));
+    }
+    const { losses } = state;
+    if (losses.links.size > 0 && state.size.revisions === 0) {
+      throw refusal(describe('all pages with its keys are lost'));
+    }
+    if (losses.unreadable !== undefined && how.skipsDamage !== true) {
+      throw new SnapshotFileError(path, refusal(describe(losses.unreadable)), true);
+    }
+    let health: SnapshotHealth = { hasChecksum };
+    if (fileDamage !== undefined || losses.why !== undefined) {
+      const why = describe(losses.unreadable ?? losses.why);
+      health = { hasChecksum, damage: { why, lost: losses.lostRevisions() } };
+      how.onDamage?.(why);
+    }
     // etcd grows its data file ahead of time. Its own size, and its quota, leave that part out.
-    const size = fileSize > needed + HASH_BYTES ? needed : fileSize;
-    if (damage !== undefined) how.onDamage?.(damage);
-    const state = await readState(file, how);
+    const size = fileSize > file.neededBytes + HASH_BYTES ? file.neededBytes : fileSize;
     const { byteBudget, clock } = how;
-    const hasChecksum = fileSize % 512 !== 0;
-    const health = { hasChecksum, ...(damage && { damage: { why: damage, lost: [] } }) };
     return new SnapshotReader({ fd, name: basename(path), size, state, health, byteBudget, clock });
   } catch (error) {
     closeSync(fd);
-    if (damage !== undefined && (error instanceof BoltError || error instanceof RangeError)) {
-      const why = `${damage}, and its keys cannot be found; use another copy`;
-      throw new UnusableSnapshotError(why, { cause: error });
-    }
-    // A damaged page points outside its bytes.
-    if (error instanceof RangeError) throw new BoltError('it is damaged', { cause: error });
     throw error;
+  }
+}
+
+const refusal = (why: string): UnusableSnapshotError =>
+  new UnusableSnapshotError(`${why}; use another copy if you have one`);
+
+interface Findings {
+  readonly fileDamage: string | undefined;
+  /** Undefined if the root is lost. */
+  readonly state: StoredState | undefined;
+}
+
+/** Hashes and indexes the file at the same time. */
+async function checkAndIndex(fd: number, file: BoltFile, how: OpenSnapshot): Promise<Findings> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([how.signal, stop.signal]);
+  let isIndexing = false;
+  const onProgress: ReadState['onProgress'] = (bytes, step) => {
+    if (!isIndexing) how.onProgress?.(bytes, step);
+  };
+  const check = findDamage(
+    fd,
+    { size: file.size, needed: file.neededBytes },
+    { signal, onProgress },
+  );
+  const checkEnded = Promise.allSettled([check]);
+  try {
+    // Only the hash shows whether zeros inside a value may be damage.
+    const distrustsZeros = how.skipsDamage === true && (await check) === WRONG_HASH;
+    isIndexing = true;
+    const state = await readState(file, { ...how, distrustsZeros }).catch((error: unknown) => {
+      if (error instanceof BoltError) return undefined;
+      throw error;
+    });
+    isIndexing = false;
+    return { fileDamage: await check, state };
+  } finally {
+    stop.abort();
+    await checkEnded;
   }
 }

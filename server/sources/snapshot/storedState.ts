@@ -3,9 +3,17 @@ import { BinaryReader } from '@bufbuild/protobuf/wire';
 import type { Clock } from '../../common/clock';
 import { runDirectly, Turns, type RunStep } from '../../common/turns';
 import { WireReader, WireType } from '../../kube/decode/wire';
-import { elementOf, type BoltFile, type BoltTree, type LeafPage } from './boltFile';
-import { BoltError } from './errors';
+import {
+  damagedPage,
+  elementOf,
+  type BoltFile,
+  type BoltTree,
+  type LeafPage,
+  type PageFilter,
+} from './boltFile';
+import { BoltError, UnusableSnapshotError } from './errors';
 import { estimateHeapBytes, heapLimitBytes, heapTooSmall, type IndexSize } from './heapNeeds';
+import { isRevision, Losses, REVISION_BYTES } from './losses';
 
 /** Where a value is: a `KeyValue` message of etcd. */
 export interface StoredPlace {
@@ -29,6 +37,7 @@ export interface StoredState {
   readonly compacted: bigint;
   /** As in a running etcd's Status. */
   readonly alarms: readonly string[];
+  readonly losses: Losses;
 }
 
 export interface ReadState {
@@ -43,21 +52,31 @@ export interface ReadState {
   readonly onDamage?: (why: string) => void;
 }
 
-/** A key of the bucket is a revision: two numbers of 8 bytes with `_` between, and a `t` for a deletion. */
-export const REVISION_BYTES = 17;
+const NOT_OF_ETCD =
+  'it is a bbolt database, but not one of etcd; use a file of "etcdctl snapshot save", or the data folder of a stopped etcd';
 
-/** Throws `BoltError` if the file is not etcd data, and `UnusableSnapshotError` if the heap is too small. */
-export async function readState(file: BoltFile, how: ReadState): Promise<StoredState> {
+/**
+ * Passes over damaged pages. Throws `BoltError` if a root is damaged, and `UnusableSnapshotError` if
+ * the file is not etcd data or the heap is too small.
+ */
+export async function readState(
+  file: BoltFile,
+  how: ReadState & Pick<PageFilter, 'distrustsZeros'>,
+): Promise<StoredState> {
   const buckets = file.buckets();
   const tree = buckets.get('key');
-  if (tree === undefined) throw new BoltError('it is a bbolt database, but not one of etcd');
+  if (tree === undefined) throw new UnusableSnapshotError(NOT_OF_ETCD);
+  const compacted = compactedIn(file, buckets.get('meta'));
+  const losses = new Losses(compacted);
+  if (file.hasLostMeta) losses.why = 'one of its first two pages is damaged';
   const turns = new Turns(how.clock);
-  const found = new Found(file);
+  const found = new Found(file, losses);
   const heapLimit = heapLimitBytes();
   const isHeapFull = (): boolean => estimateHeapBytes(found.size) > heapLimit;
   // Once the heap is full, the other revisions are only counted, to say what heap they would need.
   let unread = 0;
-  for (const page of file.leaves(tree)) {
+  const onDamage = losses.addPage.bind(losses);
+  for (const page of file.leaves(tree, { onDamage, distrustsZeros: how.distrustsZeros === true })) {
     if (isHeapFull()) unread += page.elements;
     else found.add(page);
     if (!turns.due()) continue;
@@ -68,14 +87,17 @@ export async function readState(file: BoltFile, how: ReadState): Promise<StoredS
   if (isHeapFull()) throw heapTooSmall(found.size, unread, heapLimit);
   const { runStep = runDirectly } = how;
   return runStep(() => {
-    let compacted = 0n;
     let alarms: string[] = [];
     for (const [name, other] of buckets) {
-      if (name === 'meta') compacted = compactedIn(file, other);
-      else if (name === 'alarm') alarms = readAlarms(file, other);
-      else if (name !== 'key') file.countPages(other);
+      try {
+        if (name === 'alarm') alarms = readAlarms(file, other);
+        else if (name !== 'key' && name !== 'meta') file.countPages(other);
+      } catch (error) {
+        if (!(error instanceof BoltError)) throw error;
+        losses.why ??= error.message;
+      }
     }
-    return { ...found.state(file.pagesRead * file.pageSize, compacted), compacted, alarms };
+    return { ...found.state(file.pagesRead * file.pageSize), compacted, alarms, losses };
   });
 }
 
@@ -83,7 +105,8 @@ export async function readState(file: BoltFile, how: ReadState): Promise<StoredS
 const COMPACTION_KEYS = ['scheduledCompactRev', 'finishedCompactRev'];
 
 /** The bucket `meta` says up to which revision etcd was compacted. */
-function compactedIn(file: BoltFile, tree: BoltTree): bigint {
+function compactedIn(file: BoltFile, tree: BoltTree | undefined): bigint {
+  if (tree === undefined) return 0n;
   let compacted = 0n;
   for (const { key, value } of file.elements(tree)) {
     if (!COMPACTION_KEYS.includes(key.toString('latin1')) || value.length < 8) continue;
@@ -95,13 +118,15 @@ function compactedIn(file: BoltFile, tree: BoltTree): bigint {
 
 class Found {
   private readonly places = new Map<string, StoredPlace>();
-  private readonly last = Buffer.alloc(REVISION_BYTES);
   private readonly currentPages: Uint8Array;
   private bytes = 0;
   private keyBytes = 0;
   private revisions = 0;
 
-  constructor(private readonly file: BoltFile) {
+  constructor(
+    private readonly file: BoltFile,
+    private readonly losses: Losses,
+  ) {
     this.currentPages = new Uint8Array(Math.ceil(file.size / file.pageSize));
   }
 
@@ -110,20 +135,17 @@ class Found {
   }
 
   add(page: LeafPage): void {
+    const writes = readWrites(page);
+    if (writes === undefined) {
+      this.losses.addPage(page.link, damagedPage(page.link.id));
+      return;
+    }
     this.revisions += page.elements;
     const number = Math.floor(page.offset / this.file.pageSize);
     this.currentPages[number] = 1;
-    for (let i = 0; i < page.elements; i++) {
-      const { key: revision, value, offset } = elementOf(page, i);
-      if (revision.length < REVISION_BYTES) throw new BoltError('a revision is damaged');
-      // Pages that etcd used again while the file was copied are out of order.
-      if (revision.compare(this.last, 0, REVISION_BYTES, 0, REVISION_BYTES) <= 0) {
-        throw new BoltError('it was copied while etcd wrote to it');
-      }
-      revision.copy(this.last, 0, 0, REVISION_BYTES);
-      // A restore with --bump-revision leaves a revision without a key.
-      if (value.length === 0) continue;
-      const key = keyOf(value);
+    for (const { revision, key, offset, length } of writes) {
+      this.losses.addRevision(revision);
+      if (key === undefined) continue;
       const replaced = this.places.get(key);
       if (replaced === undefined) this.keyBytes += key.length;
       else this.currentPages[replaced.page] = 0;
@@ -131,23 +153,43 @@ class Found {
         this.places.delete(key);
         this.keyBytes -= key.length;
         this.currentPages[number] = 0;
-      } else this.places.set(key, { offset, length: value.length, page: number });
-      this.bytes += value.length;
+      } else this.places.set(key, { offset, length, page: number });
+      this.bytes += length;
     }
   }
 
-  /** `compacted` is the revision up to which etcd has removed old ones. */
-  state(usedBytes: number, compacted: bigint): Omit<StoredState, 'compacted' | 'alarms'> {
+  state(usedBytes: number): Omit<StoredState, 'compacted' | 'alarms' | 'losses'> {
     const { places, currentPages, size } = this;
-    const latestWrite = this.last.readBigInt64BE(0);
-    const written = latestWrite > compacted ? latestWrite : compacted;
-    // The revision of an etcd that nobody has written to.
-    const revision = written > 1n ? written : 1n;
+    const revision = this.losses.latestRevision;
     let latest = 0;
     for (const { length } of places.values()) latest += length;
     const keys = [...places.keys()].sort();
     return { revision, keys, places, currentPages, oldBytes: this.bytes - latest, usedBytes, size };
   }
+}
+
+interface Write extends Omit<StoredPlace, 'page'> {
+  readonly revision: Buffer;
+  /** A restore with --bump-revision leaves a revision without a key. */
+  readonly key: string | undefined;
+}
+
+/** Undefined if any is damaged: the others on its page cannot be trusted then. */
+function readWrites(page: LeafPage): Write[] | undefined {
+  const writes: Write[] = [];
+  try {
+    for (let i = 0; i < page.elements; i++) {
+      const { key: revision, value, offset } = elementOf(page, i);
+      if (!isRevision(revision)) return undefined;
+      const fields = new WireReader(value);
+      while (fields.next('KeyValue')) fields.skip();
+      const key = value.length === 0 ? undefined : keyOf(value);
+      writes.push({ revision, key, offset, length: value.length });
+    }
+  } catch {
+    return undefined;
+  }
+  return writes;
 }
 
 /** The key of a `KeyValue` message, which etcd writes first. */

@@ -188,6 +188,7 @@ describe('--snapshot', () => {
   it.each([
     ['a file of another kind', __filename, 'it is not a bbolt database'],
     ['no file', join(folder, 'none.db'), 'there is no such file'],
+    ['standard input', '-', 'it is not a file: save it to a disk first'],
     ['a folder', folder, 'it is a folder'],
   ])('refuses %s', async (_, path, why) => {
     const { code, said } = await run('get', 'pods', '--snapshot', path);

@@ -90,7 +90,7 @@ describe('a damaged snapshot', () => {
     const { code, said } = await getPods(save('half.db', small.subarray(0, 3 * 4096)));
     expect([code, said]).toEqual([
       2,
-      expect.stringContaining('cut off, and its keys cannot be found'),
+      expect.stringContaining('cut off, and the root of its pages is lost'),
     ]);
   });
 
