@@ -18,7 +18,7 @@ export const FLAG_REMEDIES: Remedies = {
   root: {
     use: (root) => `--root ${root}`,
     otherwise:
-      'Set the storage root of the API server with --root. To list all keys, use "get --prefix=".',
+      'If Kubernetes uses another root, name it with --root. To list all keys, use "get --prefix=".',
   },
   raiseTimeout: 'raise --command-timeout',
   raiseByteBudget: 'raise --byte-budget, or use smaller pages (--chunk-size or --limit)',

@@ -4,7 +4,7 @@ import { qualifiedName } from '../common/groupResource';
 import type { KeyValue } from '../etcd/interfaces';
 import { encryptionKeyOf } from '../kube/decode/encoding';
 import { DecodeError, TransformError } from '../kube/decode/errors';
-import { nameMayContinue } from '../kube/decode/keyName';
+import { NameEndings } from '../kube/decode/keyName';
 import { decodeObject } from '../kube/decode/object';
 import { readByKey } from '../kube/encryption/encryption';
 import { metadataFields } from '../kube/fields/selectableFields';
@@ -39,8 +39,8 @@ export class NamedKeys {
 
 export interface StoredCount extends StoredForm {
   objects: number;
-  /** How many of them were not decrypted, and may have a longer key name. */
-  cutNames: number;
+  /** Of those that were not decrypted. */
+  readonly nameEndings: NameEndings;
 }
 
 export interface ResourceStorage {
@@ -103,11 +103,10 @@ export async function countStorage(
       const key = encryptionKeyOf(kv.value, encryption?.keyNames);
       const form = { apiVersion: checkVersion(kv), encryption: key };
       const id = JSON.stringify(form);
-      const count = counts.get(id) ?? { ...form, objects: 0, cutNames: 0 };
+      const count = counts.get(id) ?? { ...form, objects: 0, nameEndings: new NameEndings() };
       counts.set(id, count);
       count.objects++;
-      if (key && !form.apiVersion && nameMayContinue(kv.value, key.provider, key.keyName))
-        count.cutNames++;
+      if (key && !form.apiVersion) count.nameEndings.add(kv.value, key.provider, key.keyName);
     }
     onPage(resource);
   }

@@ -74,7 +74,7 @@ export function resourcePath(served: ServedResource, namespace = ''): string {
 
 /**
  * Kubernetes 1.38 prefers v1 of these, but stores an older version so that a cluster can be
- * downgraded. Only an API server converts objects, so kubectl asks for the stored version.
+ * downgraded. `get` prints that one by default, so kubectl asks for it too.
  */
 const STORED_IN_38: Readonly<Record<string, string>> = {
   'clustertrustbundles.certificates.k8s.io': 'v1beta1',

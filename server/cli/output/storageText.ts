@@ -58,8 +58,7 @@ function unknownKeys(all: Counts): string[] {
       key?.keyId === null && key.version === 'v1',
     'the value is damaged': ({ encryption: key }) =>
       key?.version !== 'v1' && (key?.keyName === '' || key?.keyId === null),
-    // A few ciphertexts look like the rest of a name.
-    'its name seems to go on after a colon': ({ cutNames, objects }) => cutNames > objects / 2,
+    'its name seems to go on after a colon': ({ nameEndings }) => nameEndings.mayContinue,
   };
   return Object.entries(reasons).flatMap(([reason, applies]) => {
     const objects = total(all.filter(applies));

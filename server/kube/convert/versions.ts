@@ -2,7 +2,7 @@
  * The old versions in which built-in kinds are stored. Upstream, in each release since 1.21: the
  * first version in `pkg/apis/GROUP/install/install.go`, and the exceptions in
  * `pkg/kubeapiserver/default_storage_factory_builder.go`. Alpha versions whose members differ are left
- * out: API servers do not convert them either.
+ * out.
  */
 import {
   autoscalerFromV1,
@@ -91,6 +91,7 @@ export const CURRENT_STEPS: readonly Step[] = [
   steps('node.k8s.io', 'RuntimeClass', 'v1beta1', 'v1'),
   steps('policy', 'PodDisruptionBudget', 'v1beta1', 'v1', convertBudget),
   steps(RESOURCE, 'DeviceClass', 'v1beta1', 'v1'),
+  steps(RESOURCE, 'DeviceTaintRule', 'v1alpha3', 'v1beta2'),
   steps(RESOURCE, 'ResourceClaim', 'v1beta1', 'v1', convertClaim),
   steps(RESOURCE, 'ResourceClaimTemplate', 'v1beta1', 'v1', convertClaimTemplate),
   steps(RESOURCE, 'ResourceSlice', 'v1beta1', 'v1', convertResourceSlice),

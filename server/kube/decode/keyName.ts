@@ -33,9 +33,32 @@ function isCiphertext(bytes: Uint8Array, scheme: string): boolean {
   return scheme === 'kms:v1' && (bytes[0] ?? 0xff) < 0x20;
 }
 
-/** Whether a word and a colon follow the name. By chance, that holds for 1 in 750 values. */
-export function nameMayContinue(value: Uint8Array, provider: string, keyName: string): boolean {
-  if (provider !== 'aesgcm' && provider !== 'secretbox') return false;
-  const start = Buffer.byteLength(`k8s:enc:${provider}:v1:${keyName}:`);
-  return /^[\w.+-]+:/.test(latin1(value.subarray(start, start + MAX_NAME_BYTES)));
+/** Above this chance that ciphertexts only look like the rest of a name, we take them for ciphertexts. */
+const MAX_CHANCE = 0.005;
+const PRINTABLE_BYTES = 95;
+/** Among very many values, chance repeats even a short ending, but not this much more than expected. */
+const MAX_REPEATS = 10;
+
+/** Counts the texts that follow one key name up to another colon, to tell if the name goes on. */
+export class NameEndings {
+  private readonly counts = new Map<string, number>();
+  private values = 0;
+
+  add(value: Uint8Array, provider: string, keyName: string): void {
+    if (provider !== 'aesgcm' && provider !== 'secretbox') return;
+    this.values++;
+    const start = Buffer.byteLength(`k8s:enc:${provider}:v1:${keyName}:`);
+    const ending = /^[ -~]+?(?=:)/.exec(latin1(value.subarray(start, start + MAX_NAME_BYTES)))?.[0];
+    if (ending !== undefined) this.counts.set(ending, (this.counts.get(ending) ?? 0) + 1);
+  }
+
+  /** Whether an ending is too long or too frequent for random bytes. */
+  get mayContinue(): boolean {
+    return [...this.counts].some(([{ length }, count]) => {
+      const expected = this.values / 256 ** (length + 1);
+      const chanceOfRepeats = expected ** (count - 1);
+      const chanceOfFirst = (this.values / 256) * (PRINTABLE_BYTES / 256) ** length;
+      return chanceOfFirst * chanceOfRepeats < MAX_CHANCE || count > MAX_REPEATS + 2 * expected;
+    });
+  }
 }

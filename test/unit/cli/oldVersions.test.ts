@@ -29,6 +29,7 @@ beforeAll(async () => {
   put('horizontalpodautoscalers/old/web', scaler, { targetCPUUtilizationPercentage: 55 });
   put('ingress/old/web', 'extensions/v1beta1 Ingress', { backend: { serviceName: 'web' } });
   put('resourceclaims/old/gpu', 'resource.k8s.io/v1alpha3 ResourceClaim', {});
+  put('devicetaintrules/old', 'resource.k8s.io/v1alpha3 DeviceTaintRule', {});
   put('events/old/web', 'v1 Event', {});
 });
 
@@ -55,6 +56,11 @@ it.each([
   const { stdout, stderr } = await run(`get ${word} -n old -o ndjson`);
   expect(JSON.parse(stdout)).toMatchObject({ apiVersion });
   expect(/stored (?:as|version) .*/.exec(stderr)?.[0]).toBe(note);
+});
+
+it('converts the alpha DeviceTaintRule, which differs only in its name', async () => {
+  const { stdout } = await run('get devicetaintrules.v1.resource.k8s.io -o ndjson');
+  expect(JSON.parse(stdout)).toMatchObject({ apiVersion: 'resource.k8s.io/v1' });
 });
 
 it('fills the columns of an old autoscaler', async () => {

@@ -5,8 +5,9 @@ import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 async function start() {
-  const { store, endpoint, stop } = await startDemoEtcd();
-  onTestFinished(() => stop());
+  const etcd = await startDemoEtcd();
+  const { store, endpoint } = etcd;
+  onTestFinished(() => etcd.stop());
   const put = (key: string, value: string) => store.put(utf8(key), Buffer.from(value, 'latin1'));
   const run = (command: string) => runCommand([...command.split(' '), `--endpoints=${endpoint}`]);
   return { store, put, run };

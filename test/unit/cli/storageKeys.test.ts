@@ -91,8 +91,10 @@ describe('the name of a key', () => {
     }
   });
 
-  it('is not in doubt because one ciphertext starts like a name', async () => {
-    const values = ['', '', 'x:'].map((first) => sealed('aesgcm:v1:one', first));
+  it('is not in doubt because one of many ciphertexts starts like a name', async () => {
+    const values = [...Array<string>(30).fill(''), 'x:'].map((first) =>
+      sealed('aesgcm:v1:one', first),
+    );
     expect((await (await start(secrets(...values)))()).printed).toContain(ALL_CLEAR);
   });
 });
