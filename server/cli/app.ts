@@ -1,6 +1,6 @@
 /** Runs the command line. Prints errors, and returns the exit code. */
 import { parseArgs, type ParseOptions } from './args/parse';
-import { note, type Context } from './context';
+import { closedByReader, note, type Context } from './context';
 import { CliError, ExitCode } from './exit';
 import { STDIN } from './readText';
 import { inputsOf, isFile, isPipe, keepHead } from './recognize/inputs';
@@ -18,16 +18,27 @@ export async function runApp(
   version: string,
   isDemo = false,
 ): Promise<ExitCode> {
+  const code = await parseAndRun(argv, context, version, isDemo);
+  const [late] = context.lateErrors.splice(0);
+  if (late === undefined || closedByReader(context.signal)) return code;
+  // It also follows an error such as "not found", which it may explain.
+  context.notes.line(`${context.style.red('error:')} ${late.message}`);
+  return code === ExitCode.done ? late.exitCode : code;
+}
+
+async function parseAndRun(
+  argv: readonly string[],
+  context: Context,
+  version: string,
+  isDemo: boolean,
+): Promise<ExitCode> {
   try {
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const options = { env: context.env, version, width, isDemo, canRead };
     const parsed = parseArgs(argv, options);
     if (parsed.kind === 'plan') {
       const plan = await withExpandedFiles(parsed.plan, context.signal);
-      const code = await runOnInput(await withManifest(plan, context), context, options);
-      const [late] = context.lateErrors.splice(0);
-      if (code === ExitCode.done && late !== undefined) throw late;
-      return code;
+      return await runOnInput(await withManifest(plan, context), context, options);
     }
     await context.rows.write(parsed.text);
     return parsed.exitCode ?? ExitCode.done;

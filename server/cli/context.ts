@@ -16,7 +16,7 @@ export interface Context {
   readonly rows: RowOutput;
   /** From now on, a reader that closes standard output does not stop the command: rows are dropped. */
   readonly outliveReader: () => void;
-  /** The command goes on, and then fails with the first of these, unless it fails by itself. */
+  /** The command goes on, and then fails with the first of these. Its own failure keeps its exit code. */
   readonly lateErrors: CliError[];
   readonly notes: MessageOutput;
   /** Style of standard error. */

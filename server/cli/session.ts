@@ -7,16 +7,16 @@ import { EncryptionConfigError } from '../kube/encryption/configFile';
 import { Encryption } from '../kube/encryption/encryption';
 import type { ListEngine } from '../lists/prepare';
 import { createStoreMetrics, type StoreMetrics } from '../metrics/storeMetrics';
-import { describeDamage } from '../notices/snapshotDamage';
 import { openSource, type ContextAddress, type SourceAddress } from '../sources/openSource';
 import type { EtcdAccess, Source } from '../sources/source';
 import type { FeatureGates } from '../store/interfaces';
 import { contextLabel } from './args/contextFlags';
 import { connectionConfig, readFlagFile } from './connectionConfig';
 import { warn, type Context } from './context';
-import { failure, usageError } from './exit';
+import { usageError } from './exit';
 import { interruptible, interruptibleSteps } from './interruptible';
 import { withMetricsFile } from './metricsFile';
+import { reportHealth, withSkipAdvice } from './snapshotReport';
 import type { ConnectionPlan, ContextPlan } from './args/connection';
 
 /** The caller must close the source. */
@@ -26,7 +26,15 @@ export async function openPlannedSource(
   encryption: Encryption | undefined,
 ): Promise<Source> {
   const address = await sourceAddress(connection, encryption, context);
-  return openSource(address, { clock: context.clock }).finally(() => context.notes.clearStatus());
+  try {
+    const source = await openSource(address, { clock: context.clock });
+    context.notes.clearStatus();
+    if (source.snapshot) reportHealth(connection.snapshot ?? '', source.snapshot, context);
+    return source;
+  } catch (error) {
+    context.notes.clearStatus();
+    throw await withSkipAdvice(error, connection);
+  }
 }
 
 /** Closes the source after `work`, even if it fails. Without `encryption`, nothing is decrypted. */
@@ -60,15 +68,22 @@ export interface CommandSession {
   readonly metrics: StoreMetrics;
 }
 
+interface SessionPlan {
+  readonly connection: ConnectionPlan;
+  readonly metricsFile?: string | undefined;
+  /** Undefined if the command cannot take the flag. */
+  readonly skipUnreadable?: boolean | undefined;
+}
+
 /** Writes the metrics after `work`, even if it fails. */
 export async function withSession<T>(
-  plan: { readonly connection: ConnectionPlan; readonly metricsFile?: string | undefined },
+  plan: SessionPlan,
   context: Context,
   work: (session: CommandSession) => Promise<T>,
 ): Promise<T> {
-  const { connection, metricsFile } = plan;
+  const connection = { ...plan.connection, skipsDamage: plan.skipUnreadable };
   const metrics = createStoreMetrics();
-  return withMetricsFile(metricsFile, metrics, async () => {
+  return withMetricsFile(plan.metricsFile, metrics, async () => {
     const encryption = await loadEncryption(connection, context);
     return withSource(connection, context, (source) => work({ source, metrics }), encryption);
   });
@@ -86,7 +101,7 @@ async function sourceAddress(
   encryption: Encryption | undefined,
   context: Context,
 ): Promise<SourceAddress> {
-  const { root, snapshot: path, byteBudget } = plan;
+  const { root, snapshot: path, byteBudget, skipsDamage = false } = plan;
   if (plan.context !== undefined) return contextAddress(plan.context, context);
   if (path === undefined) {
     return { kind: 'etcd', root, encryption, config: await connectionConfig(plan, context) };
@@ -94,11 +109,7 @@ async function sourceAddress(
   const { signal, notes } = context;
   const onProgress = (bytes: number, step: string): void =>
     notes.status(`${step} ${cellText(path)}: ${bytesText(bytes)} …`);
-  const onDamage = (why: string): void => {
-    warn(context, describeDamage(path, why));
-    context.lateErrors.push(failure('the snapshot is damaged, so the output may be wrong'));
-  };
-  const how = { byteBudget, signal, onProgress, onDamage, runStep: interruptibleSteps(signal) };
+  const how = { byteBudget, signal, onProgress, skipsDamage, runStep: interruptibleSteps(signal) };
   return { kind: 'snapshot', root, encryption, path, ...how };
 }
 

@@ -185,6 +185,8 @@ export interface Cluster {
 export interface EtcdUsage extends MeasuredUsage, Cluster, Breakdown {
   readonly root: string;
   readonly isSnapshot: boolean;
+  /** A snapshot that may lack objects, or hold old ones. */
+  readonly isDamaged?: boolean;
   readonly isNarrowed: boolean;
   /** False for an etcd that no API server uses. */
   readonly hasKubernetes: boolean;

@@ -6,6 +6,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { utf8 } from '../common/bytes';
 import { describeFailure } from '../notices/describeFailure';
+import { describeDamage } from '../notices/snapshotDamage';
 import type { EtcdSource } from '../sources/etcdSource';
 import { sourceAtRevision } from '../sources/sourceAtRevision';
 import { createCertificate } from './certificate';
@@ -20,11 +21,16 @@ const HOST = '127.0.0.1';
 export async function startServer(options: ServeOptions): Promise<RunningServer> {
   const router = new Router({ ...options, source: await servedSource(options) });
   const token = randomBytes(32).toString('hex');
+  const { snapshot, etcd } = options.source;
+  const name = etcd?.reader.currentEndpoint ?? '';
+  const damage = snapshot?.damage && describeDamage(name, snapshot.damage);
   let wasUsed = false;
   const answer = async (message: IncomingMessage, reply: Reply): Promise<void> => {
     try {
       if (!hasToken(message, token)) throw new StatusError(401, 'Unauthorized');
       wasUsed = true;
+      // Discovery and errors get it too: a definition or an object may be among what was lost.
+      if (damage !== undefined) reply.warn(damage);
       await router.answer(message, reply);
     } catch (error) {
       if (reply.signal.aborted) return;

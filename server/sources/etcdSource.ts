@@ -80,7 +80,8 @@ export function etcdSource(
     },
     measureUsage: async (options) => {
       const { explainUsage } = await import('./usage/cause/explainUsage');
-      return explainUsage(etcd, options);
+      const usage = await explainUsage(etcd, options);
+      return etcd.snapshot?.damage ? { ...usage, isDamaged: true } : usage;
     },
     checkToken: (token, search, signal) => checkTokenOnEtcd(storage(signal), token, search),
     resources: (signal, options) =>

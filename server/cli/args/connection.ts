@@ -306,6 +306,8 @@ export interface ConnectionPlan {
   readonly commandTimeoutMs: number;
   /** A snapshot or data file that is read in place of an etcd. */
   readonly snapshot: string | undefined;
+  /** Read what is left of a damaged snapshot. Undefined if the command has no flag for it. */
+  readonly skipsDamage?: boolean | undefined;
   readonly root: string;
   readonly encryptionConfig: string | undefined;
   readonly serializable: boolean;

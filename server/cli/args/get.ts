@@ -37,6 +37,7 @@ import {
   RECEIPT,
   refuseInvalid,
   SHOW_SECRETS,
+  SKIP_UNREADABLE,
 } from './sharedFlags';
 
 const DEFAULT_CHUNK = 500n;
@@ -104,10 +105,7 @@ export const LIST_FLAGS = {
     '--watch-cache-limit <size>',
     `Maximum memory of the watch cache (default: "${DEFAULT_CACHE_LIMIT}")`,
   ),
-  skipUnreadable: toggle(
-    '--skip-unreadable',
-    'Skip objects that cannot be read, and name them; an API server would fail',
-  ),
+  skipUnreadable: SKIP_UNREADABLE,
   headers: toggle('--no-headers', 'Print the table without its header'),
   showLabels: toggle('--show-labels', 'Add a column with all labels'),
   showStorage: toggle('--show-storage', 'Add columns with the stored version and encryption key'),

@@ -11,7 +11,7 @@ import { parsed, readFlags, text, toggle, type CommandSpec, type Values } from '
 import { getPlan, SELECTION_FLAGS } from './get';
 import { refuseRewrittenPath } from './gitBash';
 import { historyHelp } from './help';
-import { outputFlag, SHOW_SECRETS } from './sharedFlags';
+import { outputFlag, SHOW_SECRETS, SKIP_DAMAGE } from './sharedFlags';
 
 const OWN_FLAGS = {
   prefix: text('--prefix <text>', 'Show all keys that start with this text'),
@@ -24,6 +24,7 @@ const OWN_FLAGS = {
   ),
   output: outputFlag(['table', 'json']),
   showSecrets: SHOW_SECRETS,
+  skipUnreadable: SKIP_DAMAGE,
   yes: toggle('-y, --yes', 'Do not ask before etcd replays many revisions'),
 };
 

@@ -5,12 +5,13 @@ import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';
 import { contextFlags, sourcePlan } from './contextFlags';
 import { readFlags, toggle, type CommandSpec } from './flags';
 import { resourcesHelp } from './help';
-import { outputFlag } from './sharedFlags';
+import { outputFlag, SKIP_DAMAGE } from './sharedFlags';
 
 const FLAGS = {
   storage: toggle('--storage', 'Read all values, and count by stored version and encryption key'),
   yes: toggle('-y, --yes', 'Do not ask before reading all values'),
   output: outputFlag(['table', 'json']),
+  skipUnreadable: SKIP_DAMAGE,
   ...contextFlags(),
   ...CONNECTION_FLAGS,
 };
@@ -22,6 +23,7 @@ export interface ResourcesPlan {
   readonly resource: string;
   readonly output: 'table' | 'json';
   readonly skipsQuestion: boolean;
+  readonly skipUnreadable: boolean;
   readonly connection: ConnectionPlan;
 }
 
@@ -32,7 +34,7 @@ export const resourcesCommand: CommandSpec<typeof FLAGS, ResourcesPlan> = {
   flags: FLAGS,
   plan([resource = ''], given, { env }) {
     const connection = sourcePlan(given, env);
-    const { storage, yes, output } = readFlags(FLAGS, given);
+    const { storage, yes, output, skipUnreadable } = readFlags(FLAGS, given);
     if (!storage && (resource !== '' || output === 'json')) {
       throw usageError('a resource and -o json need --storage');
     }
@@ -41,6 +43,14 @@ export const resourcesCommand: CommandSpec<typeof FLAGS, ResourcesPlan> = {
       throw usageError('--storage needs etcd or a snapshot, not a context');
     }
     const skipsQuestion = yes || connection.snapshot !== undefined;
-    return { command: 'resources', storage, resource, output, skipsQuestion, connection };
+    return {
+      command: 'resources',
+      storage,
+      resource,
+      output,
+      skipsQuestion,
+      skipUnreadable,
+      connection,
+    };
   },
 };

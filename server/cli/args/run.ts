@@ -13,6 +13,7 @@ import {
   QUERY_NAMESPACE,
   RECEIPT,
   SHOW_SECRETS,
+  SKIP_UNREADABLE,
 } from './sharedFlags';
 
 const RUN_FLAGS = {
@@ -20,7 +21,7 @@ const RUN_FLAGS = {
   output: LIST_OUTPUT,
   keepGoing: toggle('--keep-going', 'Continue after a query that fails'),
   featureGates: ENGINE_GATES,
-  skipUnreadable: toggle('--skip-unreadable', 'Skip objects that cannot be read, and name them'),
+  skipUnreadable: SKIP_UNREADABLE,
   showSecrets: SHOW_SECRETS,
   receipt: RECEIPT,
 };

@@ -64,6 +64,13 @@ export const RECEIPT = choice(
   'text',
 );
 
+export const SKIP_DAMAGE = toggle('--skip-unreadable', 'Read what is left of a damaged snapshot');
+
+export const SKIP_UNREADABLE = toggle(
+  '--skip-unreadable',
+  'Skip and name unreadable objects, and read what is left of a damaged snapshot',
+);
+
 export const SHOW_SECRETS = toggle('--show-secrets', 'Show the values of Secrets');
 
 export const ENGINE_GATES = text(

@@ -30,6 +30,7 @@ import { withStore } from '../withStore';
 import { ServerReceipt } from '../serverReceipt';
 import { listEngine, requireEtcd, withSession, type CommandSession } from '../session';
 import { continueCommand } from '../shell';
+import { nothingFound } from '../snapshotReport';
 import { makeStyle, wantsColour } from '../style';
 
 export async function runGet(plan: GetPlan, context: Context): Promise<void> {
@@ -40,7 +41,10 @@ export async function runGet(plan: GetPlan, context: Context): Promise<void> {
   const surprises =
     plan.receipt === 'json' ? [] : listSurprises(plan.request, context.invocation.argv);
   for (const text of surprises) note(context, text);
-  await withSession(plan, context, (session) => getInSession(session, plan, context));
+  const skipUnreadable = plan.serveFrom.kind === 'etcd' ? plan.request.skipUnreadable : undefined;
+  await withSession({ ...plan, skipUnreadable }, context, (session) =>
+    getInSession(session, plan, context),
+  );
 }
 
 /** Returns the continue token, which is empty if the list is complete. */
@@ -251,7 +255,7 @@ function printFooter(
     const what = target.kind === 'values' ? `keys below ${keyText(keyPrefix)}` : target.name;
     context.notes.line(
       skipped === 0
-        ? `no ${what} found`
+        ? nothingFound(what, source)
         : `no ${what} that can be read: ${thousands(skipped)} left out`,
     );
     if (emptyRoot !== undefined) context.notes.line(emptyRootAdvice(emptyRoot));
@@ -268,6 +272,7 @@ async function explainEmptyList(
   if (!context.rows.isTTY || !context.notes.isTTY || receipt === 'json') return;
   if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '') return;
   if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request)) return;
+  if (source.snapshot?.damage !== undefined) return;
   const { whyNothingFound } = await import('../whyNothingFound');
   for (const text of await whyNothingFound(source, target, request, context.signal))
     note(context, text);

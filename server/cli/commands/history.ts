@@ -27,6 +27,7 @@ import { note, throttledStatus, type Context } from '../context';
 import { failure, usageError } from '../exit';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { withSession } from '../session';
+import { nothingFound } from '../snapshotReport';
 import type { Style } from '../style';
 
 /** A diff takes time in the square of the changed lines. */
@@ -73,12 +74,14 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     }).finally(() => notes.clearStatus());
     const { changes } = history;
     if (plan.output === 'json') {
-      await rows.write(`${JSON.stringify(history, undefined, 2)}\n`);
+      await rows.write(
+        `${JSON.stringify({ ...history, snapshot: source.snapshot }, undefined, 2)}\n`,
+      );
     } else if (changes.length === 0) {
       const hint =
         isOneKey && isPrefix(request) ? '; end a prefix with a slash, or use --prefix' : '';
       if (!isIncomplete(history, plan))
-        notes.line(`no ${deleted ? 'deletions' : 'changes'} found${hint}`);
+        notes.line(nothingFound(deleted ? 'deletions' : 'changes', source) + hint);
       if (isPrefix(request)) await noteOtherRoots(utf8Lossy(keys.key), source, context);
       else await noteEmptyRoot(source, context);
     } else if (diff) {
@@ -167,5 +170,6 @@ function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Con
       ? [rawPrefixWord(Buffer.from(keyHex, 'hex')), '--limit=1']
       : [plan.request.resource, name, ...(namespace === '' ? [] : ['-n', namespace])];
   const words = ['get', ...object, `--revision=${before}`, '-o', 'yaml', ...plan.connectionWords];
+  if (plan.skipUnreadable) words.push('--skip-unreadable');
   return keepSlashes([invocation.program, ...words.map(untrustedShellWord)].join(' '));
 }

@@ -5,6 +5,8 @@ import { UNKNOWN } from '../../common/text/figures';
 import { counted, thousands } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { keyText } from '../../kube/print/keyText';
+import { describeWriteTime } from '../../notices/snapshotDamage';
+import { findWriteTime } from '../../sources/snapshot/writeTime';
 import type { CountedResource } from '../../sources/source';
 import { MAX_PREFIXES } from '../../lists/targets/discover';
 import type { ResourcesPlan } from '../args/resources';
@@ -16,7 +18,9 @@ import { printStorage } from './storage';
 export function runResources(plan: ResourcesPlan, context: Context): Promise<void> {
   const { notes, rows, signal } = context;
   return withSession(plan, context, async ({ source }) => {
-    if (plan.storage) return printStorage(source, plan, context);
+    const writeTime = await findWriteTime(source, signal);
+    if (source.snapshot) note(context, describeWriteTime(writeTime, context.clock.now()));
+    if (plan.storage) return printStorage(source, { ...plan, writeTime }, context);
     const onProgress = (count: number): void =>
       notes.status(`looking for prefixes, ${count} found …`);
     const resources = await source.resources(signal, { withDetails: true, onProgress });

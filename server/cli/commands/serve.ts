@@ -8,10 +8,11 @@ import {
   type Kubeconfig,
 } from '../../serve/kubeconfig';
 import { MAX_LISTS, MAX_WATCHES } from '../../serve/limits';
+import { snapshotNotes } from '../../serve/snapshotNotes';
 import { startServer } from '../../serve/startServer';
 import { flagGates } from '../args/gates';
 import type { ServePlan } from '../args/serve';
-import { warn, type Context } from '../context';
+import { note, warn, type Context } from '../context';
 import { ExitCode, StoppedError } from '../exit';
 import { noteEmptyRoot } from '../notices';
 import { FLAG_REMEDIES } from '../remedies';
@@ -42,6 +43,8 @@ export function runServe(plan: ServePlan, context: Context): Promise<ExitCode> {
     });
     let kubeconfig: Kubeconfig | undefined;
     try {
+      const notes = await snapshotNotes({ ...plan, source }, context.clock.now(), context.signal);
+      for (const text of notes) note(context, text);
       context.signal.throwIfAborted();
       kubeconfig = writeKubeconfig(server);
       if (plan.run.length === 0) return await serveUntilStopped(kubeconfig, plan, context);

@@ -8,6 +8,7 @@ import { indentedJson } from '../../kube/print/json';
 import { keyText } from '../../kube/print/keyText';
 import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
 import { discoverPrefixes, MAX_PREFIXES, type StoredPrefix } from '../../lists/targets/discover';
+import type { SnapshotHealth } from '../../protocol/snapshotHealth';
 import {
   countStorage,
   OPENSHIFT_ROOT,
@@ -23,14 +24,20 @@ import { note, warn, type Context } from '../context';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { storageText, uncountedRootText } from '../output/storageText';
 import { requireEtcd } from '../session';
+import { nothingFound } from '../snapshotReport';
+
+interface StoragePlan extends ResourcesPlan {
+  /** Of a snapshot's newest write. */
+  readonly writeTime: number | undefined;
+}
 
 export async function printStorage(
   source: Source,
-  { resource, output, skipsQuestion }: ResourcesPlan,
+  { resource, output, skipsQuestion, writeTime }: StoragePlan,
   context: Context,
 ): Promise<void> {
   const { notes, rows, signal } = context;
-  const { reader, root, encryption } = requireEtcd(source);
+  const { reader, root, encryption, snapshot } = requireEtcd(source);
   if (!skipsQuestion && !(await confirmFullRead('--storage', reader, context))) return;
   const counting = new CountingReader(reader);
   const [etcd, { cost }] = [new PinnedReader(counting), counting];
@@ -52,11 +59,22 @@ export async function printStorage(
     .filter((other) => !other.startsWith(normalizeRoot(root)))
     .map((other) => other.slice(0, -1));
   notes.clearStatus();
-  const report = { resources: resources.map(resourceJson), skipped, otherRoots, cost };
-  const textOptions = { grouped: rows.isTTY, hasConfig: encryption !== undefined, otherRoots };
+  const report = {
+    resources: resources.map(resourceJson),
+    skipped,
+    otherRoots,
+    cost,
+    ...(snapshot && { snapshot: snapshotJson(snapshot, writeTime) }),
+  };
+  const textOptions = {
+    grouped: rows.isTTY,
+    hasConfig: encryption !== undefined,
+    otherRoots,
+    isDamaged: snapshot?.damage !== undefined,
+  };
   if (output === 'json') await rows.write(`${indentedJson(report)}\n`);
   else if (resources.length > 0) await rows.write(storageText(resources, textOptions));
-  else notes.line('no objects found');
+  else notes.line(nothingFound('objects', source));
   if (resources.length === 0) await noteEmptyRoot(source, context);
   if (output === 'json') for (const other of otherRoots) warn(context, uncountedRootText(other));
   if (prefixes.length >= MAX_PREFIXES) {
@@ -81,6 +99,14 @@ async function findPrefixes(
     ...prefixes.filter(({ prefix }) => utf8Lossy(prefix) !== 'oauth'),
     ...oauth.map((each) => ({ ...each, prefix: concatBytes(utf8('oauth/'), each.prefix) })),
   ];
+}
+
+function snapshotJson({ hasChecksum, damage }: SnapshotHealth, at: number | undefined): JsonObject {
+  return {
+    writeTime: at === undefined ? null : new Date(at).toISOString(),
+    hasChecksum,
+    ...(damage && { damage: { ...damage, lost: damage.lost.map((range) => ({ ...range })) } }),
+  };
 }
 
 function resourceJson({ resource, storageVersion, stored, ...keys }: ResourceStorage): JsonObject {

@@ -70,6 +70,7 @@ export function lintCluster(
         report: {
           name,
           ...('namespace' in subject && subject),
+          ...(source.snapshot?.damage && { isDamaged: true }),
           read: reader.cost,
           notChecked,
           undecided,

@@ -102,6 +102,8 @@ export interface ClusterReport {
   readonly name: string;
   /** Without files, the namespace that was checked. Empty for all. */
   readonly namespace?: string;
+  /** A snapshot that may lack objects, or hold old ones. */
+  readonly isDamaged?: true;
   readonly read: ReadCost;
   readonly notChecked: readonly Omit<Unread, 'target'>[];
   /** Number of selectors that match nothing that was read, but may match what was not. */

@@ -51,7 +51,10 @@ export function sarif(report: LintReport, version: string): string {
       {
         tool: { driver: { name: 'etcd-list', version, rules } },
         invocations: [
-          { executionSuccessful: unread.length === 0, toolExecutionNotifications: notifications },
+          {
+            executionSuccessful: unread.length === 0 && !cluster?.isDamaged,
+            toolExecutionNotifications: notifications,
+          },
         ],
         columnKind: 'utf16CodeUnits',
         results: files.flatMap(({ diagnostics }) => diagnostics.map(resultOf)),

@@ -141,6 +141,7 @@ export function lintSummary(report: LintReport, isVerbose: boolean): string {
     ...(failed > 0 ? [`${counted(failed, 'chart')} not checked`] : []),
     ...(unread.length > 0 ? [`${counted(unread.length, 'file')} not read`] : []),
     ...(report.excluded > 0 ? [`${counted(report.excluded, 'file')} excluded`] : []),
+    ...(report.cluster?.isDamaged ? ['but the snapshot is damaged'] : []),
   ];
   const noun = report.cluster && fileCount(files) === 0 ? 'stored object' : 'file';
   const where = report.cluster?.namespace ? ` in namespace ${report.cluster.namespace}` : '';

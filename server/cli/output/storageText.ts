@@ -13,6 +13,7 @@ type Counts = readonly StoredCount[];
 interface StorageTextOptions {
   readonly grouped: boolean;
   readonly hasConfig: boolean;
+  readonly isDamaged: boolean;
   /** Roots that have keys, and were not counted. */
   readonly otherRoots: readonly string[];
 }
@@ -23,11 +24,12 @@ const total = (counts: Counts): number => sum(counts.map(({ objects }) => object
 
 export function storageText(
   resources: readonly ResourceStorage[],
-  { grouped, hasConfig, otherRoots }: StorageTextOptions,
+  { grouped, hasConfig, isDamaged, otherRoots }: StorageTextOptions,
 ): string {
   const lines = resources.flatMap(findings);
   const all = resources.flatMap(({ stored }) => stored);
   const gaps = [...unknownKeys(all), ...otherRoots.map(uncountedRootText)];
+  if (isDamaged) gaps.push('the snapshot is damaged, so objects may be missing or old');
   if (lines.length > 0) lines.push(...gaps.map(asSentence));
   else if (gaps.length === 0) lines.push('No resource mixes encryption keys or known versions.');
   else lines.push(`Resources may still mix encryption keys: ${gaps.join('; ')}.`);

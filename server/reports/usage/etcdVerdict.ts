@@ -24,7 +24,7 @@ export interface EtcdVerdict {
   readonly health: readonly HealthCheck[];
   /** The first finding carries all remedies. */
   readonly findings: readonly Finding[];
-  /** What we could not see of an alarm. These also end `sentences`. */
+  /** What we could not see of an alarm or a damaged snapshot. These also end `sentences`. */
   readonly blindSpots: readonly string[];
   /** The first sentence names the alarm, if there is one, and the cause. */
   readonly sentences: readonly string[];
@@ -40,7 +40,10 @@ const MAX_CAUSES = 3;
 
 export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const { all, databases, groups, isSnapshot } = usage;
-  const causes = findCauses(usage).slice(0, MAX_CAUSES);
+  // Lost pages would count as free space.
+  const causes = findCauses(usage)
+    .filter(({ kind }) => kind !== 'freeSpace' || !usage.isDamaged)
+    .slice(0, MAX_CAUSES);
   const described = causes.map((cause) => describeCause(cause, usage));
   const found = findTrouble(usage, isSnapshot);
   const trouble = found?.clause ?? '';
@@ -50,6 +53,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
     asSentence,
   );
   const blindSpots = describeAlarmGaps(usage, isSnapshot).map(asSentence);
+  if (usage.isDamaged) blindSpots.push(DAMAGED);
   const advice = new Set(described.flatMap((each) => each.advice ?? []));
   const steps = maintenanceSteps(causes, usage);
   if (steps.length === 0 && advice.size > 0 && !usage.isKine) advice.add(DELETING);
@@ -61,7 +65,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   ];
   const doubts = findDoubts(usage, usage.isNarrowed ? undefined : all.historyBytes + outsideBytes);
   const hasRoom = databases.length > 0 && databases.every((each) => hasKnownLimit(each));
-  const isSure = hasRoom && doubts.length === 0 && usage.silent.length === 0;
+  const isSure = hasRoom && doubts.length === 0 && usage.silent.length === 0 && !usage.isDamaged;
   const [lead, ...rest] = describeFindings(described, found, usage);
   const evidence = described.length === 0 ? sentences.slice(1) : [];
   return {
@@ -116,6 +120,7 @@ function noCause(usage: EtcdUsage, trouble: string): string[] {
   const { groups, isNarrowed, isSnapshot, history } = usage;
   const [largest] = groups;
   const nothing = trouble === '' ? 'nothing stands out' : 'no single cause stands out';
+  if (usage.isDamaged) return ['what is left of the snapshot does not show what fills etcd'];
   const lacksDeleted = isNarrowed && history.kind === 'estimated';
   const unseen = lacksDeleted ? [NO_DELETED] : [];
   if (largest === undefined) {
@@ -136,6 +141,7 @@ function searchedText({ all, history }: EtcdUsage, lacksDeleted: boolean): strin
   return lacksDeleted || history.kind === 'unknown' ? ' among the current objects' : '';
 }
 
+const DAMAGED = 'The snapshot is damaged, so these figures may be wrong.';
 const NO_DELETED = 'deleted objects show only in a report on the whole etcd, or on a snapshot';
 const DELETING =
   'Deleted objects keep their space until etcd is compacted, and only defragmenting shrinks the file.';

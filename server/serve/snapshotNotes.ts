@@ -1,0 +1,25 @@
+/** What a user of kubectl must know about a snapshot, since kubectl takes it for a running cluster. */
+import { concatBytes, prefixEnd, utf8 } from '../common/bytes';
+import { rootBytes } from '../kube/resources/resources';
+import { describeWriteTime } from '../notices/snapshotDamage';
+import { findWriteTime } from '../sources/snapshot/writeTime';
+import type { ServeOptions } from './model';
+
+const NO_EVENTS =
+  'the snapshot has no Events. They may be in another etcd, or may have expired before it was taken';
+
+/** Empty for other sources. Call it after `startServer`, which checks the revision. */
+export async function snapshotNotes(
+  { source, revision }: Pick<ServeOptions, 'source' | 'revision'>,
+  now: number,
+  signal: AbortSignal,
+): Promise<string[]> {
+  if (source.snapshot === undefined || source.etcd === undefined) return [];
+  const at = await findWriteTime(source, signal, revision);
+  const ages = at === undefined ? 'count up to now' : 'include the time since then';
+  const notes = [`${describeWriteTime(at, now, revision)}. Ages and durations ${ages}`];
+  const key = concatBytes(rootBytes(source.root), utf8('events/'));
+  const events = { key, rangeEnd: prefixEnd(key), countOnly: true };
+  if ((await source.etcd.reader.range(events, { signal })).count === 0n) notes.push(NO_EVENTS);
+  return notes;
+}

@@ -1,0 +1,129 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { runApp } from '../../../server/cli/app';
+import { StoppedError } from '../../../server/cli/exit';
+import { systemClock } from '../../../server/common/clock';
+import { openSource } from '../../../server/sources/openSource';
+import { serve } from '../serve/served';
+import { keptContext } from './support';
+
+/** The snapshot of the guides. Its ConfigMap `settings` was changed at the revisions 33 and 34. */
+const shop = gunzipSync(
+  readFileSync(join(import.meta.dirname, '../../../generate/docs/examples/shop.db.gz')),
+);
+const folder = mkdtempSync(join(tmpdir(), 'etcd-list-backups-'));
+afterAll(() => {
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function save(name: string, bytes: Uint8Array | string): string {
+  writeFileSync(join(folder, name), bytes);
+  return join(folder, name);
+}
+
+const whole = save('shop.db', shop);
+const wrongHash = save('hash.db', Buffer.from(shop).fill(0, shop.length - 32));
+
+/** Stops `serve` once it has started. */
+async function run(command: string, path: string) {
+  const clock = { ...systemClock, now: () => Date.parse('2026-12-30T12:27:00Z') };
+  const { context, rows, notes, stop } = keptContext({ clock });
+  const write = async (text: string): Promise<void> => {
+    await context.rows.write(text);
+    if (command.startsWith('serve')) stop.abort(new StoppedError('interrupt'));
+  };
+  const argv = [...command.split(' '), `--snapshot=${path}`];
+  const code = await runApp(argv, { ...context, rows: { ...context.rows, write } }, '0');
+  const [printed, said] = [rows.join(''), notes.join('\n')];
+  return { code, printed, said, all: printed + said };
+}
+
+describe('the time of a backup', () => {
+  it('is shown by resources, also in JSON', async () => {
+    expect((await run('resources', whole)).said).toMatch(
+      /newest write is from 2026-12-30 11:59:\d\d UTC, 27 min/,
+    );
+    const { printed } = await run('resources --storage -o json', whole);
+    expect(JSON.parse(printed)).toHaveProperty('snapshot', {
+      writeTime: expect.stringMatching(/^2026-12-30T11:59:/) as string,
+      hasChecksum: true,
+    });
+  });
+
+  it('is shown when serve starts, with a note on missing Events', async () => {
+    const { code, said } = await run('serve', whole);
+    expect(code).toBe(0);
+    expect(said).toMatch(/ ago\. Ages and durations include the time since then/);
+    expect(said).toContain('no Events. They may be in another etcd');
+  });
+
+  it('is that of --revision', async () => {
+    const { said } = await run('serve --revision=33', whole);
+    expect(said).toContain('revision 33 is from 2026-12-30 11:59:48 UTC');
+  });
+});
+
+it('says once that a data file has no checksum', async () => {
+  const { code, said } = await run('get pods', save('db', shop.subarray(0, -32)));
+  expect([code, said.match(/no checksum.*wal/g)?.length]).toEqual([0, 1]);
+  expect((await run('get pods', whole)).said).not.toContain('checksum');
+});
+
+describe('a damaged backup', () => {
+  it.each([
+    ['get nodes', 'no nodes found'],
+    ['history nodes --deleted', 'no deletions found'],
+    ['resources --storage', 'No resource mixes'],
+    ['resources nodes --storage', 'no objects found'],
+    ['usage -n none', 'has no current keys'],
+    ['usage', /nothing stands out/i],
+    ['overview', /nothing stands out/i],
+    ['lint -n shop', /0 errors, 0 warnings(?!, but)/],
+    ['lint -n shop -o sarif', /"executionSuccessful": ?true/],
+  ])('gets no all-clear from %s', async (command, allClear) => {
+    expect((await run(command, whole)).all).toMatch(allClear);
+    const { code, all } = await run(command, wrongHash);
+    expect(code).toBe(1);
+    expect(all).toContain('Objects may be missing or old, and deleted ones may be back');
+    expect(all).not.toMatch(allClear);
+  });
+
+  it.each(['resources --storage', 'history cm', 'usage', 'overview', 'lint -n shop'])(
+    'is named in the JSON of %s',
+    async (command) => {
+      expect((await run(`${command} -o json`, whole)).printed).not.toMatch(/damage/i);
+      expect((await run(`${command} -o json`, wrongHash)).printed).toMatch(/damage/i);
+    },
+  );
+
+  it.each([
+    ['get cm gone -n shop', 1],
+    ['get widgets', 2],
+    ['serve', 1],
+  ])('has the last word after %s', async (command, exitCode) => {
+    const { code, said } = await run(command, wrongHash);
+    expect(code).toBe(exitCode);
+    expect(said).toMatch(/\nerror: the snapshot is damaged, so [^\n]*$/);
+  });
+
+  it('is a warning in each reply of serve, also at an older revision', async () => {
+    const { signal } = new AbortController();
+    const storage = { root: '/registry', encryption: undefined, byteBudget: 2 ** 20 };
+    const address = { kind: 'snapshot', path: wrongHash, signal, ...storage } as const;
+    const source = await openSource(address, { clock: systemClock });
+    onTestFinished(() => source.close());
+    const { get } = await serve({ source, revision: 33n });
+    for (const path of ['/apis', '/api/v1/nodes', '/api/v1/nodes/gone'])
+      expect((await get(path)).warning).toContain('the snapshot hash.db is damaged');
+  });
+});
+
+it('does not take a SQLite file for a manifest', async () => {
+  const path = save('state.db', 'SQLite format 3\0{"kind":"Pod","apiVersion":"v1"}');
+  const { said } = await run('get pods', path);
+  expect(said).toContain('SQLite');
+  expect(said).not.toContain('manifest');
+});
