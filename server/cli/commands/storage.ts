@@ -22,7 +22,7 @@ import type { ResourcesPlan } from '../args/resources';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot, noticePrinter } from '../notices';
-import { storageText, uncountedRootText } from '../output/storageText';
+import { storageText, countGaps } from '../output/storageText';
 import { requireEtcd } from '../session';
 import { nothingFound } from '../snapshotReport';
 
@@ -76,7 +76,7 @@ export async function printStorage(
   else if (resources.length > 0) await rows.write(storageText(resources, textOptions));
   else notes.line(nothingFound('objects', source));
   if (resources.length === 0) await noteEmptyRoot(source, context);
-  if (output === 'json') for (const other of otherRoots) warn(context, uncountedRootText(other));
+  if (output === 'json') for (const gap of countGaps(resources, otherRoots)) warn(context, gap);
   if (prefixes.length >= MAX_PREFIXES) {
     warn(context, `more than ${thousands(MAX_PREFIXES)} prefixes: the rest is not shown`);
   }

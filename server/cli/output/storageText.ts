@@ -28,7 +28,7 @@ export function storageText(
 ): string {
   const lines = resources.flatMap(findings);
   const all = resources.flatMap(({ stored }) => stored);
-  const gaps = [...unknownKeys(all), ...otherRoots.map(uncountedRootText)];
+  const gaps = countGaps(resources, otherRoots);
   if (isDamaged) gaps.push('the snapshot is damaged, so objects may be missing or old');
   if (lines.length > 0) lines.push(...gaps.map(asSentence));
   else if (gaps.length === 0) lines.push('No resource mixes encryption keys or known versions.');
@@ -51,7 +51,16 @@ export function storageText(
   return [...lines, '', ...alignTable(table, { isRight: (i) => i === 1 }), ''].join('\n');
 }
 
-export const uncountedRootText = (root: string): string =>
+/** Why resources may mix keys although the counts do not show it. */
+export function countGaps(
+  resources: readonly ResourceStorage[],
+  otherRoots: readonly string[],
+): string[] {
+  const all = resources.flatMap(({ stored }) => stored);
+  return [...unknownKeys(all), ...otherRoots.map(uncountedRootText)];
+}
+
+const uncountedRootText = (root: string): string =>
   `the keys below ${root} were not counted (run again with --root ${root})`;
 
 function unknownKeys(all: Counts): string[] {

@@ -1,5 +1,5 @@
 /**
- * The old versions in which built-in kinds are stored. Upstream, in each release since 1.21: the
+ * The old versions in which built-in kinds are stored. Upstream, in each release since 1.21, and 1.20's betas: the
  * first version in `pkg/apis/GROUP/install/install.go`, and the exceptions in
  * `pkg/kubeapiserver/default_storage_factory_builder.go`. Alpha versions whose members differ are left
  * out.
@@ -58,6 +58,7 @@ const STORAGE = 'storage.k8s.io';
 
 const AUTOSCALER = 'HorizontalPodAutoscaler';
 const MUTATING = 'MutatingAdmissionPolicy MutatingAdmissionPolicyBinding';
+const WEBHOOKS = 'MutatingWebhookConfiguration ValidatingWebhookConfiguration';
 const FLOW_BETAS = 'v1beta1 v1beta2 v1beta3';
 
 /** Also taken for an object that is read by its key. Even a new cluster stores these versions. */
@@ -74,11 +75,13 @@ export const CURRENT_STEPS: readonly Step[] = [
   steps(ADMISSION, 'ValidatingAdmissionPolicy', 'v1alpha1 v1beta1', 'v1'),
   steps(ADMISSION, 'ValidatingAdmissionPolicyBinding', 'v1alpha1', 'v1', convertPolicyBinding),
   steps(ADMISSION, 'ValidatingAdmissionPolicyBinding', 'v1beta1', 'v1'),
+  steps(ADMISSION, WEBHOOKS, 'v1beta1', 'v1'),
   steps('apiregistration.k8s.io', 'APIService', 'v1beta1', 'v1'),
   steps('autoscaling', AUTOSCALER, 'v1', 'v2', autoscalerFromV1),
   steps('autoscaling', AUTOSCALER, 'v2beta1', 'v2', autoscalerFromV2beta1),
   steps('autoscaling', AUTOSCALER, 'v2beta2', 'v2', autoscalerFromV2beta2),
   steps('batch', 'CronJob', 'v1beta1', 'v1'),
+  steps(CERTIFICATES, 'CertificateSigningRequest', 'v1beta1', 'v1'),
   steps(CERTIFICATES, 'ClusterTrustBundle', 'v1alpha1', 'v1beta1'),
   steps('coordination.k8s.io', 'LeaseCandidate', 'v1alpha2', 'v1beta1'),
   steps('discovery.k8s.io', 'EndpointSlice', 'v1beta1', 'v1', convertEndpointSlice),
@@ -95,6 +98,7 @@ export const CURRENT_STEPS: readonly Step[] = [
   steps(RESOURCE, 'ResourceClaim', 'v1beta1', 'v1', convertClaim),
   steps(RESOURCE, 'ResourceClaimTemplate', 'v1beta1', 'v1', convertClaimTemplate),
   steps(RESOURCE, 'ResourceSlice', 'v1beta1', 'v1', convertResourceSlice),
+  steps(STORAGE, 'CSIDriver', 'v1beta1', 'v1'),
   steps(STORAGE, 'CSIStorageCapacity', 'v1alpha1 v1beta1', 'v1'),
   steps(STORAGE, 'VolumeAttributesClass', 'v1alpha1', 'v1'),
 ].flat();

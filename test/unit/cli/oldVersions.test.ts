@@ -16,6 +16,19 @@ function put(path: string, type: string, spec: object): void {
   etcd.store.put(utf8(`/registry/${path}`), utf8(JSON.stringify(object)));
 }
 
+const BETAS_OF_20 = [
+  ['csidrivers', 'storage.k8s.io/v1beta1 CSIDriver'],
+  ['certificatesigningrequests', 'certificates.k8s.io/v1beta1 CertificateSigningRequest'],
+  [
+    'mutatingwebhookconfigurations',
+    'admissionregistration.k8s.io/v1beta1 MutatingWebhookConfiguration',
+  ],
+  [
+    'validatingwebhookconfigurations',
+    'admissionregistration.k8s.io/v1beta1 ValidatingWebhookConfiguration',
+  ],
+] as const;
+
 beforeAll(async () => {
   etcd = await startDemoEtcd();
   put('namespaces/old', 'v1 Namespace', {});
@@ -29,6 +42,7 @@ beforeAll(async () => {
   put('horizontalpodautoscalers/old/web', scaler, { targetCPUUtilizationPercentage: 55 });
   put('ingress/old/web', 'extensions/v1beta1 Ingress', { backend: { serviceName: 'web' } });
   put('resourceclaims/old/gpu', 'resource.k8s.io/v1alpha3 ResourceClaim', {});
+  for (const [plural, type] of BETAS_OF_20) put(`${plural}/old`, type, {});
   put('devicetaintrules/old', 'resource.k8s.io/v1alpha3 DeviceTaintRule', {});
   put('events/old/web', 'v1 Event', {});
 });
@@ -56,6 +70,11 @@ it.each([
   const { stdout, stderr } = await run(`get ${word} -n old -o ndjson`);
   expect(JSON.parse(stdout)).toMatchObject({ apiVersion });
   expect(/stored (?:as|version) .*/.exec(stderr)?.[0]).toBe(note);
+});
+
+it.each(BETAS_OF_20)('converts the %s of 1.20 to v1', async (plural, type) => {
+  const { stdout } = await run(`get ${plural} -o ndjson`);
+  expect(JSON.parse(stdout)).toMatchObject({ apiVersion: type.replace(/beta1 .*/, '') });
 });
 
 it('converts the alpha DeviceTaintRule, which differs only in its name', async () => {

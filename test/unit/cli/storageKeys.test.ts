@@ -85,6 +85,7 @@ describe('the name of a key', () => {
     });
     const run = await start(secrets(...values), names);
     expect((await run()).printed).toMatch(/^Resources may still mix .* 2 objects .* after a colon/);
+    expect((await run('resources --storage -y -o json')).said).toContain('after a colon');
     for (const command of ['resources --storage -y', 'get secrets --show-storage']) {
       const { printed } = await run(`${command} --encryption-config=file`);
       expect(printed).toMatch(/v1 +aesgcm \(team:blue\)\n.*v1 +aesgcm \(team:red\)\n/);
