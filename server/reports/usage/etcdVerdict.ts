@@ -24,7 +24,7 @@ export interface EtcdVerdict {
   readonly health: readonly HealthCheck[];
   /** The first finding carries all remedies. */
   readonly findings: readonly Finding[];
-  /** What we could not see of an alarm or a damaged snapshot. These also end `sentences`. */
+  /** What we could not see of an alarm or a damaged snapshot. With a finding, these also end `sentences`. */
   readonly blindSpots: readonly string[];
   /** The first sentence names the alarm, if there is one, and the cause. */
   readonly sentences: readonly string[];
@@ -76,7 +76,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
       ? [{ ...lead, summary: sentences[0] ?? '', evidence, advice: remedies }, ...rest]
       : [],
     blindSpots,
-    sentences: [...sentences, ...blindSpots],
+    sentences: lead ? [...sentences, ...blindSpots] : sentences,
     remedies,
     notes: [
       ...historyNotes(usage),
@@ -120,7 +120,8 @@ function noCause(usage: EtcdUsage, trouble: string): string[] {
   const { groups, isNarrowed, isSnapshot, history } = usage;
   const [largest] = groups;
   const nothing = trouble === '' ? 'nothing stands out' : 'no single cause stands out';
-  if (usage.isDamaged) return ['what is left of the snapshot does not show what fills etcd'];
+  if (usage.isDamaged)
+    return ['what is left of the damaged snapshot does not show what fills etcd'];
   const lacksDeleted = isNarrowed && history.kind === 'estimated';
   const unseen = lacksDeleted ? [NO_DELETED] : [];
   if (largest === undefined) {
@@ -141,7 +142,7 @@ function searchedText({ all, history }: EtcdUsage, lacksDeleted: boolean): strin
   return lacksDeleted || history.kind === 'unknown' ? ' among the current objects' : '';
 }
 
-const DAMAGED = 'The snapshot is damaged, so these figures may be wrong.';
+const DAMAGED = 'Objects may be missing or old, since the snapshot is damaged.';
 const NO_DELETED = 'deleted objects show only in a report on the whole etcd, or on a snapshot';
 const DELETING =
   'Deleted objects keep their space until etcd is compacted, and only defragmenting shrinks the file.';

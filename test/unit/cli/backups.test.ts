@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
@@ -30,7 +31,8 @@ const wrongHash = save('hash.db', Buffer.from(shop).fill(0, shop.length - 32));
 /** Stops `serve` once it has started. */
 async function run(command: string, path: string) {
   const clock = { ...systemClock, now: () => Date.parse('2026-12-30T12:27:00Z') };
-  const { context, rows, notes, stop } = keptContext({ clock });
+  const stdin = Readable.from([Buffer.from('kubectl get pods -A\n')]);
+  const { context, rows, notes, stop } = keptContext({ clock, stdin });
   const write = async (text: string): Promise<void> => {
     await context.rows.write(text);
     if (command.startsWith('serve')) stop.abort(new StoppedError('interrupt'));
@@ -119,6 +121,42 @@ describe('a damaged backup', () => {
     for (const path of ['/apis', '/api/v1/nodes', '/api/v1/nodes/gone'])
       expect((await get(path)).warning).toContain('the snapshot hash.db is damaged');
   });
+});
+
+describe('a backup with a page of zeros', () => {
+  const PAGE = 4096;
+  const start = Math.floor(shop.lastIndexOf('/registry/configmaps/shop/settings') / PAGE) * PAGE;
+  const zeroed = save('zeroed.db', Buffer.from(shop).fill(0, start, start + PAGE));
+
+  it.each(['get pods', 'run -', 'resources', 'history pods', 'serve'])(
+    'is read by %s with --skip-unreadable, which the error names',
+    async (command) => {
+      const refused = await run(command, zeroed);
+      expect([refused.code, refused.printed]).toEqual([2, '']);
+      expect(refused.said).toContain('add --skip-unreadable');
+      const { code, printed, said } = await run(`${command} --skip-unreadable`, zeroed);
+      expect([code, printed !== '']).toEqual([1, true]);
+      expect(said).toContain('Lost revisions: 31 to 36.');
+    },
+  );
+
+  it.each(['usage', 'get pods --serve-from=watch-cache'])(
+    'is refused by %s without naming a flag that it lacks',
+    async (command) => {
+      const { code, said } = await run(command, zeroed);
+      expect([code, said.includes('--skip-unreadable')]).toEqual([2, false]);
+    },
+  );
+
+  it('keeps the flag in the command that history prints', async () => {
+    const { said } = await run('history pods --deleted --skip-unreadable', zeroed);
+    expect(said).toMatch(/to print the last state .* --skip-unreadable/);
+  });
+});
+
+it('does not name --skip-unreadable if nothing is left', async () => {
+  const { code, said } = await run('get pods', save('cut.db', shop.subarray(0, 2 * 4096)));
+  expect([code, said.includes('--skip-unreadable')]).toEqual([2, false]);
 });
 
 it('does not take a SQLite file for a manifest', async () => {
