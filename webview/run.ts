@@ -62,6 +62,9 @@ export interface Run {
   readonly connectionNumber: number | null;
   /** Null if unknown, as for an older entry of the history. */
   readonly source: SourceId | null;
+  /** Of the snapshot that was read. They stay with its rows when another source is opened. */
+  readonly damage?: string | undefined;
+  readonly writeTime?: string | undefined;
   /** The list goes through an API server: it has `pages` and no `requests`. */
   readonly served: boolean;
   /** As the user wrote it. The next page's token is in `total.continue`. */

@@ -267,8 +267,9 @@ function started({ run, status }: PanelState, message: Begin): Run {
     const { listId, query, follow, at } = message;
     const fresh = { ...freshRun(listId, query, follow, nameOf(status)), at };
     if (status.state !== 'connected') return fresh;
-    const { connectionNumber, source, cannot } = status;
-    return { ...fresh, connectionNumber, source, served: cannot.receipt !== undefined };
+    const { connectionNumber, source, cannot, damage, writeTime } = status;
+    const served = cannot.receipt !== undefined;
+    return { ...fresh, connectionNumber, source, served, damage, writeTime };
   }
   return continuedRun(run, message);
 }

@@ -28,6 +28,9 @@ export interface Prompts extends FormPrompts {
   contextName(name: string, taken: readonly string[]): Promise<string | undefined>;
   snapshotOptions(before: ConnectSnapshotParams): Promise<ConnectSnapshotParams | undefined>;
   warnOfDamage(sentences: string): void;
+  noteNoChecksum(sentence: string): void;
+  /** Shows why a damaged snapshot did not open, and offers to read what is left. */
+  confirmSkipDamage(sentences: string): Promise<boolean>;
   /** Asks before an action stops work on the open connection. */
   confirmSwitch(from: string, to: string): Promise<boolean>;
   secret(
@@ -339,9 +342,19 @@ export class Connections {
     const source: SourceId = { kind: 'snapshot', id: params.path };
     const connect: Connect = (until) =>
       this.setup.lsp.request('etcdList/connectSnapshot', params, until);
-    const status = await this.openWith(source, connect, token);
+    const { prompts } = this.setup;
+    const { status, failure } = await tryToConnect(
+      () => this.openWith(source, connect, token),
+      ({ canSkipDamage }) => canSkipDamage === true,
+    );
+    if (failure?.canSkipDamage) {
+      if (!(await prompts.confirmSkipDamage(failure.sentence)))
+        throw cancelledFailure(failure.sentence);
+      return this.openSnapshot({ ...params, skipsDamage: true }, token);
+    }
     if (status.state !== 'connected') return status;
-    if (status.damage !== undefined) this.setup.prompts.warnOfDamage(status.damage);
+    if (status.damage !== undefined) prompts.warnOfDamage(status.damage);
+    if (status.noChecksum !== undefined) prompts.noteNoChecksum(status.noChecksum);
     await this.snapshots.keep(params);
     await this.noteUsed(source);
     return status;

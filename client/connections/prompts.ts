@@ -44,6 +44,7 @@ async function snapshotOptions(
   if (file === undefined) return undefined;
   return {
     path: before.path,
+    ...(before.skipsDamage && { skipsDamage: true }),
     ...(root.trim() !== '' && { root: root.trim() }),
     ...(file.trim() !== '' && { encryptionConfig: file.trim() }),
   };
@@ -85,6 +86,10 @@ export const prompts: Prompts = {
   warnOfDamage: (sentences) => {
     void showWarning(plainText(sentences));
   },
+  noteNoChecksum: (sentence) => {
+    void showInformation(sentence);
+  },
+  confirmSkipDamage: (sentences) => confirmed(plainText(sentences), 'Read what is left'),
   confirmSwitch: (from, to) =>
     confirmed(
       `Switch from "${plainText(from)}" to "${plainText(to)}"? This stops what is running there.`,

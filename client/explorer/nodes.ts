@@ -16,8 +16,8 @@ import { DEMO, type KnownSource } from '../connections/knownSource';
 export interface ConnectionNode extends KnownSource {
   readonly kind: 'connection';
   readonly state: 'open' | 'opening' | 'closed';
-  /** Open, but the server does not answer. */
-  readonly unreachable?: true;
+  /** Open, but the server does not answer, or the file is damaged. */
+  readonly hasWarning?: true;
   readonly description: string;
 }
 
@@ -96,12 +96,14 @@ function unlisted(sources: readonly KnownSource[], status: ConnectionStatus): Kn
 function openState({
   members,
   unreachable,
+  damage,
   kubernetesVersion,
 }: Extract<ConnectionStatus, { state: 'connected' }>): Pick<
   ConnectionNode,
-  'description' | 'unreachable'
+  'description' | 'hasWarning'
 > {
-  if (unreachable) return { description: 'unreachable', unreachable: true };
+  if (unreachable) return { description: 'unreachable', hasWarning: true };
+  if (damage !== undefined) return { description: 'damaged', hasWarning: true };
   if (kubernetesVersion) return { description: `Kubernetes ${plainText(kubernetesVersion)}` };
   const version = members.find((member) => member.version !== '')?.version;
   if (version === undefined) return { description: 'connected' };

@@ -31,9 +31,9 @@ export function connectionItem(
   return item;
 }
 
-function connectionIcon({ source, state, unreachable }: ConnectionNode): ThemeIcon {
+function connectionIcon({ source, state, hasWarning }: ConnectionNode): ThemeIcon {
   if (state === 'opening') return new ThemeIcon('loading~spin');
-  if (unreachable) return new ThemeIcon('warning');
+  if (hasWarning) return new ThemeIcon('warning');
   const colour = state === 'open' ? new ThemeColor('charts.green') : undefined;
   return new ThemeIcon(sourceIcon(source), colour);
 }

@@ -14,7 +14,7 @@ import { cellText } from '../../server/common/text/escape';
 import { counted, thousands } from '../../server/common/text/numbers';
 import { asSentence } from '../../server/common/text/sentences';
 import type { CheckedCluster, StoredProblem } from '../../server/protocol/check';
-import { confirmed, showInformation } from '../common/notices';
+import { confirmed, showInformation, showWarning } from '../common/notices';
 import { withRuleLink } from '../language/ruleLink';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
@@ -39,6 +39,8 @@ export class ClusterProblems {
     const namespace = await this.chooseNamespace();
     if (namespace === undefined) return;
     const { connectionNumber } = this;
+    const { status } = this.store;
+    const damage = status.state === 'connected' ? status.damage : undefined;
     const ask = (isConfirmed: boolean) =>
       this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed });
     let result = await ask(false);
@@ -54,7 +56,8 @@ export class ClusterProblems {
       this.problems.set(Uri.parse(uri), all.map(diagnosticOf));
     if (result.problems.length > 0)
       await commands.executeCommand('workbench.panel.markers.view.focus');
-    void showInformation(cellText([foundText(result), ...result.notes].map(asSentence).join(' ')));
+    const text = cellText([foundText(result), ...result.notes].map(asSentence).join(' '));
+    void (damage === undefined ? showInformation(text) : showWarning(`${damage} ${text}`));
   }
 
   dispose(): void {

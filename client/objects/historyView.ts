@@ -26,6 +26,11 @@ interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' 
   readonly open?: () => Promise<void>;
 }
 
+interface Cluster {
+  readonly name: string;
+  readonly damage?: string;
+}
+
 const ICONS = { created: 'diff-added', changed: 'diff-modified', deleted: 'diff-removed' };
 
 export class HistoryView implements TreeDataProvider<HistoryRow> {
@@ -58,7 +63,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const { status } = this.store;
     if (status.state !== 'connected') throw refused('Connect to an etcd or a snapshot first.');
     const subject = { connectionNumber: status.connectionNumber, ...asked };
-    await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status.name);
+    await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status);
   }
 
   dispose(): void {
@@ -66,7 +71,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     this.changed.dispose();
   }
 
-  private async read(params: HistoryParams, cluster: string): Promise<void> {
+  private async read(params: HistoryParams, cluster: Cluster): Promise<void> {
     this.reading?.cancel();
     this.reading = new CancellationTokenSource();
     const { token } = this.reading;
@@ -79,10 +84,10 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     }));
     this.rows.push(lastRow(history, params, (next) => this.read(next, cluster)));
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
-    const notes = [
-      `${heading(history, subject)} on ${plainText(cluster)}`,
-      ...historyNotes(history),
-    ];
+    const { name, damage } = cluster;
+    const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(name)}`;
+    const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];
+    if (damage !== undefined) notes.unshift(damage);
     if (history.unsearched) notes.push(unsearchedText(history.unsearched));
     // VS Code delays the second of two updates. The rows go first, since an old row ignores clicks.
     this.changed.fire();

@@ -1,6 +1,6 @@
 /** What the status bar item says. */
 import { truncate } from '../../server/common/text/escape';
-import { upperFirst } from '../../server/common/text/sentences';
+import { asSentence, upperFirst } from '../../server/common/text/sentences';
 import { timeOfDay } from '../../server/common/text/time';
 import type {
   ConnectionStatus,
@@ -160,7 +160,7 @@ const PROBE_CAUSES: Readonly<Record<ProbeCause, string>> = {
 /** The state, and how and when we learned it. */
 function stateSentences(status: Connected): readonly string[] {
   const { unreachable, replaced, probedAt, probeCause } = status;
-  if (!isServer(status)) return [status.damage ?? ''];
+  if (!isServer(status)) return snapshotSentences(status);
   if (unreachable) return [outageSentence(unreachable)];
   return [
     answerSentences(status),
@@ -168,6 +168,11 @@ function stateSentences(status: Connected): readonly string[] {
     probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
     replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
   ];
+}
+
+function snapshotSentences({ damage = '', noChecksum = '', writeTime }: Connected): string[] {
+  const time = writeTime && `${asSentence(writeTime)} Ages include the time since then.`;
+  return [damage, time ?? '', noChecksum];
 }
 
 function outageSentence({ since, cause }: Outage): string {

@@ -5,6 +5,7 @@ import { EtcdError, type EtcdErrorCode } from '../etcd/errors';
 import { describeFailure } from '../notices/describeFailure';
 import type { Remedies } from '../notices/remedies';
 import { FailureError, type Failure, type FailureCode } from '../protocol/errors';
+import { SnapshotFileError } from '../sources/snapshot/errors';
 import { SETTING_REMEDIES } from './remedies';
 
 /** The parameters of a request are not what the protocol says. */
@@ -57,7 +58,9 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise
 export function failureOf(error: unknown, remedies: Remedies = SETTING_REMEDIES): Failure {
   if (error instanceof FailureError) return error.failure;
   if (error instanceof LoginCancelledError) return cancelled('Login cancelled.').failure;
-  return describeFailure(error, remedies).failure;
+  const { failure } = describeFailure(error, remedies);
+  const canSkipDamage = error instanceof SnapshotFileError && error.canSkip;
+  return canSkipDamage ? { ...failure, canSkipDamage } : failure;
 }
 
 export function responseError(error: unknown): ResponseError<Failure> {

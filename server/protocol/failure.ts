@@ -45,6 +45,8 @@ export const Failure = record({
   otherRoots: v.exactOptional(texts(10_000)),
   /** Offered after a 403 for a list of all namespaces. */
   contextNamespace: v.exactOptional(text()),
+  /** A part of the snapshot can be read with `skipsDamage`. */
+  canSkipDamage: v.exactOptional(flag),
   /** The language server ended before it answered, or no longer starts. */
   isUnanswered: v.exactOptional(flag),
   /** What to ask the person for before trying again: none was given, or a wrong one. */

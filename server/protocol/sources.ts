@@ -1,7 +1,7 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
 import { ContextName } from './contexts';
-import { oneOf, record, text, type TypeOf } from './schema';
+import { flag, oneOf, record, text, type TypeOf } from './schema';
 
 /** Names a source, to tell it from others and to open it again. */
 export const SourceId = record({
@@ -47,5 +47,7 @@ export const ConnectSnapshotParams = record({
   root: v.exactOptional(text()),
   /** Path of an EncryptionConfiguration. */
   encryptionConfig: v.exactOptional(text()),
+  /** Read what is left of a damaged file, instead of refusing it. */
+  skipsDamage: v.exactOptional(flag),
 });
 export type ConnectSnapshotParams = TypeOf<typeof ConnectSnapshotParams>;

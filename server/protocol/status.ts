@@ -71,6 +71,10 @@ export type ConnectionStatus =
       readonly replaced?: Replacement;
       /** For a snapshot whose data may be wrong: sentences that say why. */
       readonly damage?: string;
+      /** For a data file: a sentence about what it lacks. */
+      readonly noChecksum?: string;
+      /** For a snapshot: a clause with the time of its newest write, or that it is unknown. */
+      readonly writeTime?: string;
       /** Milliseconds since 1970 of the last probe; 0 before the first. */
       readonly probedAt: number;
       readonly probeCause?: ProbeCause;

@@ -1,4 +1,4 @@
-/** Above the results: the server is gone, the query is for another source, something failed, or an error was pasted. */
+/** Above the results: the server is gone, a snapshot is damaged, the query is for another source, something failed, or an error was pasted. */
 import type { VNode } from 'preact';
 import { cellText } from '../../server/common/text/escape';
 import { adviceParts, type AdvicePart } from '../../server/protocol/errorAdvice';
@@ -23,6 +23,20 @@ function serverBanner({ state, controller }: ViewProps): VNode | null {
       </p>
       <Actions actions={isGone ? [log] : [again, log]} hasPrimary={!isGone} />
     </div>
+  );
+}
+
+/** Cannot be dismissed. The rows may be from another file than the open one. */
+function damageBanner({ state: { status, run } }: ViewProps): VNode | null {
+  const open = status.state === 'connected' ? status.damage : undefined;
+  const texts = [...new Set([run?.damage, open])].filter(Boolean);
+  if (texts.length === 0) return null;
+  return (
+    <section class="banner damage" aria-label="Damaged snapshot">
+      {texts.map((text) => (
+        <p>{text}</p>
+      ))}
+    </section>
   );
 }
 
@@ -97,8 +111,8 @@ function errorsBanner({ state: { pastedErrors }, controller }: ViewProps): VNode
 }
 
 export function Banners(view: ViewProps): VNode {
-  const banners = [serverBanner, intendedBanner, troubleBanner, errorsBanner].map((banner) =>
-    banner(view),
+  const banners = [serverBanner, damageBanner, intendedBanner, troubleBanner, errorsBanner].map(
+    (banner) => banner(view),
   );
   return (
     <div class="banners" hidden={banners.every((banner) => banner === null)}>

@@ -21,8 +21,9 @@ export function announcement(run: Run): string {
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';
   const more = total.continue === '' ? '' : ' More rows are available.';
+  const damaged = run.damage === undefined ? '' : ' The snapshot is damaged.';
   const keys = isServed(total) ? '' : ` from ${counted(total.fetched, 'key')}`;
-  return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}`;
+  return `${what}${counted(total.returned, 'row')}${keys} in ${counted(listCost(total).requests, 'request')}.${later}${more}${damaged}`;
 }
 
 function connectionNews(status: ConnectionStatus): string {

@@ -78,7 +78,8 @@ function emptyText(run: Run, total: number, isFiltered: boolean): string {
   if (isRunning(run) && !isFiltered) return '';
   if (run.past) return 'Rows are not stored. Run the list again to see them.';
   if (isFiltered && total > 0) return 'No rows match the filter.';
-  if (!run.failure && run.phase !== 'stopped') return 'No resources found';
+  const place = run.damage === undefined ? '' : ' in what is left of the damaged snapshot';
+  if (!run.failure && run.phase !== 'stopped') return `No resources found${place}`;
   const matched = run.requests.reduce((sum, request) => sum + request.matched, 0);
   if (matched > 0)
     return `${counted(matched, 'object')} matched, but rows appear only after a page is complete.`;

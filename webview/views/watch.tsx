@@ -88,6 +88,7 @@ export function WatchLine({ state }: Pick<ViewProps, 'state'>): VNode | null {
 export function freshnessText(state: PanelState): string {
   const { run, watch } = state;
   if (!run || run.past || (run.phase !== 'done' && run.rowCount === 0)) return '';
+  if (run.writeTime !== undefined) return ` · ${run.writeTime}`;
   const read = ` · read at ${whenOf(watch.currentAt ?? run.at, Date.now())}`;
   if (watchProblem(state)) return ` · not current${read}`;
   if (watch.status.kind !== 'watching') return read;

@@ -18,6 +18,7 @@ export interface ContextAccess {
 
 export interface SnapshotAccess {
   readonly snapshot: string;
+  readonly skipsDamage?: boolean;
   readonly encryptionConfig?: string | undefined;
 }
 

@@ -1,8 +1,6 @@
 /** Requests about the connection: connect, demo, disconnect, status, probe, gate. */
 import { basename } from 'node:path';
 import { bytesText, thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { describeDamage } from '../../notices/snapshotDamage';
 import { DEFAULT_ROOT } from '../../kube/resources/resources';
 import type { ConnectParams } from '../../protocol/model';
 import type { ConnectContextParams, ConnectSnapshotParams } from '../../protocol/sources';
@@ -153,7 +151,7 @@ function openContext(
 }
 
 function openSnapshot(
-  { path, root = DEFAULT_ROOT, encryptionConfig }: ConnectSnapshotParams,
+  { path, root = DEFAULT_ROOT, encryptionConfig, skipsDamage = false }: ConnectSnapshotParams,
   progress: Progress,
   deps: ConnectionDeps,
 ): Opening {
@@ -161,15 +159,11 @@ function openSnapshot(
     const encryption = await loadEncryptionFile({ encryptionConfig }, deps.readFile, signal);
     const onProgress = (bytes: number, step: string): void =>
       progress.report(`${step} ${bytesText(bytes)}`);
-    let damage: string | undefined;
-    const onDamage = (why: string): void => {
-      damage = `${upperFirst(describeDamage(basename(path), why))}.`;
-    };
-    const options = { byteBudget: byteBudget(deps), signal, onProgress, onDamage };
+    const options = { byteBudget: byteBudget(deps), signal, onProgress, skipsDamage };
     const source = await openSource({ kind: 'snapshot', path, root, encryption, ...options }, deps);
     const id = { kind: 'snapshot', id: path } as const;
     const parts = { name: basename(path), id, source, clock: deps.clock, onChange };
-    return new SnapshotConnection(parts, { snapshot: path, encryptionConfig }, damage);
+    return new SnapshotConnection(parts, { snapshot: path, encryptionConfig, skipsDamage });
   };
 }
 

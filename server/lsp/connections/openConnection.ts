@@ -3,7 +3,9 @@ import type { ClusterReader } from '../../checks/cluster/clusterReader';
 import type { StoredObjects } from '../../checks/cluster/storedObjects';
 import { equalBytes } from '../../common/bytes';
 import type { Clock } from '../../common/clock';
+import { asSentence } from '../../common/text/sentences';
 import { plainMessage } from '../../notices/failureText';
+import { describeDamage } from '../../notices/snapshotDamage';
 import { normalizeRoot } from '../../kube/resources/resources';
 import type { Remedies } from '../../notices/remedies';
 import type { Ability, SourceId } from '../../protocol/sources';
@@ -63,6 +65,8 @@ export abstract class OpenConnection {
   readonly root: string;
   /** The advice for its error messages. */
   readonly remedies: Remedies;
+  /** For a damaged snapshot: the sentences that go with everything that is read from it. */
+  readonly damage: string | undefined;
   /** Resources that have keys and no definition, by `PLURAL.GROUP`. */
   discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
   /** Names of the stored definitions; undefined before they were asked for, or when too many. */
@@ -90,6 +94,8 @@ export abstract class OpenConnection {
     this.id = id;
     this.source = source;
     this.remedies = remediesFor(id);
+    const damage = source.snapshot?.damage;
+    this.damage = damage && asSentence(describeDamage(name, damage));
     this.root = normalizeRoot(source.root).replace(/(?<=.)\/$/, '');
     this.clock = clock;
     this.onChange = onChange;

@@ -1,19 +1,24 @@
 /** An open snapshot file. It has no server, so its status never changes. */
+import { asSentence } from '../../common/text/sentences';
+import { describeWriteTime, NO_CHECKSUM } from '../../notices/snapshotDamage';
 import type { RangeStreamAnswer } from '../../protocol/status';
 import type { SnapshotAccess } from './accessFlags';
 import { OpenConnection, type ConnectionParts, type ConnectionHealth } from './openConnection';
 
 export class SnapshotConnection extends OpenConnection {
+  private writtenAt: number | undefined;
+
   constructor(
     parts: ConnectionParts,
     readonly access: SnapshotAccess,
-    private readonly damage: string | undefined,
   ) {
     super(parts);
   }
 
   async requireAnswer(signal: AbortSignal): Promise<void> {
     this.serverDescription = await this.source.describeServer(signal);
+    const { findWriteTime } = await import('../../sources/snapshot/writeTime');
+    this.writtenAt = await findWriteTime(this.source, signal);
   }
 
   probe(): Promise<void> {
@@ -35,6 +40,9 @@ export class SnapshotConnection extends OpenConnection {
       rangeStreamEvidence: reason,
       probedAt: 0,
       ...(this.damage !== undefined && { damage: this.damage }),
+      ...(this.source.snapshot?.hasChecksum === false && { noChecksum: asSentence(NO_CHECKSUM) }),
+      // Without an age, since the status is shown for hours.
+      writeTime: describeWriteTime(this.writtenAt, -Infinity),
     };
   }
 }

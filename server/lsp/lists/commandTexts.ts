@@ -174,6 +174,7 @@ function etcdListCommand(parts: CommandParts): string {
   if ('context' in connection) return [...words, ...contextFlag(connection, word)].join(' ');
   if ('snapshot' in connection) {
     const snapshot = `--snapshot=${word(connection.snapshot)}`;
+    if (connection.skipsDamage && !query.skipUnreadable) words.push('--skip-unreadable');
     return [...words, ...encryptionFlag(connection), snapshot].join(' ');
   }
   const serializable = connection.reader.serializable ? ['--serializable'] : [];

@@ -131,6 +131,8 @@ async function list(
   const request = toListRequest(pageQuery(params), follow);
   const needsColumns = params.cells === true;
   const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });
+  // Only the panel asks for columns, and it shows the damage in a banner.
+  if (connection.damage !== undefined && !needsColumns) events.notice(connection.damage);
   const opened = await openList(params, prepared, connection, deps, running);
   const unreadable: UnreadableEntry[] = [];
   const columns = sendColumns(params, prepared.target, events);

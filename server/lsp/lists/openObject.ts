@@ -161,7 +161,7 @@ function renderObject(
       title: `${title}.yaml`,
       text: yamlText(shown, 'kubectl'),
       ...(shown !== value && { wholeText: yamlText(value, 'kubectl') }),
-      warning: joinWarnings(warning, damage),
+      warning: [connection.damage, joinWarnings(warning, damage)].filter(Boolean).join('\n'),
       masked,
     };
   } catch (error) {

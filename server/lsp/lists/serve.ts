@@ -75,7 +75,7 @@ async function serve(
   }
 }
 
-function greetingLines({ name, id }: OpenConnection, showSecrets: boolean): string[] {
+function greetingLines({ name, id, damage }: OpenConnection, showSecrets: boolean): string[] {
   const lines = [
     `The context etcd-list reads ${plainText(name)}, and ${showSecrets ? 'shows' : 'hides'} the content of Secrets.`,
     "Name it in each command: your shell's profile may set KUBECONFIG to a real cluster.",
@@ -84,6 +84,7 @@ function greetingLines({ name, id }: OpenConnection, showSecrets: boolean): stri
   if (showSecrets) lines.push(`  ${EXAMPLE_COMMANDS.helm}`);
   lines.push('The LIST Explorer view shows what each list costs, under Client lists.');
   if (id.kind === 'etcd') lines.push('No watch cache protects this etcd: each list reads it.');
+  if (damage !== undefined) lines.push(damage);
   return lines;
 }
 

@@ -28,7 +28,7 @@ const inAllThemes = new Set([
   ...['not-connected', 'watch-cache', 'problem', 'done', 'row-active', 'export-menu', 'trouble'],
   ...['many-round-trips', 'expired', 'token-refused', 'explain-held', 'history'],
   ...['label-suggestions', 'label-typo', 'why', 'context-requests', 'pasted-context'],
-  'token-of-run',
+  ...['token-of-run', 'damaged-snapshot'],
 ]);
 
 /** Grid rows are all alike, and axe measures even excluded elements. */

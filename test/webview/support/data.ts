@@ -42,6 +42,20 @@ export function connected(name = 'prod', isDemo = false, again = 0): ConnectionS
   };
 }
 
+export const damage =
+  'The snapshot backup.db is damaged: 2 pages are unreadable. Lost revisions: 412 to 430, 1690 and later. Objects may be missing or old, and deleted ones may be back. Use another copy if you have one.';
+
+export const writeTime = "the snapshot's newest write is from 2026-06-01 11:33:05 UTC";
+
+export const onDamagedSnapshot = (): ConnectionStatus =>
+  Object.assign(connected('backup.db'), {
+    source: { kind: 'snapshot', id: '/backups/backup.db' },
+    cannot: { changes: 'a snapshot does not change' },
+    members: [],
+    damage,
+    writeTime,
+  });
+
 export const etcdChoice = (name: string): SourceChoice => ({
   source: { kind: 'etcd', id: name },
   name,

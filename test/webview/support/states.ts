@@ -310,6 +310,13 @@ export const states: readonly PageState[] = [
     },
   },
   {
+    name: 'damaged-snapshot',
+    prepare: (host) => {
+      host.start = data.start(data.onDamagedSnapshot());
+    },
+    reach: runToEnd,
+  },
+  {
     name: 'expired',
     prepare: (host) => {
       host.list = data.failing(data.expired);

@@ -66,6 +66,8 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     contextName: vi.fn(),
     snapshotOptions: vi.fn(),
     warnOfDamage: vi.fn(),
+    noteNoChecksum: vi.fn(),
+    confirmSkipDamage: vi.fn(),
     confirmSwitch: () => Promise.resolve(true),
     endpoints,
     name,

@@ -7,6 +7,7 @@ import { DEMO, recordedSource, sourceIn } from '../../../../client/connections/k
 import { KubeconfigFiles } from '../../../../client/connections/kubeconfigFiles';
 import { labelContexts } from '../../../../client/connections/labelContexts';
 import { refused } from '../../../../client/lsp/failure';
+import { FailureError } from '../../../../server/protocol/errors';
 import { defaultSettings, type Settings } from '../../../../server/protocol/settings';
 import type { SourceId } from '../../../../server/protocol/sources';
 import { connected, FakeMemory, FakeServer } from '../support';
@@ -38,6 +39,8 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
   };
   const prompts = {
     warnOfDamage: vi.fn(),
+    noteNoChecksum: vi.fn(),
+    confirmSkipDamage: vi.fn(() => true),
     confirmSwitch: vi.fn(() => false),
     contextName: vi.fn(() => ' live '),
   };
@@ -69,6 +72,53 @@ it('warns when it opens a damaged snapshot', async () => {
   lsp.answers['etcdList/connectSnapshot'] = () => ({ ...connected, damage: 'Damaged.' });
   await connections.open({ kind: 'snapshot', id: 'b.db' });
   expect(prompts.warnOfDamage.mock.calls).toEqual([['Damaged.']]);
+});
+
+it('says once that a data file has no checksum, and not again after a restart', async () => {
+  const { connections, lsp, prompts } = setup();
+  await connections.open(snapshot);
+  lsp.answers['etcdList/connectSnapshot'] = () => ({ ...connected, noChecksum: 'No checksum.' });
+  await connections.open({ kind: 'snapshot', id: 'db' });
+  await connections.restore();
+  expect(prompts.noteNoChecksum.mock.calls).toEqual([['No checksum.']]);
+});
+
+describe('a snapshot that does not open', () => {
+  function refusing(canSkipDamage: boolean) {
+    const parts = setup();
+    const sent: unknown[] = [];
+    parts.lsp.answers['etcdList/connectSnapshot'] = ({ skipsDamage }: { skipsDamage?: true }) => {
+      sent.push(skipsDamage);
+      if (skipsDamage) return { ...connected, damage: 'Damaged.' };
+      throw new FailureError({ code: 'badRequest', sentence: 'Page 7 is empty.', canSkipDamage });
+    };
+    return { ...parts, sent };
+  }
+
+  it('is read in part if the user agrees, also after a restart and the next time', async () => {
+    const { connections, prompts, sent } = refusing(true);
+    await connections.open(snapshot);
+    await connections.restore();
+    await connections.open(snapshot);
+    expect(sent).toEqual([undefined, true, true, true]);
+    expect(prompts.confirmSkipDamage.mock.calls).toEqual([['Page 7 is empty.']]);
+    expect(prompts.warnOfDamage.mock.calls).toEqual([['Damaged.'], ['Damaged.']]);
+  });
+
+  it('stays closed if the user declines, without a second error', async () => {
+    const { connections, prompts, sent, ids } = refusing(true);
+    prompts.confirmSkipDamage.mockReturnValue(false);
+    const failure = { code: 'cancelled' };
+    await expect(connections.open(snapshot)).rejects.toMatchObject({ failure });
+    expect(sent).toEqual([undefined]);
+    expect(ids()).toEqual(['etcd prod']);
+  });
+
+  it('gets no offer if nothing is left', async () => {
+    const { connections, prompts } = refusing(false);
+    await expect(connections.open(snapshot)).rejects.toThrow('Page 7 is empty.');
+    expect(prompts.confirmSkipDamage).not.toHaveBeenCalled();
+  });
 });
 
 describe('kubeconfig contexts', () => {

@@ -149,6 +149,12 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
   expect(connections.contexts.find).toHaveBeenLastCalledWith(true);
 });
 
+it('marks the row of a damaged snapshot', async () => {
+  const { tree } = setup({ ...connected, damage: 'Damaged.' });
+  const marked = { description: 'damaged', iconPath: { id: 'warning' } };
+  expect(tree.getTreeItem(await first(tree))).toMatchObject(marked);
+});
+
 it('shows an outage, and reads the counts again when another etcd takes over', async () => {
   const { tree, lsp, status, shown } = setup(connected);
   const show = (next: ConnectionStatus): void => {

@@ -83,3 +83,11 @@ it.each([
   await problems.check();
   expect(requests).toEqual(namespaces.map((namespace) => ({ namespace, isConfirmed: false })));
 });
+
+it('ends with a warning if the snapshot is damaged', async () => {
+  const { problems, status } = setup();
+  Object.assign(status, { damage: 'It is damaged.' });
+  await problems.check();
+  expect(vscode.showInformationMessage).not.toHaveBeenCalled();
+  expect(vscode.showWarningMessage.mock.calls[0]?.[0]).toMatch(/^It is damaged\. Found 1 problem/);
+});

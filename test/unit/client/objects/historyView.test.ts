@@ -46,3 +46,16 @@ it.each(['notConfirmed', 'earlierObjects'])(
     ]);
   },
 );
+
+it('starts with the damage of a snapshot and gives no all-clear, also after Refresh', async () => {
+  const request = vi.fn().mockResolvedValue({ ...history, isLive: false });
+  const damage = 'It is damaged. Lost revisions: 7 to 9.';
+  const status = { state: 'connected', name: 'a.db', damage } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  const start = `${damage} Found no deleted pods in what is left of a.db. `;
+  await view.show({ resource: 'pods' });
+  expect(vscode.view.message.slice(0, start.length)).toBe(start);
+  vscode.view.message = '';
+  await view.open(view.getChildren()[0]);
+  expect(vscode.view.message.slice(0, start.length)).toBe(start);
+});

@@ -61,6 +61,16 @@ describe('statusView', () => {
     expect(shown.tooltip).toContain('Its data may be wrong');
   });
 
+  it('shows the time of a snapshot, and that it has no checksum', () => {
+    const source = { kind: 'snapshot', id: '/db' } as const;
+    const facts = { writeTime: 'it is from noon', noChecksum: 'It has no checksum' };
+    const { text, tooltip } = view({ ...connected, name: 'db', source, ...facts });
+    expect(text).toBe('db · snapshot');
+    expect(tooltip).toMatch(
+      /It is from noon.* Ages include the time since.*\n\nIt has no checksum/,
+    );
+  });
+
   it('shows the disconnected, connecting, checking and stopped states', () => {
     expect(view({ state: 'disconnected' }).text).toBe('etcd LIST: choose a cluster');
     expect(view({ state: 'connecting', name: 'prod' }).text).toBe(
