@@ -91,5 +91,5 @@ export function rowsText(run: Run): string {
   if (run.failure) return count === 0 ? 'No rows: the list failed' : `${rows} before the error`;
   const { query, total } = run;
   const remaining = total?.continue ? total.remainingItemCount : 0;
-  return rowCountText(count, remaining, query.continueToken !== '');
+  return rowCountText(count, remaining, query.continueToken !== '', run.damage !== undefined);
 }

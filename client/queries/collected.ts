@@ -28,6 +28,7 @@ export class Collected implements Result {
   total: ListTotal | undefined;
   unreadable: ListDone['unreadable'] = [];
   moreUnreadable = 0;
+  damage: string | undefined;
   ending = '';
   isRunning = true;
 
@@ -78,10 +79,11 @@ export class Collected implements Result {
     this.bytesOf.set(n, bytes);
   }
 
-  done({ total, unreadable, moreUnreadable = 0, failure }: ListDone): void {
+  done({ total, unreadable, moreUnreadable = 0, failure, damage }: ListDone): void {
     // A list that fails sends no totals of its own.
     if (failure) this.lists++;
     this.total = total;
+    this.damage = damage;
     this.unreadable = unreadable;
     this.moreUnreadable = moreUnreadable;
     this.end(failure?.sentence ?? '');

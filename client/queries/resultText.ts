@@ -31,6 +31,7 @@ export interface Result extends ListFacts {
   /** A sentence about what ended it early, or kept it from being run; empty for none. */
   readonly ending: string;
   readonly isRunning: boolean;
+  readonly damage?: string | undefined;
   /** The list started at a continue token. */
   readonly afterToken: boolean;
 }
@@ -47,6 +48,7 @@ function resultText(result: Result, now: number): string {
     ...table(result.rows, now),
     ...(result.rows.length > 0 ? [''] : []),
     rowsLine(result),
+    ...(result.damage === undefined ? [] : [`Warning: ${cellText(result.damage)}`]),
     ...result.notices.map((notice) => `Note: ${cellText(notice)}`),
     ...unreadableLines(result),
     ...(result.ending === '' ? [] : [cellText(result.ending)]),
@@ -63,11 +65,12 @@ function rowsLine(result: Result): string {
   return joined([countText(result), more]);
 }
 
-function countText({ rowCount, total, isRunning, afterToken }: Result): string {
+function countText({ rowCount, total, isRunning, afterToken, damage }: Result): string {
   const rows = counted(rowCount, 'row');
   if (isRunning) return `${rows} · running`;
   if (total === undefined || total.error !== undefined) return rows;
-  return rowCountText(rowCount, total.continue === '' ? 0 : total.remainingItemCount, afterToken);
+  const remaining = total.continue === '' ? 0 : total.remainingItemCount;
+  return rowCountText(rowCount, remaining, afterToken, damage !== undefined);
 }
 
 function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {

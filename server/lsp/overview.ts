@@ -51,7 +51,11 @@ export function registerOverview(
           ? await sampleLoad({ stdin: sampleLogStream, clock, signal })
           : undefined;
         signal.throwIfAborted();
-        return overviewRead(reading, overviewReport(reading, load));
+        const { damage } = connection;
+        return {
+          ...overviewRead(reading, overviewReport(reading, load)),
+          ...(damage && { damage }),
+        };
       } catch (error) {
         throw signal.aborted ? cancelled() : error;
       }

@@ -281,6 +281,8 @@ export interface UnreadableEntry {
 }
 
 export interface ListDone {
+  /** For a damaged snapshot, as in the connection's status. */
+  readonly damage?: string;
   readonly total: ListTotal;
   readonly unreadable: readonly UnreadableEntry[];
   /** Skipped objects that `unreadable` has no room for; absent if none. */

@@ -51,6 +51,8 @@ export interface Overview {
   readonly health: readonly HealthCheck[];
   /** Sentences for an account that may not read the metrics: what it misses, and what still works. */
   readonly missing?: string | undefined;
+  /** Sentences about a damaged snapshot, for the page in VS Code. */
+  readonly damage?: string;
   /** The namespace that the context sets. */
   readonly namespace?: string | undefined;
   /** The most urgent first. A question without an answer has no part. */

@@ -6,10 +6,11 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
+import { damagedShop } from '../support/shopSnapshot';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
-import { dialog, panelMovedAside, statusTooltip } from './support/parts';
+import { clearNotifications, dialog, panelMovedAside, statusTooltip } from './support/parts';
 import { until } from './support/waiting';
 
 const ARN = 'arn:aws:eks:eu-west-1:111122223333:cluster/shop';
@@ -49,6 +50,7 @@ async function prepare() {
     'backup.db': gunzipSync(saved),
     'nightly.db.gz': saved,
     'default.etcd/member/snap/db': gunzipSync(saved),
+    'torn.db': damagedShop(),
     'shop.etcdlist': `kubectl get pods -A --context ${ARN}\n`,
   };
   return { files, settings: { 'etcdList.demoPods': 200 } };
@@ -143,6 +145,25 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
       requests.includes('/api/v1/pods?limit=500', afterRunAgain),
     );
     await panelMovedAside(code, 'shop.etcdlist');
+  });
+
+  it('offers to read what is left of a damaged file, and warns above its rows', async () => {
+    const code = workbench();
+    await code.palette('View: Show Explorer');
+    await treeRow(code, /^torn\.db/).click({ button: 'right' });
+    await code.page.getByRole('menuitem', { name: 'Open etcd snapshot' }).hover();
+    await code.page.keyboard.press('Enter');
+    await dialog(code).getByRole('button', { name: 'Read what is left' }).waitFor();
+    await code.screenshot('damaged-offer');
+    await dialog(code).getByRole('button', { name: 'Read what is left' }).press('Enter');
+    await treeRow(code, /^replicasets/).waitFor();
+    const panel = await ListPanel.open(code);
+    await panel.run({ resource: 'serviceaccounts' });
+    const banner = panel.frame.getByRole('region', { name: 'Damaged snapshot' });
+    expect(await banner.innerText()).toMatch(/Lost revisions: \d+ to \d+/);
+    await code.screenshot('damaged');
+    await clearNotifications(code);
+    await statusTooltip(code, /torn\.db · damaged snapshot/, /newest write is from 2026-12-30/);
   });
 
   it('removes the row of the snapshot', async () => {

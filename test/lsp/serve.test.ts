@@ -1,13 +1,16 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { HistoryEntry } from '../../server/protocol/model';
 import { fits } from '../../server/protocol/schema';
 import type { ClientRun, ServeStarted } from '../../server/protocol/serve';
 import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { damagedShop } from '../support/shopSnapshot';
 import { waitFor } from '../support/waitFor';
 import { connectTo, refusalOf, useServer, type Client } from './client';
 
@@ -45,11 +48,12 @@ async function serve(client: Client, showSecrets = false) {
   const { clusters, users } = JSON.parse(readFileSync(file, 'utf8')) as Kubeconfig;
   const { server: url, 'certificate-authority-data': ca } = clusters[0].cluster;
   const headers = { authorization: `Bearer ${users[0].user.token}`, 'user-agent': 'k9s/v1 (a)' };
-  const read = (path: string): Promise<string> =>
+  const request = (path: string): Promise<IncomingMessage> =>
     new Promise<IncomingMessage>((resolve, reject) => {
       get(url + path, { ca: atob(ca), headers, agent: false }, resolve).on('error', reject);
-    }).then(text);
-  return { ...started, file, ended, stop, read };
+    });
+  const read = (path: string): Promise<string> => request(path).then(text);
+  return { ...started, file, ended, stop, request, read };
 }
 
 it('reports the pages of a list as one run, and ends with the connection', async () => {
@@ -106,4 +110,22 @@ it('refuses an untrusted workspace, and a choice made for another connection', a
     (await refusalOf(client.request('etcdList/serve', params))).failure.sentence;
   expect(await refusal(await server.start({ trusted: false }))).toMatch(/^Trust .* kubectl/);
   expect(await refusal(await connected(await server.start()))).toContain('connection has changed');
+});
+
+it('warns the terminal and kubectl of a damaged snapshot, and says how old it is', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'torn.db');
+  writeFileSync(path, damagedShop());
+  const client = await server.start();
+  await client.request('etcdList/connectSnapshot', { path, skipsDamage: true });
+  const { request, greeting, stop, ended } = await serve(client);
+  const damage = /snapshot torn\.db is damaged: .* Lost revisions: \d/;
+  expect(greeting.join('\n')).toMatch(damage);
+  expect(greeting.join('\n')).toMatch(/newest write is from 2026-12-30 .* Ages and durations/);
+  const reply = await request('/api/v1/serviceaccounts');
+  expect(reply.headers.warning).toMatch(damage);
+  expect(JSON.parse(await text(reply))).toHaveProperty('items', []);
+  stop.cancel();
+  await ended;
 });

@@ -31,7 +31,7 @@ export function OverviewPage(page: Props): VNode {
 
 function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode {
   const { report, isRunning, isSaved = false, send } = page;
-  const { health, missing, namespace = '', parts, blindSpots, hasMetrics = false } = report;
+  const { health, missing, damage, namespace = '', parts, blindSpots, hasMetrics = false } = report;
   const buttons = (question: Question, isAnswered: boolean): VNode => {
     // The account would only get an error there.
     const mayOpen = isAnswered || missing === undefined;
@@ -64,6 +64,12 @@ function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode
     <>
       <div aria-live="polite">
         <HealthLine checks={health} />
+        {damage !== undefined && (
+          <p class="missing">
+            <Mark of="warning" />
+            {cellText(damage)}
+          </p>
+        )}
         {missing !== undefined && (
           <p class="missing">
             <Mark of="note" />
@@ -78,7 +84,11 @@ function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode
             <Section key={question} title={QUESTIONS[question]}>
               <div aria-live="polite">
                 {part ? (
-                  <Answer part={part} onCopy={isSaved ? undefined : copy} />
+                  <Answer
+                    part={part}
+                    isDamaged={damage !== undefined}
+                    onCopy={isSaved ? undefined : copy}
+                  />
                 ) : (
                   <p class="muted">{placeholder(question)}</p>
                 )}
@@ -120,16 +130,19 @@ function Section({ title, children }: SectionProps): VNode {
 
 interface AnswerProps {
   readonly part: OverviewPart;
+  readonly isDamaged: boolean;
   readonly onCopy: ((advice: Advice) => void) | undefined;
 }
 
 function Answer({
   part: { question, status, verdict, findings, bars },
+  isDamaged,
   onCopy,
 }: AnswerProps): VNode {
   // Bars of known sizes say what these sentences say.
   const hasAllBars = Boolean(bars?.rows.length) && bars?.rows.every(({ length }) => length > 0);
-  if (question === 'usage' && status !== 'trouble' && findings.length === 0 && hasAllBars) {
+  const isCalm = status !== 'trouble' && findings.length === 0 && !isDamaged;
+  if (question === 'usage' && isCalm && hasAllBars) {
     return (
       <details>
         <summary>No finding</summary>

@@ -34,7 +34,10 @@ function damageBanner({ state: { status, run } }: ViewProps): VNode | null {
   return (
     <section class="banner damage" aria-label="Damaged snapshot">
       {texts.map((text) => (
-        <p>{text}</p>
+        <p>
+          <span class="dot warning" aria-hidden="true" />
+          {text}
+        </p>
       ))}
     </section>
   );

@@ -53,12 +53,13 @@ function entries(state: PanelState, controller: Controller): readonly MenuEntry[
 export function Connection({ state, controller }: ViewProps): VNode {
   const { status } = state;
   const isUnreachable = status.state === 'connected' && status.unreachable !== undefined;
+  const hasWarning = isUnreachable || (status.state === 'connected' && status.damage !== undefined);
   return (
     <Menu
       text={connectionText(state)}
       label="Connection"
       class="connection"
-      icon={<span class={`dot ${isUnreachable ? 'warning' : status.state}`} aria-hidden="true" />}
+      icon={<span class={`dot ${hasWarning ? 'warning' : status.state}`} aria-hidden="true" />}
       warning={isUnreachable ? 'unreachable' : undefined}
       entries={() => entries(state, controller)}
     />

@@ -10,12 +10,14 @@ export function rowCountText(
   count: number,
   remaining: number | string | null,
   afterToken: boolean,
+  isDamaged = false,
 ): string {
   const start = afterToken ? ' after the continue token' : '';
   const rows = `${count === 0 ? 'No rows' : counted(count, 'row')}${start}`;
   if (remaining === null) return `${rows} · more available`;
   const all = count + Number(remaining);
   if (all > count) return `${thousands(count)} of ${counted(all, 'row')}${start}`;
+  if (isDamaged) return `${rows} · some may be missing`;
   return afterToken || count === 0 ? rows : `${rows} · complete`;
 }
 

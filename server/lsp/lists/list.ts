@@ -131,8 +131,6 @@ async function list(
   const request = toListRequest(pageQuery(params), follow);
   const needsColumns = params.cells === true;
   const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });
-  // Only the panel asks for columns, and it shows the damage in a banner.
-  if (connection.damage !== undefined && !needsColumns) events.notice(connection.damage);
   const opened = await openList(params, prepared, connection, deps, running);
   const unreadable: UnreadableEntry[] = [];
   const columns = sendColumns(params, prepared.target, events);
@@ -191,6 +189,7 @@ async function list(
     unreadable,
     ...(moreUnreadable > 0 && { moreUnreadable }),
     ...(failure && { failure }),
+    ...(connection.damage !== undefined && { damage: connection.damage }),
     ...(emptyRoot === undefined ? {} : { otherRoots: emptyRoot.others }),
     commands: commandsFor(query, prepared.target, connection, follow),
   };

@@ -1,6 +1,7 @@
 /** Handles `etcdList/serve`: answers kubectl from the open connection, and reports its lists. */
 import { once } from 'node:events';
 import { plainText } from '../../common/text/escape';
+import { asSentence } from '../../common/text/sentences';
 import { headAndTail } from '../../protocol/keptRequests';
 import { defaultQuery, queryMembers, type HistoryEntry } from '../../protocol/model';
 import { valueIfValid } from '../../protocol/schema';
@@ -44,6 +45,8 @@ async function serve(
   signal: AbortSignal,
 ): Promise<void> {
   const { startServer } = await import('../../serve/startServer');
+  const { snapshotNotes } = await import('../../serve/snapshotNotes');
+  const notes = await snapshotNotes({ source: connection.source }, clock.now(), signal);
   const server = await startServer({
     source: connection.source,
     engine: {
@@ -66,7 +69,7 @@ async function serve(
     const inherited = Object.keys(process.env).filter(redirectsClient);
     const cleared = Object.fromEntries(inherited.map((name) => [name, null]));
     const variables = { ...cleared, ...kubeconfig.variables };
-    const greeting = greetingLines(connection, showSecrets);
+    const greeting = [...greetingLines(connection, showSecrets), ...notes.map(asSentence)];
     notify('etcdList/serveStarted', { serveId, variables, greeting });
     await once(signal, 'abort');
     kubeconfig.remove();

@@ -28,6 +28,7 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
   it('shows the damage before a run, and gives no all-clear without rows', async () => {
     const panel = await open();
     expect(await banner(panel).innerText()).toBe(data.damage);
+    expect(await panel.page.locator('.connection .dot.warning').count()).toBe(1);
     const total = data.total({ requests: 1, returned: 0, continue: '' });
     panel.host.list = () => Promise.resolve(data.done({ total }));
     await panel.press('Run');
@@ -35,7 +36,9 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
     await panel.page.keyboard.press('Escape');
     await panel.settled();
     expect(await banner(panel).innerText()).toBe(data.damage);
-    await footerSays(panel, '0 rows');
+    expect(await panel.page.locator('.rows-text').innerText()).toBe(
+      'No rows · some may be missing',
+    );
     expect(await panel.page.locator('.footer').innerText()).toContain(data.writeTime);
     expect(await panel.page.locator('main > [role=status]').innerText()).toMatch(/is damaged\.$/);
     expect(panel.faults).toEqual([]);
@@ -51,7 +54,7 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
     expect(await panel.page.locator('.footer').innerText()).toContain(data.writeTime);
     await panel.run();
     await banner(panel).waitFor({ state: 'detached' });
-    await panel.says(/read at /);
+    await panel.says(/ · read at /);
     expect(panel.faults).toEqual([]);
   });
 
@@ -66,7 +69,5 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(
       360,
     );
-    if (process.env['SHOT'])
-      await page.screenshot({ path: 'build/webview/damaged-snapshot.narrow.png' });
   });
 });

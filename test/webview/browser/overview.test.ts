@@ -97,6 +97,17 @@ describe.skipIf(noBrowser)('the overview page', () => {
     expect(faults).toEqual([]);
   });
 
+  it('shows the damage of a snapshot in place of "No finding"', async () => {
+    const { page, show } = await open();
+    const calm = { ...report, parts: [{ ...usage, findings: [] }] };
+    await show(calm);
+    expect(await page.locator('main').innerText()).toContain('No finding');
+    await show({ ...calm, damage: 'The snapshot is damaged.' });
+    const text = await page.locator('main').innerText();
+    expect(text).toContain('The snapshot is damaged.');
+    expect(text).not.toContain('No finding');
+  });
+
   it('fills in the answers as they arrive, and keeps what was typed', async () => {
     const { page, show, lastSent } = await open();
     await show({ ...report, parts: [usage] }, 'running', 'Watching…');

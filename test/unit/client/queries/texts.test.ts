@@ -127,6 +127,13 @@ continue: eyJ2
     expect(two.split('\n\n\n')[1]).toBe('### Query 2\n\n0 rows · running\n');
   });
 
+  it('warns of a damaged snapshot, and does not call its rows complete', () => {
+    const { all, text } = collected();
+    all.take({ kind: 'rows', rows: [row('a')] });
+    all.done(done({ total: { ...big, continue: '' }, damage: 'It is damaged.' }));
+    expect(text()).toContain('\n1 row · some may be missing\nWarning: It is damaged.\n');
+  });
+
   it('compares with fixed pages only if etcd served a whole range', () => {
     for (const over of [
       { servedBy: 'watchcache' },

@@ -22,6 +22,7 @@ it('lists and measures a snapshot, and claims nothing about RangeStream', async 
     name: 'small.db',
     source: { kind: 'snapshot', id: path },
     rangeStream: { answer: 'unknown' },
+    writeTime: "the time of the snapshot's newest write is unknown",
   });
   const { commands } = await list(client);
   expect(rowsOf(client).map(({ name }) => name)).toEqual(['a', 'c']);
