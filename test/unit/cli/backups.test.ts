@@ -7,7 +7,12 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { StoppedError } from '../../../server/cli/exit';
 import { systemClock } from '../../../server/common/clock';
+import { judgeEtcd } from '../../../server/reports/usage/etcdVerdict';
+import { snapshotNotes } from '../../../server/serve/snapshotNotes';
+import { etcdSource } from '../../../server/sources/etcdSource';
 import { openSource } from '../../../server/sources/openSource';
+import { etcdUsage, resourceUsage } from '../../support/etcdUsage';
+import { openEtcd } from '../../support/followedList';
 import { serve } from '../serve/served';
 import { keptContext } from './support';
 
@@ -68,6 +73,16 @@ describe('the time of a backup', () => {
   });
 });
 
+it('says nothing about Events if the backup has one', async () => {
+  const { etcd, put } = await serve();
+  put('events/shop/a', {});
+  const access = (await openEtcd({ endpoints: [etcd.endpoint] })).etcd!;
+  const source = etcdSource({ ...access, snapshot: { hasChecksum: true } });
+  expect(await snapshotNotes({ source }, 0, new AbortController().signal)).toEqual([
+    "the time of the snapshot's newest write is unknown. Ages and durations count up to now",
+  ]);
+});
+
 it('says once that a data file has no checksum', async () => {
   const { code, said } = await run('get pods', save('db', shop.subarray(0, -32)));
   expect([code, said.match(/no checksum.*wal/g)?.length]).toEqual([0, 1]);
@@ -109,6 +124,26 @@ describe('a damaged backup', () => {
     const { code, said } = await run(command, wrongHash);
     expect(code).toBe(exitCode);
     expect(said).toMatch(/\nerror: the snapshot is damaged, so [^\n]*$/);
+  });
+
+  it('is not called healthy, and its lost pages are not blamed as free space', () => {
+    const sizes = { sizeBytes: 1e9, inUseBytes: 1e8, quotaBytes: 8e9, oldBytes: 0 };
+    const database = { endpoint: 'a.db', ...sizes };
+    const usage = etcdUsage([resourceUsage('pods', 1e8)], { databases: [database] });
+    expect(judgeEtcd(usage)).toMatchObject({ status: 'healthy', cause: 'freeSpace' });
+    const verdict = judgeEtcd({ ...usage, isDamaged: true });
+    expect(verdict).toMatchObject({ status: 'unknown', cause: 'none' });
+  });
+
+  it('gets no hint that blames a selector', async () => {
+    const hintsOn = async (path: string): Promise<boolean> => {
+      const { context, notes } = keptContext();
+      const rows = { ...context.rows, isTTY: true };
+      const terminal = { ...context, rows, notes: { ...context.notes, isTTY: true } };
+      await runApp(['get', 'pods', '-l', 'app=none', `--snapshot=${path}`], terminal, '0');
+      return notes.some((text) => text.startsWith('note:'));
+    };
+    expect([await hintsOn(whole), await hintsOn(wrongHash)]).toEqual([true, false]);
   });
 
   it('is a warning in each reply of serve, also at an older revision', async () => {
