@@ -12,8 +12,9 @@ const LISTS = 'lists language store kube etcd metrics';
 export const MAY_IMPORT = {
   client: server('protocol reports/errorLines kube/logLines'),
   webview: server('protocol'),
-  'server/cli': server(`serve reports notices sources checks helm ${LISTS} protocol`),
-  'server/lsp': server(`serve reports notices sources checks helm ${LISTS} protocol`),
+  'server/cli': server(`recover serve reports notices sources checks helm ${LISTS} protocol`),
+  'server/lsp': server(`recover serve reports notices sources checks helm ${LISTS} protocol`),
+  'server/recover': server('notices sources lists store kube etcd protocol'),
   'server/serve': server('notices sources lists store kube etcd protocol'),
   'server/reports': server('lists language store kube metrics protocol'),
   'server/notices': server('sources lists store kube etcd metrics protocol'),

@@ -1,0 +1,66 @@
+/** What the user asks to recover, and the stored states that answer it. */
+import type { JsonObject } from '../kube/decode/jsonValue';
+import type { HistoryCost, Unsearched } from '../protocol/history';
+
+export interface RecoveryQuery {
+  /** As typed. Missing for a whole namespace, which `namespace` with a name also asks for. */
+  readonly resource?: string | undefined;
+  readonly name?: string | undefined;
+  readonly namespace: string;
+  /** Take this revision for the latest one. */
+  readonly revision?: bigint | undefined;
+}
+
+export interface ObjectName {
+  readonly group: string;
+  /** The plural, without the group. */
+  readonly resource: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface FoundObject extends ObjectName {
+  readonly key: Uint8Array;
+  /** The resource stands in for the kind of an unreadable custom resource. */
+  readonly kind: string;
+  readonly isCustom: boolean;
+  /** The user named the object, its resource or its namespace, or another object needs it. */
+  readonly reason: 'object' | 'resource' | 'namespace' | 'brought';
+  /** In its current version, and not masked. Undefined if it cannot be read whole. */
+  readonly value: JsonObject | undefined;
+  readonly unreadable?: 'encrypted' | 'damaged' | 'undecoded' | 'unconverted';
+  /** True for all that `get` would mask. */
+  readonly isSecret: boolean;
+  /** A revision at which the object had this state. */
+  readonly revision: number;
+  /** Whether it is deleted or being deleted at the source's latest revision. */
+  readonly isDeleted: boolean;
+}
+
+export interface EarlierDeletion extends ObjectName {
+  /** The last revision before its deletion began. */
+  readonly revision: number;
+}
+
+/** Why the objects may not be all that was asked for. */
+export type Gap =
+  /** The state before the deletion began is compacted. The oldest state is used instead. */
+  | ({ readonly kind: 'compacted' } & ObjectName)
+  /** It is not stored, and the history has no deletion of it. `isBrought`: a claim or a volume. */
+  | ({ readonly kind: 'notFound'; readonly isBrought: boolean } & ObjectName)
+  | { readonly kind: 'unsearched'; readonly unsearched: Unsearched }
+  | { readonly kind: 'damagedFile' };
+
+export interface FoundObjects {
+  readonly objects: readonly FoundObject[];
+  /** The revision of a namespace's one state. */
+  readonly revision?: number | undefined;
+  /** Not among the objects, newest first. Without Events, and what controllers replace. */
+  readonly deletedEarlier: readonly EarlierDeletion[];
+  /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */
+  readonly unsearchedEarlier?: Unsearched | undefined;
+  readonly gaps: readonly Gap[];
+  /** Where the history begins. */
+  readonly oldestRevision: number;
+  readonly cost: HistoryCost;
+}
