@@ -1,0 +1,166 @@
+/** Turns a stored object into a manifest whose creation deletes nothing and runs no Job. */
+import { isDeepStrictEqual } from 'node:util';
+import { defined, edit, objectsOf, unlessEmpty } from '../../kube/convert/edit';
+import type { Conversion } from '../../kube/convert/edit';
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import {
+  isGeneratedName,
+  isGeneratedToken,
+  LAST_APPLIED,
+  objectAt,
+  objectsAt,
+  remove,
+  TOKEN_TYPE,
+  valueAt,
+  without,
+} from './fields';
+import type { Change } from './model';
+
+/** An edit, and the change that it counts as. Without a change, the cluster fills the same in again. */
+type Step = readonly [change: Change | undefined, edit: Conversion];
+
+/** With `bind-completed`, a claim whose volume does not name its uid becomes Lost. */
+const BINDING_MARKS: readonly string[] = [
+  'pv.kubernetes.io/bind-completed',
+  'pv.kubernetes.io/bound-by-controller',
+  'volume.kubernetes.io/selected-node',
+  'volume.kubernetes.io/storage-provisioner',
+  'volume.beta.kubernetes.io/storage-provisioner',
+];
+const JOB_LABELS: readonly string[] = [
+  'controller-uid',
+  'job-name',
+  'batch.kubernetes.io/controller-uid',
+  'batch.kubernetes.io/job-name',
+];
+const TOKEN_LABELS: readonly string[] = [
+  'kubernetes.io/legacy-token-last-used',
+  'kubernetes.io/legacy-token-invalid-since',
+];
+
+const COMMON_STEPS: readonly Step[] = [
+  ['ownersRemoved', remove('metadata', ['ownerReferences'])],
+  // `kubectl create` would fill it with the whole manifest. The next `kubectl apply` of the user's own
+  // file would then remove what that file lacks, such as `suspend`, `claimRef` and `volumeName`.
+  ['lastAppliedRemoved', remove('metadata.annotations', [LAST_APPLIED])],
+];
+
+const STEPS: ReadonlyMap<string, readonly Step[]> = new Map<string, readonly Step[]>([
+  ['Namespace', [[undefined, (namespace) => without(namespace, ['spec'])]]],
+  [
+    'PersistentVolume',
+    [
+      ['retained', setInSpec({ persistentVolumeReclaimPolicy: 'Retain' })],
+      // With a uid that no claim has, the volume counts as released.
+      ['unbound', remove('spec.claimRef', ['uid', 'resourceVersion'])],
+      ['unbound', remove('metadata.annotations', BINDING_MARKS)],
+    ],
+  ],
+  // A claim with `volumeName` waits for that volume: nothing provisions it, or fills it from its `dataSource`.
+  ['PersistentVolumeClaim', [['unbound', remove('metadata.annotations', BINDING_MARKS)]]],
+  ['StatefulSet', [[undefined, remove('spec.volumeClaimTemplates', ['status'])]]],
+  ['CronJob', [['suspended', setInSpec({ suspend: true })]]],
+  [
+    'Job',
+    [
+      ['suspended', setInSpec({ suspend: true })],
+      ['selectorRemoved', removeJobSelector],
+      ['queueRemoved', remove('metadata.labels', ['kueue.x-k8s.io/queue-name'])],
+    ],
+  ],
+  ['Service', [['clusterIpRemoved', removeClusterIp]]],
+  ['Secret', [['tokenRemoved', removeToken]]],
+  ['ServiceAccount', [['tokenRemoved', removeTokenReferences]]],
+  [
+    'Pod',
+    [
+      [
+        'unscheduled',
+        remove('spec', [
+          'nodeName',
+          'priority',
+          'preemptionPolicy',
+          'overhead',
+          'ephemeralContainers',
+        ]),
+      ],
+      ['tokenRemoved', removeTokenVolumes],
+    ],
+  ],
+]);
+
+/** `kind` is empty for a custom resource, which may share its kind's name with a built-in one. */
+export function makeSafe(
+  stored: JsonObject,
+  kind: string,
+): { manifest: JsonObject; changes: Change[] } {
+  const changes = new Set<Change>();
+  // The comparison below also looks at prototypes, which a clone makes alike.
+  let object = structuredClone(stored);
+  for (const [change, apply] of [...(STEPS.get(kind) ?? []), ...COMMON_STEPS]) {
+    const edited = apply(object);
+    if (change !== undefined && !isDeepStrictEqual(edited, object)) changes.add(change);
+    object = edited;
+  }
+  const metadata = defined({
+    name: valueAt(object, 'metadata.name'),
+    namespace: valueAt(object, 'metadata.namespace'),
+    labels: unlessEmpty(objectAt(object, 'metadata.labels')),
+    annotations: unlessEmpty(objectAt(object, 'metadata.annotations')),
+  });
+  return { manifest: { ...without(object, ['status']), metadata }, changes: [...changes] };
+}
+
+function setInSpec(members: JsonObject): Conversion {
+  return (object) => ({ ...object, spec: { ...objectAt(object, 'spec'), ...members } });
+}
+
+function removeJobSelector(job: JsonObject): JsonObject {
+  if (valueAt(job, 'spec.manualSelector') === true) return job;
+  const unlabelled = remove('metadata.labels', JOB_LABELS)(job);
+  return remove('spec', ['selector'])(
+    remove('spec.template.metadata.labels', JOB_LABELS)(unlabelled),
+  );
+}
+
+function removeClusterIp(service: JsonObject): JsonObject {
+  if (valueAt(service, 'spec.clusterIP') === 'None') return service;
+  return remove('spec', ['clusterIP', 'clusterIPs'])(service);
+}
+
+/** The controller deletes a token Secret that names an old uid, and fills one that has no data. */
+function removeToken(secret: JsonObject): JsonObject {
+  if (secret['type'] !== TOKEN_TYPE) return secret;
+  const empty = remove('metadata.labels', TOKEN_LABELS)(without(secret, ['data', 'immutable']));
+  return remove('metadata.annotations', ['kubernetes.io/service-account.uid'])(empty);
+}
+
+function removeTokenReferences(account: JsonObject): JsonObject {
+  const accountName = valueAt(account, 'metadata.name');
+  return removeItems(account, 'secrets', ({ name }) => isGeneratedToken(name, accountName));
+}
+
+/** Admission adds this volume again. In an old Pod it names a Secret that no longer exists. */
+function removeTokenVolumes(pod: JsonObject): JsonObject {
+  const account = valueAt(pod, 'spec.serviceAccountName');
+  const names = objectsAt(pod, 'spec.volumes')
+    .filter(
+      (volume) =>
+        isGeneratedName(volume['name'], 'kube-api-access-') ||
+        isGeneratedToken(valueAt(volume, 'secret.secretName'), account),
+    )
+    .map(({ name }) => name);
+  const isToken = ({ name }: JsonObject): boolean => names.includes(name);
+  const unmount: Conversion = (container) => removeItems(container, 'volumeMounts', isToken);
+  const unmounted = edit(edit(pod, 'spec.containers', unmount), 'spec.initContainers', unmount);
+  return edit(unmounted, 'spec', (spec) => removeItems(spec, 'volumes', isToken));
+}
+
+function removeItems(
+  parent: JsonObject,
+  list: string,
+  isUnwanted: (item: JsonObject) => boolean,
+): JsonObject {
+  const kept = objectsOf(parent[list]).filter((item) => !isUnwanted(item));
+  return defined({ ...parent, [list]: unlessEmpty(kept) });
+}

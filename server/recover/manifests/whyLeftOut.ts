@@ -1,0 +1,134 @@
+import { annotationsOf } from '../../kube/convert/edit';
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import type { FoundObject } from '../found';
+import {
+  isGeneratedToken,
+  LAST_APPLIED,
+  objectAt,
+  objectsAt,
+  textOf,
+  TOKEN_TYPE,
+  valueAt,
+  without,
+} from './fields';
+import type { Reason } from './model';
+
+/** These record the state of a running cluster. */
+const TRANSIENT_KINDS: readonly string[] = [
+  'Event',
+  'Lease',
+  'LeaseCandidate',
+  'CSIStorageCapacity',
+  'VolumeAttachment',
+  'IPAddress',
+  'PodCertificateRequest',
+  'Eviction',
+  'EvictionRequest',
+];
+
+/** For each kind, the built-in owners that make it again. A Node owns the mirror of a static Pod. */
+const MAKERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['Pod', ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job', 'Node']],
+  ['ReplicaSet', ['Deployment']],
+  ['ControllerRevision', ['StatefulSet', 'DaemonSet']],
+  ['ResourceClaim', ['Pod']],
+]);
+const BUILT_IN_OWNER = /^(?:v1$|(?:apps|batch|extensions)\/)/;
+
+const SLICE_CONTROLLERS: readonly string[] = [
+  'endpointslice-controller.k8s.io',
+  'endpointslicemirroring-controller.k8s.io',
+];
+
+/** The last two say that a Job's result is settled, while its Pods still stop. */
+const JOB_ENDS: readonly string[] = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
+
+/** The found Services, by `NAMESPACE/NAME`. */
+type Services = ReadonlyMap<string, JsonObject | undefined>;
+
+/**
+ * Why the object is not printed, even if it can be read and shown. An object that the user named is
+ * printed although Kubernetes would make it again, unless it is a Pod.
+ */
+export function whyLeftOut(found: FoundObject, services: Services): Reason | undefined {
+  const { kind, reason, value = {} } = found;
+  const isNamed = reason === 'object';
+  if (found.isCustom) return isNamed || reason === 'resource' ? undefined : 'customNotNamed';
+  if (isFinished(kind, value)) return 'finished';
+  if (kind === 'Pod') {
+    if (hasMaker(kind, value)) return 'madeAgain';
+    return isNamed ? undefined : 'podNotNamed';
+  }
+  if (isNamed) return undefined;
+  if (kind === 'ServiceAccount' && found.name === 'default' && found.value !== undefined) {
+    return hasOwnSettings(value) ? 'defaultAccount' : 'madeAgain';
+  }
+  return isMadeAgain(found, services) ? 'madeAgain' : undefined;
+}
+
+function isFinished(kind: string, value: JsonObject): boolean {
+  if (kind === 'Pod')
+    return ['Succeeded', 'Failed'].includes(textOf(valueAt(value, 'status.phase')));
+  if (kind !== 'Job') return false;
+  return objectsAt(value, 'status.conditions').some(
+    ({ type, status }) => status === 'True' && JOB_ENDS.includes(textOf(type)),
+  );
+}
+
+function hasMaker(kind: string, value: JsonObject): boolean {
+  const makers = MAKERS.get(kind) ?? [];
+  return objectsAt(value, 'metadata.ownerReferences').some(
+    (owner) =>
+      BUILT_IN_OWNER.test(textOf(owner['apiVersion'])) && makers.includes(textOf(owner['kind'])),
+  );
+}
+
+function hasOwnSettings(account: JsonObject): boolean {
+  const settings = [
+    objectAt(account, 'metadata.labels'),
+    without(annotationsOf(account), [LAST_APPLIED]),
+    objectsAt(account, 'imagePullSecrets'),
+    objectsAt(account, 'secrets').filter(({ name }) => !isGeneratedToken(name, 'default')),
+  ];
+  const hasAny = settings.some((setting) => Object.keys(setting).length > 0);
+  return hasAny || account['automountServiceAccountToken'] === false;
+}
+
+function isMadeAgain(
+  { kind, namespace, name, value = {} }: FoundObject,
+  services: Services,
+): boolean {
+  const labels = objectAt(value, 'metadata.labels');
+  const annotations = annotationsOf(value);
+  const isApiServer = namespace === 'default' && name === 'kubernetes';
+  switch (kind) {
+    case 'ConfigMap':
+      return name === 'kube-root-ca.crt';
+    case 'Secret':
+      return (
+        value['type'] === TOKEN_TYPE &&
+        isGeneratedToken(name, annotations['kubernetes.io/service-account.name'])
+      );
+    case 'Service':
+      return isApiServer;
+    case 'EndpointSlice':
+      return (
+        isApiServer ||
+        SLICE_CONTROLLERS.includes(textOf(labels['endpointslice.kubernetes.io/managed-by']))
+      );
+    case 'Endpoints':
+      return isApiServer || isOfSelector(value, services.get(`${namespace}/${name}`));
+    default:
+      return TRANSIENT_KINDS.includes(kind) || hasMaker(kind, value);
+  }
+}
+
+/** The Service decides, since the controller's marks stay when a selector is removed. */
+function isOfSelector(endpoints: JsonObject, service: JsonObject | undefined): boolean {
+  if (service !== undefined) return Object.keys(objectAt(service, 'spec.selector')).length > 0;
+  return (
+    objectAt(endpoints, 'metadata.labels')['endpoints.kubernetes.io/managed-by'] ===
+      'endpoint-controller' ||
+    'endpoints.kubernetes.io/last-change-trigger-time' in annotationsOf(endpoints)
+  );
+}

@@ -1,0 +1,128 @@
+/** Decides which of the found objects are printed, in which form and in which order. */
+import { annotationsOf } from '../kube/convert/edit';
+import type { JsonObject } from '../kube/decode/jsonValue';
+import type { FoundObject, FoundObjects } from './found';
+import { objectAt, objectsAt, textOf, valueAt } from './manifests/fields';
+import { makeSafe } from './manifests/makeSafe';
+import type { PlanEntry, Reason, RecoveryPlan } from './manifests/model';
+import { whyLeftOut } from './manifests/whyLeftOut';
+
+const WORKLOADS: readonly string[] = [
+  'StatefulSet',
+  'DaemonSet',
+  'Deployment',
+  'ReplicaSet',
+  'ReplicationController',
+  'Pod',
+];
+const OTHER_KINDS = '*';
+const CUSTOM = '';
+
+const ORDER: readonly string[] = [
+  'Namespace',
+  'PersistentVolume',
+  'PersistentVolumeClaim',
+  // The controller deletes a token Secret whose ServiceAccount is missing.
+  'ServiceAccount',
+  'Secret',
+  'ConfigMap',
+  // Most users may only bind a role that exists.
+  'Role',
+  'Service',
+  OTHER_KINDS,
+  // A limit that was lowered later would refuse the claims and other objects above.
+  'LimitRange',
+  'ResourceQuota',
+  ...WORKLOADS,
+  'Job',
+  'CronJob',
+  CUSTOM,
+];
+
+export function planRecovery(
+  { objects }: Pick<FoundObjects, 'objects'>,
+  { showSecrets }: { readonly showSecrets: boolean },
+): RecoveryPlan {
+  const services = new Map(
+    objects
+      .filter((found) => builtInKind(found) === 'Service')
+      .map(({ namespace, name, value }) => [`${namespace}/${name}`, value]),
+  );
+  const printed: { found: FoundObject; manifest: JsonObject; entry: PlanEntry }[] = [];
+  const unwanted: PlanEntry[] = [];
+  const missing: PlanEntry[] = [];
+  for (const found of objects.toSorted((a, b) => rank(a) - rank(b))) {
+    const why = whyLeftOut(found, services);
+    if (why !== undefined) {
+      unwanted.push(leaveOut(found, why));
+    } else if (found.value === undefined || found.unreadable !== undefined) {
+      missing.push(leaveOut(found, found.unreadable ?? 'damaged'));
+    } else if (found.isSecret && !showSecrets) {
+      missing.push(leaveOut(found, 'secret'));
+    } else {
+      const { manifest, changes } = makeSafe(found.value, builtInKind(found));
+      printed.push({ found, manifest, entry: { ...nameOf(found), outcome: 'printed', changes } });
+    }
+  }
+  const originals = printed.map(({ found }) => found);
+  const builtIn = originals.filter(({ isCustom }) => !isCustom);
+  const custom = originals.filter(({ isCustom }) => isCustom);
+  return {
+    manifests: printed.map(({ manifest }) => manifest),
+    entries: [...printed.map(({ entry }) => entry), ...missing, ...unwanted],
+    needs: {
+      definitions: distinct(custom.map(({ resource, group }) => `${resource}.${group}`)),
+      storageClasses: distinct(builtIn.flatMap(({ value = {} }) => findStorageClasses(value))),
+    },
+    workloads: printed
+      .filter(({ found }) => WORKLOADS.includes(builtInKind(found)))
+      .map(({ entry }) => entry),
+    volumes: builtIn
+      .filter(({ kind }) => kind === 'PersistentVolume')
+      .map(({ name, value = {} }) => ({
+        name,
+        policy: textOf(valueAt(value, 'spec.persistentVolumeReclaimPolicy')),
+      })),
+    missing,
+  };
+}
+
+function builtInKind({ isCustom, kind }: FoundObject): string {
+  return isCustom ? CUSTOM : kind;
+}
+
+function rank(found: FoundObject): number {
+  const kind = builtInKind(found);
+  return ORDER.indexOf(ORDER.includes(kind) ? kind : OTHER_KINDS);
+}
+
+function nameOf({
+  group,
+  resource,
+  kind,
+  namespace,
+  name,
+}: FoundObject): Omit<PlanEntry, 'outcome' | 'changes'> {
+  return { group, resource, kind, namespace, name };
+}
+
+function leaveOut(found: FoundObject, why: Reason): PlanEntry {
+  return { ...nameOf(found), outcome: 'leftOut', changes: [], why };
+}
+
+function distinct(names: readonly string[]): string[] {
+  return [...new Set(names)].filter((name) => name !== '').toSorted();
+}
+
+/** The classes of a volume, a claim, or a workload's templates for claims. */
+function findStorageClasses(object: JsonObject): string[] {
+  const ephemeral = ['spec', 'spec.template.spec', 'spec.jobTemplate.spec.template.spec']
+    .flatMap((podSpec) => objectsAt(object, `${podSpec}.volumes`))
+    .map((volume) => objectAt(volume, 'ephemeral.volumeClaimTemplate'));
+  return [object, ...objectsAt(object, 'spec.volumeClaimTemplates'), ...ephemeral].map((claim) =>
+    textOf(
+      annotationsOf(claim)['volume.beta.kubernetes.io/storage-class'] ??
+        valueAt(claim, 'spec.storageClassName'),
+    ),
+  );
+}
