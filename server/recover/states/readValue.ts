@@ -1,0 +1,65 @@
+/** Decodes a stored state whole, or says why it cannot be created again. */
+import type { KeyValue } from '../../etcd/interfaces';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { isObject } from '../../kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import { decodeObject } from '../../kube/decode/object';
+import { readByKey, type EncryptedStorage } from '../../kube/encryption/encryption';
+import { metadataFields } from '../../kube/fields/selectableFields';
+import { UNDECODED } from '../../kube/kinds/draft';
+import {
+  isMasked,
+  toPrintable,
+  UNDECODED_WARNING,
+  UNKNOWN_FIELDS_WARNING,
+} from '../../kube/print/printable';
+import { isSecret } from '../../kube/print/secrets';
+import { itemTypeOf, type Resource } from '../../kube/resources/resources';
+import { listAt, textAt } from '../../lists/targets/jsonFields';
+import type { ListTarget } from '../../lists/targets/target';
+import type { FoundObject } from '../found';
+
+export type Content = Pick<FoundObject, 'kind' | 'value' | 'unreadable' | 'isSecret'>;
+
+export function readValue(
+  { key, value: bytes, modRevision }: KeyValue,
+  resource: Resource | undefined,
+  storage: EncryptedStorage,
+  convert: ListTarget['convert'] = (object) => object,
+): Content {
+  try {
+    const stored = convert(decodeObject(readByKey(storage, bytes, key), metadataFields(true)));
+    const { value, warning, damage } = toPrintable(stored, { key, modRevision, reveal: true });
+    const known = { kind: stored.kind, isSecret: isSecret(stored) || isMasked(stored, key) };
+    if (damage !== undefined) return { ...known, value: undefined, unreadable: 'damaged' };
+    if (warning === UNDECODED_WARNING || warning === UNKNOWN_FIELDS_WARNING)
+      return { ...known, value: undefined, unreadable: 'undecoded' };
+    if (resource?.custom === false && !isServed(textAt(value, 'apiVersion'), resource))
+      return { ...known, value: undefined, unreadable: 'unconverted' };
+    return { ...known, value: warning ? (withoutRemovedFields(value) as JsonObject) : value };
+  } catch (error) {
+    if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
+    const isEncrypted = error instanceof TransformError && !error.isCompression;
+    return {
+      kind: resource?.kind || (resource?.resource ?? ''),
+      isSecret: resource?.resource === 'secrets',
+      value: undefined,
+      unreadable: isEncrypted ? 'encrypted' : 'damaged',
+    };
+  }
+}
+
+const isServed = (apiVersion: string, resource: Resource): boolean =>
+  resource.versions.some(
+    (version) => itemTypeOf({ ...resource, versions: [version] }).apiVersion === apiVersion,
+  );
+
+/** An API server also drops the fields that only older releases had. */
+function withoutRemovedFields(value: JsonValue): JsonValue {
+  if (Array.isArray(value)) return listAt(value).map(withoutRemovedFields);
+  if (!isObject(value)) return value;
+  const kept = Object.entries(value).filter(
+    ([name, each]) => name !== UNDECODED || !isObject(each),
+  );
+  return Object.fromEntries(kept.map(([name, each]) => [name, withoutRemovedFields(each)]));
+}

@@ -1,0 +1,123 @@
+/** Finds the state that an object had before its deletion began, and notes what is missing. */
+import { isDeepStrictEqual } from 'node:util';
+import type { KeyValue } from '../../etcd/interfaces';
+import {
+  resourceOfOwner,
+  resourceOfPrefix,
+  rootBytes,
+  type Resource,
+} from '../../kube/resources/resources';
+import type { ListTarget } from '../../lists/targets/target';
+import type { Unsearched } from '../../protocol/history';
+import { withObject } from '../../sources/history/compareStates';
+import { KeyPlaces, type RawKey } from '../../sources/history/keyPlaces';
+import type { RevisionWindow } from '../../sources/history/pastReader';
+import type { Write } from '../../sources/history/search';
+import type { EtcdAccess } from '../../sources/source';
+import type { Gap, ObjectName } from '../found';
+import { readValue, type Content } from './readValue';
+import { rawKey, type Timeline } from './timeline';
+
+export interface State {
+  readonly kv: KeyValue;
+  /** The last revision before the deletion began, or the one that was asked for. */
+  readonly revision: number;
+  /** The deletion began before the history does. */
+  readonly isCompacted?: boolean;
+}
+
+export class StateFinder {
+  readonly gaps: Gap[] = [];
+  readonly root: RawKey;
+  private readonly places: KeyPlaces;
+
+  constructor(
+    private readonly etcd: EtcdAccess,
+    readonly timeline: Timeline,
+    readonly window: RevisionWindow,
+    /** The resource that the user named. */
+    private readonly target: ListTarget | undefined,
+  ) {
+    this.root = rawKey({ key: rootBytes(etcd.root) });
+    this.places = new KeyPlaces(etcd.root);
+  }
+
+  /** Undefined for keys that belong to no resource. */
+  resourceOf(key: RawKey): Resource | undefined {
+    return resourceOfOwner(resourceOfPrefix(this.places.find(key).prefix.slice(this.root.length)));
+  }
+
+  nameOf(key: RawKey): ObjectName {
+    const { namespace, name } = this.places.find(key);
+    const { group = '', resource = '' } = this.resourceOf(key) ?? {};
+    return { group, resource, namespace, name };
+  }
+
+  read(kv: KeyValue): Content & { isCustom: boolean } {
+    const resource = this.resourceOf(rawKey(kv));
+    const isCustom = resource?.custom !== false;
+    // Only a custom resource has `convert`, and it brings no other objects.
+    return { ...readValue(kv, resource, this.etcd, this.target?.convert), isCustom };
+  }
+
+  noteMissing(key: RawKey, isBrought: boolean): void {
+    const gap: Gap = { kind: 'notFound', isBrought, ...this.nameOf(key) };
+    if (!this.gaps.some((each) => isDeepStrictEqual(each, gap))) this.gaps.push(gap);
+  }
+
+  /** The object at a revision, or else the last one that was deleted up to then. */
+  async find(key: RawKey, revision: number, path = key): Promise<State | undefined> {
+    const kv = await this.timeline.get(key, revision);
+    return kv ? this.beforeDeletion(kv, revision) : this.findDeleted(key, revision, path);
+  }
+
+  /** Keys that pass the same `path` share one search. */
+  async findDeleted(key: RawKey, upTo: number, path = key): Promise<State | undefined> {
+    const { writes, unsearched } = await this.timeline.deletions(path, upTo);
+    const last = writes.find((write) => write.key === key);
+    if (last === undefined) this.noteUnsearched(unsearched);
+    return last && this.deletedState(last);
+  }
+
+  noteUnsearched(unsearched: Unsearched | undefined): void {
+    const isNoted = this.gaps.some(({ kind }) => kind === 'unsearched');
+    if (unsearched && !isNoted) this.gaps.push({ kind: 'unsearched', unsearched });
+  }
+
+  async deletedState(deletion: Write): Promise<State | undefined> {
+    const kv = deletion.before();
+    return kv && this.beforeDeletion(kv, deletion.revision - 1);
+  }
+
+  /** Goes back from the state at `revision` to the last one that was not being deleted. */
+  async beforeDeletion(kv: KeyValue, revision: number): Promise<State> {
+    const { oldest } = this.window;
+    let state: State = { kv, revision };
+    while (this.isBeingDeleted(state.kv)) {
+      const before = Number(state.kv.modRevision) - 1;
+      if (before < oldest) return { kv: state.kv, revision: oldest, isCompacted: true };
+      const older = await this.timeline.get(rawKey(kv), before);
+      if (older === undefined) break;
+      state = { kv: older, revision: before };
+    }
+    return state;
+  }
+
+  /** The same object at a later revision, unless it is deleted or being deleted by then. */
+  async survivor({ kv }: State, revision: number): Promise<State | undefined> {
+    const later = await this.timeline.get(rawKey(kv), revision);
+    if (later?.createRevision !== kv.createRevision || this.isBeingDeleted(later)) return undefined;
+    return { kv: later, revision };
+  }
+
+  private isBeingDeleted(kv: KeyValue): boolean {
+    const isMarked = withObject(kv, this.etcd, ({ metadata }) => {
+      // Helm marks its record of a release first, and refuses to upgrade one with that mark.
+      const { labels } = metadata;
+      const isUninstalling =
+        labels.get('owner') === 'helm' && labels.get('status') === 'uninstalling';
+      return isUninstalling || metadata.deletionTimestamp !== undefined;
+    });
+    return isMarked === true;
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Reads keys at any revision, and finds their deletions. A live etcd reads old states with Range.
+ * A snapshot would index each revision anew, so one pass collects its writes instead.
+ */
+import { latin1, prefixEnd } from '../../common/bytes';
+import { systemClock } from '../../common/clock';
+import { Turns } from '../../common/turns';
+import type { EtcdReader, KeyValue } from '../../etcd/interfaces';
+import { rootBytes } from '../../kube/resources/resources';
+import type { HistoryCost } from '../../protocol/history';
+import { keyBytes, type RawKey } from '../../sources/history/keyPlaces';
+import { PastReader, type RevisionWindow } from '../../sources/history/pastReader';
+import type { FoundWrites, HistoryOptions, Search, Write } from '../../sources/history/search';
+import { countingReader, searchLive } from '../../sources/history/searchLive';
+import { searchSnapshot } from '../../sources/history/searchSnapshot';
+import type { EtcdAccess } from '../../sources/source';
+import { readValuePages } from '../../store/readPages';
+
+type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
+
+export class Timeline {
+  readonly cost: HistoryCost = { requests: 0, bytes: 0, replayedRevisions: 0 };
+  readonly signal: AbortSignal;
+  private readonly turns = new Turns(systemClock);
+  private readonly search: Search;
+  private readonly isLive: boolean;
+  private readonly reader: Pick<EtcdReader, 'range'>;
+  private readonly searched = new Map<string, Deletions>();
+  /** A snapshot's writes for each key, newest first. */
+  private writes: Map<RawKey, Write[]> | undefined;
+
+  /** Only keys that pass `isWanted` have a history here. */
+  constructor(
+    private readonly etcd: EtcdAccess,
+    isWanted: (key: RawKey) => boolean,
+    options: HistoryOptions,
+  ) {
+    const key = rootBytes(etcd.root);
+    let answer: Promise<boolean> | undefined;
+    this.search = {
+      ...options,
+      ask: async (revisions) => (await (answer ??= options.ask?.(revisions))) === true,
+      keys: { key, rangeEnd: prefixEnd(key) },
+      onlyDeleted: true,
+      selects: (write) => isWanted(write.key),
+      limit: Infinity,
+      cost: this.cost,
+    };
+    this.signal = options.signal;
+    this.isLive = etcd.reader.visitRevisions === undefined;
+    this.reader = this.isLive ? countingReader(etcd.reader, this.search) : etcd.reader;
+  }
+
+  window(): Promise<RevisionWindow> {
+    return new PastReader(this.reader, this.signal).window(this.search.keys.key);
+  }
+
+  /** Throws `EtcdError` if the revision is compacted, or not reached yet. */
+  async checkRevision(revision: number): Promise<void> {
+    const request = { key: this.search.keys.key, countOnly: true };
+    await this.readerAt(revision).range(request, { signal: this.signal });
+  }
+
+  readerAt(revision: number): Pick<EtcdReader, 'range'> {
+    return {
+      range: (request, options) =>
+        this.reader.range({ ...request, revision: BigInt(revision) }, options),
+    };
+  }
+
+  async get(key: RawKey, revision: number): Promise<KeyValue | undefined> {
+    const past = new PastReader(this.reader, this.signal);
+    if (this.isLive) return past.get(key, revision);
+    if (this.turns.due()) await this.turns.give();
+    this.signal.throwIfAborted();
+    const next = (await this.storedWrites()).get(key)?.findLast((each) => each.revision > revision);
+    return next === undefined ? past.get(key, 0) : next.before();
+  }
+
+  async list(prefix: RawKey, revision: number): Promise<KeyValue[]> {
+    const start = keyBytes(prefix);
+    const { signal } = this;
+    const range = { etcd: this.readerAt(revision), start, end: prefixEnd(start), signal };
+    const pages: KeyValue[][] = [];
+    for await (const { kvs } of readValuePages(range, Infinity)) pages.push(kvs);
+    return pages.flat();
+  }
+
+  /** The deletions of a key, or below one that ends in a slash, up to a revision. Newest first. */
+  async deletions(path: RawKey, upTo: number): Promise<Deletions> {
+    const isPrefix = path.endsWith('/');
+    const selects = (write: Write): boolean =>
+      write.isDeletion &&
+      write.revision <= upTo &&
+      (isPrefix ? write.key.startsWith(path) : write.key === path) &&
+      this.search.selects(write);
+    if (!this.isLive) {
+      const writes = [...(await this.storedWrites()).values()].flat().filter(selects);
+      return { writes: writes.sort((a, b) => b.revision - a.revision) };
+    }
+    const key = keyBytes(path);
+    // The search for one key ends at its last deletion.
+    const scope = isPrefix
+      ? { keys: { key, rangeEnd: prefixEnd(key) } }
+      : { keys: { key }, limit: 0 };
+    const id = `${upTo} ${path}`;
+    const found =
+      this.searched.get(id) ??
+      (await searchLive(this.etcd.reader, { ...this.search, ...scope, selects }));
+    this.searched.set(id, found);
+    return found;
+  }
+
+  private async storedWrites(): Promise<Map<RawKey, Write[]>> {
+    if (this.writes !== undefined) return this.writes;
+    const byKey = new Map<RawKey, Write[]>();
+    for (const write of (await searchSnapshot(this.etcd.reader, this.search)).writes) {
+      if (!byKey.has(write.key)) byKey.set(write.key, []);
+      byKey.get(write.key)?.push(write);
+    }
+    this.writes = byKey;
+    return byKey;
+  }
+}
+
+export const rawKey = ({ key }: Pick<KeyValue, 'key'>): RawKey => latin1(key);
