@@ -33,6 +33,7 @@ describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
   describe.skipIf(etcdMissing(version))('', () => {
     let snapshots: Buffer[];
     let defragmented: Buffer;
+    let compactedAtDeletion: Buffer;
 
     beforeAll(async () => {
       // Own etcd: a snapshot holds the whole database.
@@ -44,6 +45,9 @@ describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
         await writeUpTo(etcd.writer, 980);
         await saveSnapshot(etcd.url, file);
         defragmented = readFileSync(file);
+        await etcd.writer.compact(980n);
+        await saveSnapshot(etcd.url, file);
+        compactedAtDeletion = readFileSync(file);
       } finally {
         await etcd.stop();
       }
@@ -51,7 +55,7 @@ describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
     });
 
     it('get no false alarm, also after compaction and defragmentation', async () => {
-      for (const snapshot of [...snapshots, defragmented]) {
+      for (const snapshot of [...snapshots, defragmented, compactedAtDeletion]) {
         for (const bytes of [snapshot, withoutHash(snapshot)]) {
           const reader = await open(file, bytes);
           expect(reader.health).toEqual({ hasChecksum: bytes === snapshot });
@@ -67,7 +71,7 @@ describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
         fc.asyncProperty(damagedCopies(snapshots), async (damage) => {
           outcomes.add(await judge(file, damage()));
         }),
-        { numRuns: 80 },
+        { numRuns: 80, endOnFailure: true },
       );
       expect([...outcomes]).toEqual(expect.arrayContaining(['warned', 'refused']));
     });

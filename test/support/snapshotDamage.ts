@@ -147,7 +147,7 @@ export async function checkContent(
   return isAltered;
 }
 
-export type Outcome = 'whole' | 'warned' | 'refused' | 'silently altered';
+export type Outcome = 'whole' | 'warned' | 'refused' | 'silently altered' | 'silently partial';
 
 export async function judge(file: string, { bytes, mayAlterValue }: Damaged): Promise<Outcome> {
   const refusal = (error: unknown): SnapshotFileError => {
@@ -165,9 +165,13 @@ export async function judge(file: string, { bytes, mayAlterValue }: Damaged): Pr
     const isWarned = reader.health.damage !== undefined;
     if (plain instanceof SnapshotFileError) expect([plain.canSkip, isWarned]).toEqual([true, true]);
     else expect(plain.health.damage !== undefined).toBe(isWarned);
+    // If an old leaf takes the root's place, a file before etcd 3.6 looks as if the rest was deleted.
+    const { revision, compactedRevision } = await reader.status('');
+    const mayLookWhole = revision === compactedRevision && !bytes.includes('storageVersion');
+    if (!isWarned && mayLookWhole) return 'silently partial';
     const isAltered = await checkContent(reader, mayAlterValue);
     if (isWarned) return 'warned';
-    expect((await reader.status('')).revision).toBeGreaterThanOrEqual(800n);
+    expect(revision).toBeGreaterThanOrEqual(800n);
     return isAltered ? 'silently altered' : 'whole';
   } finally {
     reader.close();

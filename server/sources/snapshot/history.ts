@@ -1,4 +1,5 @@
 /** Reads the revisions of a snapshot in the order of their writes. It keeps none of them. */
+import { fstatSync } from 'node:fs';
 import type { KeyValue, OldRevision, StoredRevision } from '../../etcd/interfaces';
 import { keyValue } from '../../etcd/rpc/codecs';
 import { BoltFile, elementOf, type LeafPage, type PageFilter } from './boltFile';
@@ -7,16 +8,12 @@ import { keyOf, type StoredState } from './storedState';
 
 interface DataFile {
   readonly fd: number;
-  readonly size: number;
   readonly state: Pick<StoredState, 'losses'>;
 }
 
 /** The pages of all revisions, oldest first, without those that the index passed over. */
-export function revisionPages(
-  { fd, size, state }: DataFile,
-  filter: PageFilter,
-): Iterable<LeafPage> {
-  const file = new BoltFile(fd, size);
+export function revisionPages({ fd, state }: DataFile, filter: PageFilter): Iterable<LeafPage> {
+  const file = new BoltFile(fd, fstatSync(fd).size);
   const tree = file.buckets().get('key');
   return tree === undefined ? [] : file.leaves(tree, { ...filter, lostLinks: state.losses.links });
 }

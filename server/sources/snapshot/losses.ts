@@ -61,6 +61,13 @@ export class Losses {
     });
   }
 
+  /** For an etcd that keeps the write at the revision of its compaction. Call it at the end. */
+  expectCompactedWrite(): void {
+    if (this.last.main >= this.compacted) return;
+    this.why ??= 'its newest revisions are missing';
+    this.ranges.push({ from: this.last.main + 1n, to: undefined });
+  }
+
   /** Oldest first. Ranges that touch are joined. */
   lostRevisions(): LostRevisions[] {
     const joined: Range[] = [];

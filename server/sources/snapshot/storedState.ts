@@ -66,7 +66,7 @@ export async function readState(
   const buckets = file.buckets();
   const tree = buckets.get('key');
   if (tree === undefined) throw new UnusableSnapshotError(NOT_OF_ETCD);
-  const compacted = compactedIn(file, buckets.get('meta'));
+  const { compacted, hasVersion } = readMeta(file, buckets.get('meta'));
   const losses = new Losses(compacted);
   if (file.hasLostMeta) losses.why = 'one of its first two pages is damaged';
   const turns = new Turns(how.clock);
@@ -85,6 +85,8 @@ export async function readState(
     how.signal.throwIfAborted();
   }
   if (isHeapFull()) throw heapTooSmall(found.size, unread, heapLimit);
+  // Before 3.6, which stores its version, a compaction could also remove a deletion at its revision.
+  if (hasVersion) losses.expectCompactedWrite();
   const { runStep = runDirectly } = how;
   return runStep(() => {
     let alarms: string[] = [];
@@ -105,15 +107,17 @@ export async function readState(
 const COMPACTION_KEYS = ['scheduledCompactRev', 'finishedCompactRev'];
 
 /** The bucket `meta` says up to which revision etcd was compacted. */
-function compactedIn(file: BoltFile, tree: BoltTree | undefined): bigint {
-  if (tree === undefined) return 0n;
+function readMeta(file: BoltFile, tree?: BoltTree): { compacted: bigint; hasVersion: boolean } {
   let compacted = 0n;
-  for (const { key, value } of file.elements(tree)) {
-    if (!COMPACTION_KEYS.includes(key.toString('latin1')) || value.length < 8) continue;
+  let hasVersion = false;
+  for (const { key, value } of tree === undefined ? [] : file.elements(tree)) {
+    const name = key.toString('latin1');
+    hasVersion ||= name === 'storageVersion';
+    if (!COMPACTION_KEYS.includes(name) || value.length < 8) continue;
     const revision = value.readBigInt64BE(0);
     if (revision > compacted) compacted = revision;
   }
-  return compacted;
+  return { compacted, hasVersion };
 }
 
 class Found {

@@ -166,6 +166,18 @@ describe('a file is read with a warning', () => {
     }
   });
 
+  it('if an old leaf has taken the place of the root', async () => {
+    const { bytes, keyRoot, leaves } = dataFile(compactedAt600);
+    replace(
+      bytes,
+      keyRoot,
+      leaves.find((leaf) => bytes.readUInt32LE(leaf + 12) === 0)!,
+    );
+    const reader = await open(file, bytes);
+    reader.close();
+    expect(reader.health.damage?.why).toContain('its newest revisions are missing');
+  });
+
   it('if its revisions have a gap', async () => {
     const { bytes, leafWith, range } = dataFile(plain);
     const leaf = leafWith(403);
@@ -194,6 +206,16 @@ describe('a file is read with a warning', () => {
     reader.close();
     expect(reasons).toEqual([reader.health.damage?.why]);
   });
+});
+
+it('reads older revisions on pages that are newer than the first two', async () => {
+  const { bytes, keyRoot, children, leafWith } = dataFile(plain);
+  const leaf = leafWith(403);
+  const branch = children(keyRoot).find((page) => children(page).includes(leaf))!;
+  const grown = Buffer.concat([bytes, bytes.subarray(leaf, leaf + 4 * PAGE)]);
+  grown.writeUInt32LE(bytes.length / PAGE, bytes.length);
+  grown.writeUInt32LE(bytes.length / PAGE, branch + 24 + 16 * children(branch).indexOf(leaf));
+  expect(await damageOf(grown)).toBeUndefined();
 });
 
 describe('zeros inside a long value', () => {
