@@ -1,0 +1,30 @@
+import { objectOf } from '../../../server/kube/convert/edit';
+import type { JsonObject } from '../../../server/kube/decode/jsonValue';
+import type { FoundObject } from '../../../server/recover/found';
+
+/** An object of the namespace `shop`, as `findObjects` gives it. */
+export function found(
+  kind: string,
+  name: string,
+  body: JsonObject = {},
+  rest: Partial<FoundObject> = {},
+): FoundObject {
+  const namespace =
+    rest.namespace ?? (['Namespace', 'PersistentVolume'].includes(kind) ? '' : 'shop');
+  const metadata = { name, ...(namespace && { namespace }), ...objectOf(body['metadata']) };
+  return {
+    key: new Uint8Array(),
+    group: '',
+    resource: `${kind.toLowerCase()}s`,
+    kind,
+    namespace,
+    name,
+    isCustom: false,
+    reason: 'namespace',
+    value: { kind, ...body, metadata },
+    isSecret: kind === 'Secret',
+    revision: 7,
+    isDeleted: true,
+    ...rest,
+  };
+}
