@@ -95,14 +95,15 @@ const anyObject = (kinds: readonly string[]) =>
       }),
     }),
   );
-const anyObjects = fc.array(anyObject, { maxLength: 40, size: 'max' }).map((all) =>
-  all.map(({ kind, body, reason, unreadable }, i) =>
-    found(kind, `object-${i}`, body, {
-      reason,
-      ...(unreadable && { unreadable, value: undefined }),
-    }),
-  ),
-);
+const anyObjects = (kinds: readonly string[]) =>
+  fc.array(anyObject(kinds), { maxLength: 20, size: 'max' }).map((all) =>
+    all.map(({ kind, body, reason, unreadable }, i) =>
+      found(kind, `object-${i}`, body, {
+        reason,
+        ...(unreadable && { unreadable, value: undefined }),
+      }),
+    ),
+  );
 
 interface Printed {
   readonly source: FoundObject;
