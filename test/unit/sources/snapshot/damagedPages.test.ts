@@ -139,6 +139,14 @@ describe('an unreadable page', () => {
     expect((await damageOf(bytes, true))?.lost).toEqual(lost);
   });
 
+  it('may have a long value with a page that was used again', async () => {
+    const { bytes, leafWith } = dataFile(plain);
+    const page = leafWith(423) + PAGE;
+    bytes.writeBigUInt64LE(BigInt(page / PAGE), page);
+    bytes.writeUInt16LE(2, page + 8);
+    await expect(open(file, bytes)).rejects.toThrow(`page ${page / PAGE} is damaged`);
+  });
+
   it('may have a value whose fields are damaged', async () => {
     const { bytes, leafWith, keys } = dataFile(plain);
     const value = keys(leafWith(403))[0]! + 17;
@@ -164,6 +172,12 @@ describe('a file is read with a warning', () => {
       replace(copy, page, other);
       expect((await damageOf(copy))?.why).toContain(`page ${page / PAGE} has keys outside`);
     }
+  });
+
+  it('if only the last key of a page is outside its range', async () => {
+    const { bytes, leaves, keys } = dataFile(compactedAt600);
+    bytes.writeUInt32BE(599, keys(leaves[1]!).at(-1)! + 4);
+    expect((await damageOf(bytes))?.why).toContain('has keys outside');
   });
 
   it('if an old leaf has taken the place of the root', async () => {
