@@ -120,6 +120,8 @@ async function runCommand(plan: Plan, context: Context, version: string): Promis
       return (await import('./commands/resources')).runResources(plan, context).then(done);
     case 'history':
       return (await import('./commands/history')).runHistory(plan, context).then(done);
+    case 'recover':
+      return (await import('./commands/recover')).runRecover(plan, context);
     case 'usage':
       return (await import('./commands/usage')).runUsage(plan, context).then(done);
     case 'serverUsage':

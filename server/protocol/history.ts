@@ -100,9 +100,11 @@ export function historyNotes(history: History): string[] {
     `the history begins at revision ${oldestRevision} and ends at ${latestRevision}${lifetime}`,
   ];
   if (unreadable > 0) notes.push(`skipped ${counted(unreadable, 'change')} with unreadable labels`);
-  if (!history.isLive) return notes;
+  return history.isLive ? [...notes, ...liveHistoryNotes(cost)] : notes;
+}
+
+export function liveHistoryNotes(cost: HistoryCost): string[] {
   return [
-    ...notes,
     'to keep this history, run "etcdctl snapshot save FILE" now, with the same endpoint and credentials',
     `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}; etcd replayed ${counted(cost.replayedRevisions, 'revision')}`,
   ];

@@ -27,7 +27,7 @@ export const program = {
 
 export const commands = words(`
   get token probe resources lint run explain metrics compare demo help doctor usage audit
-  completion overview mcp serve lsp history`);
+  completion overview mcp serve lsp history recover`);
 
 /** Flags with sample values. Not all flags of a command can be combined. */
 export const flags = {
@@ -67,6 +67,9 @@ export const flags = {
   history: words(`
     -n web --namespace=web -A --all-namespaces -l app --selector=app --deleted --diff --limit=5
     -o json --output=json -y --yes --show-secrets`),
+  recover: words(
+    '-n web --namespace=web --revision=1 --show-secrets --skip-unreadable --verbose -y --yes',
+  ),
   doctor: [],
   resources: words('--storage -y --yes -o table --output=table'),
   mcp: [],
@@ -90,6 +93,7 @@ export const connectingCommands = [
   'compare',
   'usage',
   'history',
+  'recover',
   'audit',
   'doctor',
   'resources',

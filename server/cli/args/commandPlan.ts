@@ -8,6 +8,7 @@ import type { LintPlan } from './lint';
 import type { LspPlan } from './lsp';
 import type { MetricsPlan } from './metrics';
 import type { OverviewPlan } from './overview';
+import type { RecoverPlan } from './recover';
 import type { ResourcesPlan } from './resources';
 import type { RunPlan } from './run';
 import type { ServePlan } from './serve';
@@ -19,6 +20,7 @@ export type Plan =
   | CompletionPlan
   | GetPlan
   | HistoryPlan
+  | RecoverPlan
   | TokenPlan
   | SourcePlan
   | ResourcesPlan

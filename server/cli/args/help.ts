@@ -83,6 +83,19 @@ export const historyHelp: HelpText = {
 Kubernetes keeps only 5 to 10 minutes of history. A key that ends in a slash is a prefix.`,
 };
 
+export const recoverHelp: HelpText = {
+  examples: `
+  # Get back a namespace, with its Secrets and volumes
+  etcd-list recover -n shop --snapshot backup.db --show-secrets > shop.yaml
+
+  # Get back one workload, with its claims and their volumes
+  etcd-list recover deployment web -n shop --snapshot backup.db > web.yaml`,
+  notes: `
+A deleted object is printed as it was before its deletion began. Volumes get the policy Retain, and
+Jobs are suspended. Custom resources are printed only if you name their resource. Read standard
+error before you run "kubectl create". The exit code is 1 if anything is missing, such as Secrets.`,
+};
+
 export const serveHelp: HelpText = {
   examples: `
   # Run kubectl on a backup

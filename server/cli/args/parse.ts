@@ -27,6 +27,7 @@ import { metricsCommand } from './metrics';
 import { overviewCommand } from './overview';
 import { HelpShown, translateParserError } from './parserErrors';
 import { shells, type SourcePlan } from './plan';
+import { recoverCommand } from './recover';
 import { resourcesCommand } from './resources';
 import { runCommand } from './run';
 import { serveCommand } from './serve';
@@ -121,6 +122,7 @@ export function buildProgram(options: ParseOptions, printed: string[], accept: A
   add('resources', resourcesCommand);
   add('usage', usageCommand);
   add('history', historyCommand);
+  add('recover', recoverCommand);
   add('serve', serveCommand);
   add('lint', lintCommand);
   add('lsp', lspCommand);
@@ -164,7 +166,7 @@ function helpWith(examples: string, command: Command, helper: Help): string {
 const QUESTIONS: readonly (readonly [question: string, commands: readonly string[]])[] = [
   ['What does this list cost?', ['get', 'explain', 'compare', 'run']],
   ['Is this token or selector right?', ['token', 'lint', 'lsp']],
-  ['What is in my etcd or its backup?', ['serve', 'history', 'resources', 'usage']],
+  ['What is in my etcd or its backup?', ['serve', 'history', 'recover', 'resources', 'usage']],
   ['What is wrong with my cluster?', ['overview', 'audit', 'metrics', 'mcp']],
   ['How do I get started?', ['demo', 'doctor', 'probe', 'completion', 'help']],
 ];

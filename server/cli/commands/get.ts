@@ -26,6 +26,7 @@ import { SkippedObjects } from '../output/unreadable';
 import { rowWriter } from '../output/writers';
 import { Reporter } from '../reporter';
 import { optionWarnings, requestWarnings } from '../requestAdvice';
+import { withVolumeWarning } from '../volumeWarning';
 import { withStore } from '../withStore';
 import { ServerReceipt } from '../serverReceipt';
 import { listEngine, requireEtcd, withSession, type CommandSession } from '../session';
@@ -80,9 +81,11 @@ export async function getInSession(
     countsCost,
     onServedPage: serverReceipt.onPage,
   });
-  const plainWriter = createWriter({ served: opened, list, plan, context });
-  const mayMask = showsWholeObject && !plan.showSecrets && plan.receipt === 'text';
-  const writer = mayMask ? withMaskNote(plainWriter, list.target, context) : plainWriter;
+  let writer = createWriter({ served: opened, list, plan, context });
+  if (showsWholeObject && plan.receipt === 'text') {
+    if (!plan.showSecrets) writer = withMaskNote(writer, list.target, context);
+    writer = withVolumeWarning(writer, context);
+  }
   const watch =
     plan.watch && new (await import('../watchPrinter')).WatchPrinter(writer, plan, context);
   try {

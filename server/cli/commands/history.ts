@@ -14,7 +14,6 @@ import {
   fieldsText,
   historyNotes,
   mayReplay,
-  replayQuestion,
   unsearchedText,
   type Change,
   type History,
@@ -23,8 +22,9 @@ import { keysOf, readHistory } from '../../sources/history/readHistory';
 import { findKnownRoots } from '../../sources/kubernetesRoots';
 import type { Source } from '../../sources/source';
 import type { HistoryPlan } from '../args/history';
-import { note, throttledStatus, type Context } from '../context';
+import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';
+import { historyOptions } from '../historyOptions';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { withSession } from '../session';
 import { nothingFound } from '../snapshotReport';
@@ -53,8 +53,6 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     const isOneKey = keys.rangeEnd === undefined;
     if (isOneKey && isPrefix(request) && (request.labelSelector || request.namespace))
       throw usageError('-l and -n cannot be used with one key: end a prefix with a slash');
-    const showStatus = throttledStatus(context);
-    notes.status('reading the history …');
     const query = {
       list,
       isPrefix: hasPrefixFlag,
@@ -63,15 +61,8 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
       withTexts: diff,
       reveal: showSecrets,
     };
-    const history = await readHistory(source, query, {
-      signal,
-      onProgress: ({ bytes }) => showStatus(() => `reading the history: ${bytesText(bytes)} …`),
-      confirmed: plan.yes,
-      ask: async (revisions) => {
-        notes.clearStatus();
-        return (await context.confirm?.(`${replayQuestion(revisions)} [y/N] `)) === true;
-      },
-    }).finally(() => notes.clearStatus());
+    const options = historyOptions(plan.yes, context);
+    const history = await readHistory(source, query, options).finally(() => notes.clearStatus());
     const { changes } = history;
     if (plan.output === 'json') {
       await rows.write(
@@ -147,6 +138,8 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
   if (deletion !== undefined) {
     const command = lastStateCommand(deletion, plan, context);
     context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
+    if (plan.deleted && (history.hasKubernetes || !isPrefix(plan.request)))
+      context.notes.line(`to get it back safely: ${recoverCommand(deletion, plan, context)}`);
   }
   if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
   for (const text of historyNotes(history)) note(context, text);
@@ -162,14 +155,25 @@ function isIncomplete({ changes, unsearched }: History, { limit }: HistoryPlan):
   return changes.length !== (limit ?? DEFAULT_CHANGES);
 }
 
-function lastStateCommand(change: Change, plan: HistoryPlan, { invocation }: Context): string {
+function recoverCommand({ namespace, name }: Change, plan: HistoryPlan, context: Context): string {
+  const resource = isPrefix(plan.request) ? 'RESOURCE' : plan.request.resource;
+  const words = ['recover', `${resource}/${name}`, ...(namespace === '' ? [] : ['-n', namespace])];
+  return commandText(words, plan, context);
+}
+
+function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): string {
   const { namespace, name, keyHex, before = '' } = change;
   // A name that starts with a dash would be read as a flag.
   const object =
     isPrefix(plan.request) || name.startsWith('-')
       ? [rawPrefixWord(Buffer.from(keyHex, 'hex')), '--limit=1']
       : [plan.request.resource, name, ...(namespace === '' ? [] : ['-n', namespace])];
-  const words = ['get', ...object, `--revision=${before}`, '-o', 'yaml', ...plan.connectionWords];
+  return commandText(['get', ...object, `--revision=${before}`, '-o', 'yaml'], plan, context);
+}
+
+/** A command that reads the same source. */
+function commandText(start: readonly string[], plan: HistoryPlan, { invocation }: Context): string {
+  const words = [...start, ...plan.connectionWords];
   if (plan.skipUnreadable) words.push('--skip-unreadable');
   return keepSlashes([invocation.program, ...words.map(untrustedShellWord)].join(' '));
 }

@@ -18,7 +18,13 @@ const VALUES: ReadonlyMap<string, readonly string[]> = new Map<string, readonly 
   ['--resource-version-match', ['Exact', 'NotOlderThan']],
 ]);
 
-const TAKES_RESOURCE: ReadonlySet<string> = new Set(['get', 'explain', 'compare', 'history']);
+const TAKES_RESOURCE: ReadonlySet<string> = new Set([
+  'get',
+  'explain',
+  'compare',
+  'history',
+  'recover',
+]);
 
 /** `words` follow the program's name. The last one is being typed, and may be empty. */
 export function candidates(program: Command, words: readonly string[]): ShellCandidate[] {

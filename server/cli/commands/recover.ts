@@ -1,0 +1,34 @@
+/** `recover`: manifests on standard output, and their account on standard error. */
+import { liveHistoryNotes } from '../../protocol/history';
+import { accountLines } from '../../recover/account';
+import { recover } from '../../recover/recover';
+import type { RecoverPlan } from '../args/recover';
+import { note, type Context } from '../context';
+import { ExitCode, usageError } from '../exit';
+import { historyOptions } from '../historyOptions';
+import { noteEmptyRoot, noticePrinter } from '../notices';
+import { withSession } from '../session';
+
+const ADVICE = {
+  showSecrets: 'Add --show-secrets, and keep the output private.',
+  addKey: 'Give their keys with --encryption-config.',
+  searchFurther: 'Use --snapshot, or --yes.',
+};
+
+export function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCode> {
+  const { query, showSecrets, verbose, yes } = plan;
+  const { clock, notes, rows } = context;
+  return withSession(plan, context, async ({ source }) => {
+    if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
+    const options = { ...historyOptions(yes, context), notice: noticePrinter(context), clock };
+    const recovery = await recover(source, query, { ...options, showSecrets }).finally(() =>
+      notes.clearStatus(),
+    );
+    await rows.write(recovery.yaml);
+    if (recovery.plan.entries.length === 0) await noteEmptyRoot(source, context);
+    if (source.snapshot === undefined)
+      for (const text of liveHistoryNotes(recovery.search.cost)) note(context, text);
+    for (const line of accountLines(recovery, { ...ADVICE, verbose })) notes.line(line);
+    return recovery.isComplete ? ExitCode.done : ExitCode.failed;
+  });
+}

@@ -1,0 +1,186 @@
+/** Tells the user what a recovery printed, changed and left out, and whether to create it. */
+import { qualifiedName } from '../common/groupResource';
+import { cellText } from '../common/text/escape';
+import { counted, thousands } from '../common/text/numbers';
+import { asSentence } from '../common/text/sentences';
+import { wrapText } from '../common/text/wrapText';
+import { BUILT_IN } from '../kube/resources/resources';
+import { mayReplay, unsearchedText, type Unsearched } from '../protocol/history';
+import type { Gap, ObjectName } from './found';
+import type { Change, PlanEntry, Reason } from './manifests/model';
+import type { Recovery } from './recover';
+
+/** The sentences say what to do in this front end. */
+export interface AccountOptions {
+  /** Name every object. */
+  readonly verbose: boolean;
+  readonly showSecrets: string;
+  readonly addKey: string;
+  readonly searchFurther: string;
+}
+
+/** Without `verbose`, longer lists are counted or cut. */
+const MAX_NAMED = 3;
+
+const CHANGES: Readonly<Record<Change, string>> = {
+  retained: 'Reclaim policy set to Retain',
+  unbound: 'Old binding removed, so that claim and volume bind again',
+  suspended: 'Suspended until you set spec.suspend to false',
+  selectorRemoved: 'Generated selector and labels removed',
+  queueRemoved: "Kueue's queue label removed",
+  clusterIpRemoved: 'Gets a new cluster IP',
+  tokenRemoved: 'Old service account token removed',
+  unscheduled: 'Node, computed priority and debug containers removed',
+  ownersRemoved: 'Owner references removed',
+  lastAppliedRemoved: 'Last applied configuration removed',
+};
+
+const REASONS: Readonly<Record<Reason, string>> = {
+  secret: 'Secret values',
+  encrypted: 'Encrypted',
+  damaged: 'Damaged',
+  undecoded: 'Has fields that this release cannot decode',
+  unconverted: 'Stored in a version that this release cannot convert',
+  customNotNamed: 'Custom resources, printed only if you name the resource',
+  podNotNamed: 'Pods without a built-in owner, printed only if you name them',
+  defaultAccount: 'Made again without its settings (recover it by name, for kubectl apply)',
+  finished: 'Finished',
+  madeAgain: 'Kubernetes makes them again',
+};
+
+/** Lines without control characters. The last is the `kubectl` command, if the recovery is complete. */
+export function accountLines(recovery: Recovery, options: AccountOptions): string[] {
+  const { entries, manifests } = recovery.plan;
+  const { revision } = recovery.search;
+  const list = (objects: readonly ObjectName[]): string => listObjects(objects, entries, options);
+  const groups = <T extends string>(
+    texts: Readonly<Record<T, string>>,
+    has: (entry: PlanEntry, code: T) => boolean,
+  ): string[] =>
+    (Object.keys(texts) as T[]).flatMap((code) => {
+      const members = entries.filter((entry) => has(entry, code));
+      return members.length > 0 ? [`${texts[code]}: ${list(members)}`] : [];
+    });
+  const printed = entries.filter(({ outcome }) => outcome === 'printed');
+  const changed = groups(CHANGES, ({ changes }, change) => changes.includes(change));
+  const leftOut = groups(REASONS, ({ why }, reason) => why === reason);
+  const title = `Printed ${thousands(manifests.length)} of ${counted(entries.length, 'object')}`;
+  const state = revision !== undefined && printed.length > 0 ? `, as of revision ${revision}` : '';
+  const lines = [
+    `${title}${state}.${recovery.isComplete ? '' : ' The recovery is incomplete.'}`,
+    ...section('Printed, without status, uid and finalizers:', [list(printed)]),
+    ...section('Changed:', changed),
+    ...section('Left out:', leftOut),
+    ...section('Deleted earlier, and not included:', earlierDeletions(recovery, options)),
+    ...section('Before you create them:', warnings(recovery, list)),
+  ];
+  if (recovery.isComplete)
+    return [...lines, 'To create them:', '  kubectl --context CONTEXT create -f FILE'];
+  const heading = printed.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
+  return [...lines, ...section(heading, obstacles(recovery, options, list))];
+}
+
+type ListObjects = (objects: readonly ObjectName[]) => string;
+
+function section(heading: string, items: readonly string[]): string[] {
+  const lines = items.flatMap((item) => (item ? wrapText(cellText(item), '  ', '    ') : []));
+  return lines.length > 0 ? [heading, ...lines] : [];
+}
+
+/** `deployment/web, 4 pods`. Adds namespaces if `entries` are in several, or in another one. */
+function listObjects(
+  objects: readonly ObjectName[],
+  entries: readonly ObjectName[],
+  { verbose }: AccountOptions,
+): string {
+  const namespaces = new Set([...entries, ...objects].map(({ namespace }) => namespace));
+  namespaces.delete('');
+  const byResource = new Map<string, string[]>();
+  for (const { group, resource, namespace, name } of objects) {
+    const builtIn = BUILT_IN.find((each) => each.group === group && each.resource === resource);
+    const plural = builtIn ? resource : qualifiedName({ group, resource });
+    const place = namespace !== '' && namespaces.size > 1 ? ` in ${namespace}` : '';
+    const names = byResource.get(plural) ?? [];
+    names.push(`${builtIn?.kind.toLowerCase() ?? plural}/${name}${place}`);
+    byResource.set(plural, names);
+  }
+  const namesAll = verbose || objects.length <= MAX_NAMED;
+  return [...byResource]
+    .flatMap(([plural, names]) =>
+      namesAll || names.length === 1 ? names : `${thousands(names.length)} ${plural}`,
+    )
+    .join(', ');
+}
+
+function earlierDeletions({ search, plan }: Recovery, options: AccountOptions): string[] {
+  const { deletedEarlier, unsearchedEarlier } = search;
+  const named = options.verbose ? deletedEarlier : deletedEarlier.slice(0, MAX_NAMED);
+  const lines = named.map(
+    (each) => `--revision=${each.revision} includes ${listObjects([each], plan.entries, options)}`,
+  );
+  const rest = deletedEarlier.slice(named.length);
+  const oldest = rest.at(-1)?.revision;
+  if (oldest !== undefined)
+    lines.push(`--revision=${oldest} goes back before ${counted(rest.length, 'more deletion')}`);
+  if (unsearchedEarlier) lines.push(`Unknown: ${describeUnsearched(unsearchedEarlier, options)}`);
+  return lines;
+}
+
+function warnings({ plan }: Recovery, list: ListObjects): string[] {
+  const { workloads, volumes, needs } = plan;
+  const erased = volumes
+    .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
+    .map(({ name }) => ({ group: '', resource: 'persistentvolumes', namespace: '', name }));
+  const lines: string[] = [];
+  if (erased.length > 0)
+    lines.push(`The data may already be gone, since the policy was not Retain: ${list(erased)}`);
+  if (volumes.length > 0) {
+    lines.push(
+      'etcd does not hold the files of a volume. Two clusters must never use the same disk.',
+      'If a volume still exists, create leaves it as it is, and its claim waits: see docs/backups.md.',
+    );
+  }
+  if (workloads.length > 0) lines.push(`Workloads start at once: ${list(workloads)}`);
+  if (needs.definitions.length > 0) {
+    lines.push(
+      'An operator may repeat finished work, such as a restore that overwrites your data.',
+      `The cluster needs these definitions: ${needs.definitions.join(', ')}`,
+    );
+  }
+  if (needs.storageClasses.length > 0)
+    lines.push(`The cluster needs these storage classes: ${needs.storageClasses.join(', ')}`);
+  return lines;
+}
+
+/** Why the recovery is incomplete, and what helps. */
+function obstacles(
+  { search: { gaps, oldestRevision }, plan: { missing } }: Recovery,
+  options: AccountOptions,
+  list: ListObjects,
+): string[] {
+  const lacks = (...reasons: Reason[]): boolean =>
+    missing.some(({ why }) => why && reasons.includes(why));
+  const objectsOf = (kind: Gap['kind']): string =>
+    list(gaps.flatMap((gap) => (gap.kind === kind && 'name' in gap ? [gap] : [])));
+  const [compacted, notFound] = [objectsOf('compacted'), objectsOf('notFound')];
+  const tryOlder = `The history begins at revision ${oldestRevision}: try an older snapshot.`;
+  const lines = new Set<string>();
+  if (lacks('secret')) lines.add(`Secrets are left out. ${options.showSecrets}`);
+  if (lacks('encrypted')) lines.add(`Encrypted objects are left out. ${options.addKey}`);
+  if (lacks('damaged', 'undecoded', 'unconverted'))
+    lines.add('Unreadable objects are left out. "etcd-list get" shows what can be read of each.');
+  if (compacted) lines.add(`The state before the deletion is compacted: ${compacted}. ${tryOlder}`);
+  if (notFound) lines.add(`Not found: ${notFound}. ${tryOlder}`);
+  for (const gap of gaps) {
+    if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
+    if (gap.kind === 'damagedFile')
+      lines.add('The snapshot is damaged, so objects may be missing or outdated. Try another one.');
+  }
+  if (lines.size === 0) lines.add(`No object can be printed. ${tryOlder}`);
+  return [...lines];
+}
+
+function describeUnsearched(unsearched: Unsearched, { searchFurther }: AccountOptions): string {
+  const text = asSentence(unsearchedText(unsearched));
+  return mayReplay(unsearched) ? `${text} ${searchFurther}` : text;
+}
