@@ -133,6 +133,7 @@ describe('which objects are printed', () => {
     ['a Service called kubernetes in another namespace', found('Service', 'kubernetes')],
     ['the default account if it is named', found('ServiceAccount', 'default', {}, NAMED)],
     ['a Job with a condition that is false', found('Job', 'a', condition('Failed', 'False'))],
+    ['another kind with a failed condition', found('Deployment', 'a', condition('Failed', 'True'))],
     ['a named custom resource', found('Restore', 'a', {}, { ...CUSTOM, ...NAMED })],
   ])('prints %s', (_, object) => {
     expect(plan(object).manifests).toHaveLength(1);
