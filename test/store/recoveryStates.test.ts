@@ -1,0 +1,37 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, onTestFinished } from 'vitest';
+import { systemClock as clock } from '../../server/common/clock';
+import { openSource } from '../../server/sources/openSource';
+import { etcdMissing, startEtcd } from '../support/etcdServer';
+import { testRecoveryStates, type WritableEtcd } from '../support/recoveryStates';
+import { saveSnapshot } from '../support/saveSnapshot';
+
+const VERSION = '3.6';
+const folder = mkdtempSync(join(tmpdir(), 'etcd-list-recover-'));
+const path = join(folder, 'etcd.db');
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+async function start(kind: 'etcd' | 'snapshot'): Promise<WritableEtcd> {
+  const etcd = await startEtcd(VERSION);
+  onTestFinished(() => etcd.stop());
+  const { writer, url } = etcd;
+  const storage = { root: '/registry', encryption: undefined };
+  return {
+    put: (key, value) => writer.put(key, value),
+    delete: (key) => writer.delete(key),
+    compact: (revision) => writer.compact(revision),
+    async open() {
+      if (kind === 'etcd')
+        return openSource({ kind, config: { endpoints: [url] }, ...storage }, { clock });
+      await saveSnapshot(url, path);
+      const { signal } = new AbortController();
+      return openSource({ kind, path, signal, byteBudget: 2 ** 30, ...storage }, { clock });
+    },
+  };
+}
+
+describe.each(['etcd', 'snapshot'] as const)('the states of a recovery from a real %s', (kind) => {
+  testRecoveryStates(() => start(kind), etcdMissing(VERSION));
+});

@@ -1,0 +1,250 @@
+/** Which states `findObjects` must choose. The same cases run on a live etcd and on a snapshot. */
+import { expect, it } from 'vitest';
+import { utf8 } from '../../server/common/bytes';
+import { textAt } from '../../server/lists/targets/jsonFields';
+import { findObjects } from '../../server/recover/findObjects';
+import type { FoundObjects, RecoveryQuery } from '../../server/recover/found';
+import type { Source } from '../../server/sources/source';
+import { encodeEnvelope, encodeObjectMeta } from './encode';
+
+export interface WritableEtcd {
+  put(key: string, value: Uint8Array): Promise<bigint> | bigint;
+  delete(key: string): unknown;
+  compact(revision: bigint): unknown;
+  /** Reads all that was written so far. */
+  open(): Promise<Source>;
+}
+
+const TYPES: Record<string, string> = {
+  namespaces: 'v1 Namespace',
+  configmaps: 'v1 ConfigMap',
+  secrets: 'v1 Secret',
+  events: 'v1 Event',
+  pods: 'v1 Pod',
+  serviceaccounts: 'v1 ServiceAccount',
+  persistentvolumeclaims: 'v1 PersistentVolumeClaim',
+  persistentvolumes: 'v1 PersistentVolume',
+  deployments: 'apps/v1 Deployment',
+  statefulsets: 'apps/v1 StatefulSet',
+  cronjobs: 'batch/v1beta1 CronJob',
+  'example.com': 'example.com/v1 Widget',
+};
+const NAMESPACE = 'namespaces/shop';
+const CLAIM = 'persistentvolumeclaims/shop/data';
+const VOLUME = 'persistentvolumes/disk';
+const DELETING = { deletionTimestamp: '2024-01-01T00:00:00Z' };
+const OWNED = { ownerReferences: [{ apiVersion: 'apps/v1', controller: true }] };
+const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+
+/** Each object has a label `state`, which shows the write that was chosen. */
+export function stagedCluster(etcd: WritableEtcd) {
+  const put = async (path: string, state = 'good', more: object = {}, rest: object = {}) => {
+    const parts = path.split('/');
+    const [apiVersion, kind] = (TYPES[parts[0] ?? ''] ?? '').split(' ');
+    const namespace = parts.length > 2 ? parts.at(-2) : undefined;
+    const metadata = { name: parts.at(-1), namespace, labels: { state }, ...more };
+    const json = JSON.stringify({ apiVersion, kind, metadata, ...rest });
+    return Number(await etcd.put(`/registry/${path}`, utf8(json)));
+  };
+  const mark = (path: string) => put(path, 'deleting', DELETING);
+  const remove = async (...paths: string[]) => {
+    for (const path of paths) await etcd.delete(`/registry/${path}`);
+  };
+  const putStorage = async () => {
+    await put(VOLUME);
+    return put(CLAIM, 'good', {}, { spec: { volumeName: 'disk' } });
+  };
+  const find = async (query: Partial<RecoveryQuery> = {}, options = {}) => {
+    const source = await etcd.open();
+    const all = { signal: new AbortController().signal, confirmed: false, ...options };
+    return findObjects(source, { namespace: 'shop', ...query }, all).finally(() => source.close());
+  };
+  return { etcd, put, mark, remove, putStorage, find };
+}
+
+export const states = ({ objects }: FoundObjects): string[] =>
+  objects.map(({ name, value }) => `${name} ${textAt(value, 'metadata', 'labels', 'state')}`);
+
+const earlier = ({ deletedEarlier }: FoundObjects) =>
+  deletedEarlier.map(({ name, revision }) => [name, revision]);
+
+export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip = false): void {
+  const test = (title: string, run: (cluster: ReturnType<typeof stagedCluster>) => Promise<void>) =>
+    it.skipIf(skip)(title, async () => run(stagedCluster(await startEtcd())));
+
+  test('finds an existing object as it is, and a deleted one before its deletion began', async (c) => {
+    const query = { resource: 'cm', name: 'a' };
+    await c.put('configmaps/shop/a', 'old');
+    const revision = await c.put('configmaps/shop/a');
+    const check = async (isDeleted: boolean) => {
+      const found = await c.find(query);
+      expect([states(found), found.gaps]).toEqual([['a good'], []]);
+      expect(found.objects[0]).toMatchObject({ kind: 'ConfigMap', revision, isDeleted });
+    };
+    await check(false);
+    await c.mark('configmaps/shop/a');
+    await c.mark('configmaps/shop/a');
+    await check(true);
+    await c.remove('configmaps/shop/a');
+    await check(true);
+    const old = await c.find({ ...query, revision: BigInt(revision - 1) });
+    expect(states(old)).toEqual(['a old']);
+  });
+
+  test('finds the existing and the last deleted objects of a resource', async (c) => {
+    for (const state of ['old', 'good']) {
+      for (const name of ['a', 'b']) await c.put(`configmaps/shop/${name}`, state);
+      await c.remove('configmaps/shop/a', 'configmaps/shop/b');
+    }
+    const revision = BigInt(await c.put('configmaps/shop/a', 'new'));
+    await c.put('configmaps/shop-2/c');
+    const found = await c.find({ resource: 'cm' });
+    expect([states(found), earlier(found)]).toEqual([['a new', 'b good'], []]);
+    const pinned = await c.find({ resource: 'cm', revision });
+    expect([states(pinned), pinned.deletedEarlier[0]?.name]).toEqual([['a new'], 'b']);
+  });
+
+  test('reads a namespace as one state from before its deletion', async (c) => {
+    await c.put(NAMESPACE);
+    await c.put('configmaps/other/b');
+    await c.put('example.com/widgets/shop/w');
+    await c.put('configmaps/shop/a');
+    const revision = await c.putStorage();
+    const check = async () => {
+      const found = await c.find();
+      expect(states(found)).toEqual(['shop good', 'a good', 'w good', 'data good', 'disk good']);
+      expect(found).toMatchObject({ gaps: [], deletedEarlier: [], revision });
+      expect(found.objects.filter((each) => each.isCustom)).toMatchObject([{ name: 'w' }]);
+      expect(states(await c.find({ resource: 'configmaps' }))).toEqual(['a good']);
+    };
+    await check();
+    await c.mark(NAMESPACE);
+    await c.put('configmaps/shop/a', 'teardown');
+    await c.remove('configmaps/shop/a', 'example.com/widgets/shop/w', CLAIM);
+    await c.put(VOLUME, 'released');
+    await check();
+    await c.remove(VOLUME, NAMESPACE);
+    await check();
+    await c.put(NAMESPACE, 'new');
+    await c.put('serviceaccounts/shop/default');
+    await c.put('configmaps/shop/kube-root-ca.crt');
+    await check();
+    expect((await c.find({ resource: 'ns', name: 'shop', namespace: '' })).revision).toBe(revision);
+    await c.put('configmaps/shop/fresh');
+    const used = await c.find();
+    expect(states(used)).toContain('shop new');
+    expect(earlier(used)).toContainEqual(['shop', revision]);
+  });
+
+  test('names what Helm uninstalled, with a revision that includes the release', async (c) => {
+    const labels = { owner: 'helm', status: 'uninstalling' };
+    const paths = ['events/shop/e', 'pods/shop/p', 'deployments/shop/web', 'secrets/shop/release'];
+    await c.put(NAMESPACE);
+    await c.put('events/shop/e');
+    await c.put('pods/shop/p', 'good', OWNED);
+    await c.put('deployments/shop/web');
+    const installed = await c.put('secrets/shop/release');
+    const marked = await c.put('secrets/shop/release', '', { labels });
+    await c.put('configmaps/other/b');
+    await c.remove(...paths, 'configmaps/other/b');
+    const found = await c.find();
+    expect(states(found)).toEqual(['shop good']);
+    expect(earlier(found)).toEqual([
+      ['web', marked + 3],
+      ['release', installed],
+    ]);
+    const before = await c.find({ revision: BigInt(marked + 3) });
+    expect(states(before)).toEqual(['shop good', 'web good', 'release good']);
+  });
+
+  test('names a deleted claim although an empty one has replaced it', async (c) => {
+    const revision = await c.put(CLAIM, 'good', OWNED);
+    await c.remove(CLAIM);
+    await c.put(CLAIM, 'new');
+    const found = await c.find({ resource: 'pvc', name: 'data' });
+    expect([states(found), earlier(found)]).toEqual([['data new'], [['data', revision]]]);
+  });
+
+  test('brings the claims of Pods, CronJobs and Deployments', async (c) => {
+    const template = { spec: { volumes } };
+    await c.putStorage();
+    await c.put('pods/shop/w', 'good', {}, template);
+    await c.put('deployments/shop/w', 'good', {}, { spec: { template } });
+    await c.put('cronjobs/shop/w', 'good', {}, { spec: { jobTemplate: { spec: { template } } } });
+    for (const resource of ['po', 'deploy', 'cj']) {
+      const found = await c.find({ resource, name: 'w' });
+      expect(states(found)).toEqual(['w good', 'data good', 'disk good']);
+      expect(found.objects.map(({ reason }) => reason)).toEqual(['object', 'brought', 'brought']);
+    }
+  });
+
+  test('brings a claim that was deleted first, and its volume before the release', async (c) => {
+    await c.putStorage();
+    await c.put('deployments/shop/w', 'good', {}, { spec: { template: { spec: { volumes } } } });
+    await c.mark(CLAIM);
+    await c.remove(CLAIM);
+    await c.put(VOLUME, 'released');
+    await c.remove('deployments/shop/w');
+    await c.put(CLAIM, 'new');
+    const found = await c.find({ resource: 'deploy', name: 'w' });
+    expect([states(found), found.gaps]).toEqual([['w good', 'data good', 'disk good'], []]);
+  });
+
+  test("brings the claims of a StatefulSet's templates, as they are if they exist", async (c) => {
+    const claim = (name: string) => `persistentvolumeclaims/shop/data-db-${name}`;
+    for (const name of ['1', '5', 'backup-0']) await c.put(claim(name));
+    const volumeClaimTemplates = [{ metadata: { name: 'data' } }];
+    const spec = { volumeClaimTemplates, ordinals: { start: 1 }, template: { spec: { volumes } } };
+    await c.put('statefulsets/shop/db', 'good', {}, { spec, status: { replicas: 2 } });
+    await c.remove('statefulsets/shop/db');
+    await c.put(claim('1'), 'resized');
+    const found = await c.find({ resource: 'sts', name: 'db' });
+    expect(states(found)).toEqual(['db good', 'data-db-1 resized', 'data-db-5 good']);
+    expect(found.gaps).toMatchObject([{ kind: 'notFound', name: 'data-db-2', isBrought: true }]);
+  });
+
+  test('reports a state that is compacted, and what is missing', async (c) => {
+    await c.put(NAMESPACE);
+    await c.putStorage();
+    await c.remove(VOLUME);
+    await c.put('pods/shop/p', 'deleting', { ...OWNED, ...DELETING });
+    const revision = await c.mark(NAMESPACE);
+    await c.remove(CLAIM);
+    await c.etcd.compact(BigInt(revision));
+    const found = await c.find();
+    expect(states(found)).toEqual(['shop deleting', 'data good', 'p deleting']);
+    expect(found).toMatchObject({ revision, oldestRevision: revision });
+    expect(found.gaps).toMatchObject([
+      { kind: 'compacted', name: 'shop' },
+      { kind: 'notFound', name: 'disk', isBrought: true },
+    ]);
+    expect((await c.find({ resource: 'cm' })).gaps).toMatchObject([{ kind: 'compacted' }]);
+    const query = { resource: 'cm', name: 'none' };
+    expect((await c.find(query)).gaps).toMatchObject([{ kind: 'notFound', isBrought: false }]);
+    await expect(c.find({ ...query, revision: 2n })).rejects.toMatchObject({ code: 'compacted' });
+    const future = c.find({ ...query, revision: 99n });
+    await expect(future).rejects.toMatchObject({ code: 'futureRevision' });
+  });
+
+  test('converts old versions, and gives no value that it cannot read whole', async (c) => {
+    const meta = encodeObjectMeta({ name: 'new', namespace: 'shop' });
+    const unknownField = Uint8Array.of(0x0a, meta.length, ...meta, 0x78, 1);
+    await c.put('cronjobs/shop/old');
+    await c.put('deployments/shop/ancient', 'good', {}, { apiVersion: 'apps/v1beta1' });
+    await c.put('secrets/shop/plain', 'good', {}, { data: { a: 'YQ==' } });
+    await c.etcd.put('/registry/secrets/shop/locked', utf8('k8s:enc:aescbc:v1:key1:abc'));
+    await c.etcd.put('/registry/configmaps/shop/broken', utf8('{"kind'));
+    await c.etcd.put(
+      '/registry/configmaps/shop/new',
+      encodeEnvelope('v1', 'ConfigMap', unknownField),
+    );
+    expect((await c.find()).objects).toMatchObject([
+      { name: 'broken', kind: 'ConfigMap', value: undefined, unreadable: 'damaged' },
+      { name: 'new', value: undefined, unreadable: 'undecoded', isSecret: false },
+      { name: 'old', value: { apiVersion: 'batch/v1' } },
+      { name: 'ancient', value: undefined, unreadable: 'unconverted' },
+      { name: 'locked', value: undefined, unreadable: 'encrypted', isSecret: true },
+      { name: 'plain', value: { data: { a: 'YQ==' } }, isSecret: true },
+    ]);
+  });
+}
