@@ -14,6 +14,7 @@ import type { Recovery } from './recover';
 export interface AccountOptions {
   /** Name every object. */
   readonly verbose: boolean;
+  readonly nameAll?: string;
   readonly showSecrets: string;
   readonly addKey: string;
   readonly searchFurther: string;
@@ -45,14 +46,15 @@ const REASONS: Readonly<Record<Reason, string>> = {
   podNotNamed: 'Pods without a built-in owner, printed only if you name them',
   defaultAccount: 'Made again without its settings (recover it by name, for kubectl apply)',
   finished: 'Finished',
-  madeAgain: 'Kubernetes makes them again',
+  madeAgain: 'Made again by Kubernetes, or no longer needed',
 };
 
 /** Lines without control characters. The last is the `kubectl` command, if the recovery is complete. */
 export function accountLines(recovery: Recovery, options: AccountOptions): string[] {
-  const { entries, manifests } = recovery.plan;
-  const { revision } = recovery.search;
-  const list = (objects: readonly ObjectName[]): string => listObjects(objects, entries, options);
+  const { entries } = recovery.plan;
+  const all = [...entries, ...recovery.search.deletedEarlier];
+  const namespaces = new Set(all.map(({ namespace }) => namespace).filter((name) => name !== ''));
+  const list: ListObjects = (objects) => listObjects(objects, options.verbose, namespaces.size > 1);
   const groups = <T extends string>(
     texts: Readonly<Record<T, string>>,
     has: (entry: PlanEntry, code: T) => boolean,
@@ -64,14 +66,13 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   const printed = entries.filter(({ outcome }) => outcome === 'printed');
   const changed = groups(CHANGES, ({ changes }, change) => changes.includes(change));
   const leftOut = groups(REASONS, ({ why }, reason) => why === reason);
-  const title = `Printed ${thousands(manifests.length)} of ${counted(entries.length, 'object')}`;
-  const state = revision !== undefined && printed.length > 0 ? `, as of revision ${revision}` : '';
+  const hint = options.verbose || all.length <= MAX_NAMED ? undefined : options.nameAll;
   const lines = [
-    `${title}${state}.${recovery.isComplete ? '' : ' The recovery is incomplete.'}`,
+    ...(entries.length > 0 ? [title(recovery) + (hint ? ` ${hint}` : '')] : []),
     ...section('Printed, without status, uid and finalizers:', [list(printed)]),
     ...section('Changed:', changed),
     ...section('Left out:', leftOut),
-    ...section('Deleted earlier, and not included:', earlierDeletions(recovery, options)),
+    ...section('Deleted earlier, and not included:', earlierDeletions(recovery, options, list)),
     ...section('Before you create them:', warnings(recovery, list)),
   ];
   if (recovery.isComplete)
@@ -82,24 +83,32 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
 
 type ListObjects = (objects: readonly ObjectName[]) => string;
 
+function title({
+  plan: { entries, manifests },
+  search: { revision },
+  isComplete,
+}: Recovery): string {
+  const count = `${thousands(manifests.length)} of ${counted(entries.length, 'object')}`;
+  const state = revision === undefined ? '' : `, as of revision ${revision}`;
+  return `${isComplete ? 'Printed' : 'Incomplete: printed'} ${count}${state}.`;
+}
+
 function section(heading: string, items: readonly string[]): string[] {
   const lines = items.flatMap((item) => (item ? wrapText(cellText(item), '  ', '    ') : []));
   return lines.length > 0 ? [heading, ...lines] : [];
 }
 
-/** `deployment/web, 4 pods`. Adds namespaces if `entries` are in several, or in another one. */
+/** `deployment/web, 4 pods`. */
 function listObjects(
   objects: readonly ObjectName[],
-  entries: readonly ObjectName[],
-  { verbose }: AccountOptions,
+  verbose: boolean,
+  withNamespace: boolean,
 ): string {
-  const namespaces = new Set([...entries, ...objects].map(({ namespace }) => namespace));
-  namespaces.delete('');
   const byResource = new Map<string, string[]>();
   for (const { group, resource, namespace, name } of objects) {
     const builtIn = BUILT_IN.find((each) => each.group === group && each.resource === resource);
     const plural = builtIn ? resource : qualifiedName({ group, resource });
-    const place = namespace !== '' && namespaces.size > 1 ? ` in ${namespace}` : '';
+    const place = withNamespace && namespace !== '' ? ` in ${namespace}` : '';
     const names = byResource.get(plural) ?? [];
     names.push(`${builtIn?.kind.toLowerCase() ?? plural}/${name}${place}`);
     byResource.set(plural, names);
@@ -112,12 +121,14 @@ function listObjects(
     .join(', ');
 }
 
-function earlierDeletions({ search, plan }: Recovery, options: AccountOptions): string[] {
+function earlierDeletions(
+  { search }: Recovery,
+  options: AccountOptions,
+  list: ListObjects,
+): string[] {
   const { deletedEarlier, unsearchedEarlier } = search;
   const named = options.verbose ? deletedEarlier : deletedEarlier.slice(0, MAX_NAMED);
-  const lines = named.map(
-    (each) => `--revision=${each.revision} includes ${listObjects([each], plan.entries, options)}`,
-  );
+  const lines = named.map((each) => `--revision=${each.revision} includes ${list([each])}`);
   const rest = deletedEarlier.slice(named.length);
   const oldest = rest.at(-1)?.revision;
   if (oldest !== undefined)
@@ -137,7 +148,7 @@ function warnings({ plan }: Recovery, list: ListObjects): string[] {
   if (volumes.length > 0) {
     lines.push(
       'etcd does not hold the files of a volume. Two clusters must never use the same disk.',
-      'If a volume still exists, create leaves it as it is, and its claim waits: see docs/backups.md.',
+      'If a volume still exists, create leaves it as it is, and its claim waits. The manual has the safe steps (docs/backups.md).',
     );
   }
   if (workloads.length > 0) lines.push(`Workloads start at once: ${list(workloads)}`);
@@ -154,29 +165,32 @@ function warnings({ plan }: Recovery, list: ListObjects): string[] {
 
 /** Why the recovery is incomplete, and what helps. */
 function obstacles(
-  { search: { gaps, oldestRevision }, plan: { missing } }: Recovery,
+  { search: { gaps, oldestRevision }, plan }: Recovery,
   options: AccountOptions,
   list: ListObjects,
 ): string[] {
   const lacks = (...reasons: Reason[]): boolean =>
-    missing.some(({ why }) => why && reasons.includes(why));
+    plan.missing.some(({ why }) => why && reasons.includes(why));
   const objectsOf = (kind: Gap['kind']): string =>
     list(gaps.flatMap((gap) => (gap.kind === kind && 'name' in gap ? [gap] : [])));
   const [compacted, notFound] = [objectsOf('compacted'), objectsOf('notFound')];
-  const tryOlder = `The history begins at revision ${oldestRevision}: try an older snapshot.`;
+  const tryOlder = `Deletions before revision ${oldestRevision} need an older snapshot.`;
   const lines = new Set<string>();
   if (lacks('secret')) lines.add(`Secrets are left out. ${options.showSecrets}`);
   if (lacks('encrypted')) lines.add(`Encrypted objects are left out. ${options.addKey}`);
   if (lacks('damaged', 'undecoded', 'unconverted'))
     lines.add('Unreadable objects are left out. "etcd-list get" shows what can be read of each.');
   if (compacted) lines.add(`The state before the deletion is compacted: ${compacted}. ${tryOlder}`);
-  if (notFound) lines.add(`Not found: ${notFound}. ${tryOlder}`);
+  if (notFound) lines.add(`Not found, now or in the history: ${notFound}. ${tryOlder}`);
   for (const gap of gaps) {
     if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
     if (gap.kind === 'damagedFile')
       lines.add('The snapshot is damaged, so objects may be missing or outdated. Try another one.');
   }
-  if (lines.size === 0) lines.add(`No object can be printed. ${tryOlder}`);
+  if (lines.size === 0)
+    lines.add(
+      plan.entries.length > 0 ? 'All objects are left out.' : `Nothing was found. ${tryOlder}`,
+    );
   return [...lines];
 }
 

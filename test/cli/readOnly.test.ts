@@ -32,6 +32,7 @@ const commands: readonly (readonly [readonly string[], number])[] = [
   [['serve', process.execPath, client, '/apis', '/api/v1/pods'], 0],
   [['resources'], 0],
   [['history', 'pods', '--limit=1', '--yes'], 0],
+  [['recover', 'nodes', '--yes'], 0],
   [['usage'], 0],
   [['overview'], 0],
   [['usage', '--exact', '--yes', '-o', 'json'], 0],

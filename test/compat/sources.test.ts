@@ -217,6 +217,13 @@ describe('a snapshot with history', () => {
     expect(jsonOf(await run('history', 'cm', ...flags))).toMatchObject({ changes: [] });
   });
 
+  it('recover prints YAML, and fails if it leaves out a Secret', async () => {
+    const shop = ['-n', 'shop', '--snapshot=history.db.gz'];
+    const stock = await run('recover', 'cm/stock', ...shop);
+    expect([outcome(stock), stock.stdout]).toEqual([0, expect.stringContaining('name: stock\n')]);
+    expect(await run('recover', 'secrets', ...shop)).toMatchObject({ code: 1, stdout: '' });
+  });
+
   it('get and query files list a key outside of the root with --prefix', async () => {
     const from = ['--snapshot=history.db.gz', '-o', 'json'];
     const items = [{ key: 'calico/block-1', modRevision: '11', size: 4, value: 'free' }];

@@ -156,9 +156,10 @@ function isIncomplete({ changes, unsearched }: History, { limit }: HistoryPlan):
 }
 
 function recoverCommand({ namespace, name }: Change, plan: HistoryPlan, context: Context): string {
+  const place = namespace === '' ? [] : ['-n', namespace];
+  // A key does not show how its resource is called.
   const resource = isPrefix(plan.request) ? 'RESOURCE' : plan.request.resource;
-  const words = ['recover', `${resource}/${name}`, ...(namespace === '' ? [] : ['-n', namespace])];
-  return commandText(words, plan, context);
+  return commandText(['recover', `${resource}/${name}`, ...place], plan, context);
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): string {

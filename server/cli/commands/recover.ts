@@ -4,12 +4,13 @@ import { accountLines } from '../../recover/account';
 import { recover } from '../../recover/recover';
 import type { RecoverPlan } from '../args/recover';
 import { note, type Context } from '../context';
-import { ExitCode, usageError } from '../exit';
+import { ExitCode, failure, usageError } from '../exit';
 import { historyOptions } from '../historyOptions';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { withSession } from '../session';
 
 const ADVICE = {
+  nameAll: 'Add --verbose to name them all.',
   showSecrets: 'Add --show-secrets, and keep the output private.',
   addKey: 'Give their keys with --encryption-config.',
   searchFurther: 'Use --snapshot, or --yes.',
@@ -20,6 +21,9 @@ export function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCod
   const { clock, notes, rows } = context;
   return withSession(plan, context, async ({ source }) => {
     if (source.cannot.history !== undefined) throw usageError(source.cannot.history);
+    // Other commands read a file with a wrong checksum, but people apply this output.
+    if (source.snapshot?.damage !== undefined && !plan.skipUnreadable)
+      throw failure('no manifests are printed. To read what is left, add --skip-unreadable');
     const options = { ...historyOptions(yes, context), notice: noticePrinter(context), clock };
     const recovery = await recover(source, query, { ...options, showSecrets }).finally(() =>
       notes.clearStatus(),

@@ -200,3 +200,16 @@ it('does not take a SQLite file for a manifest', async () => {
   expect(said).toContain('SQLite');
   expect(said).not.toContain('manifest');
 });
+
+it('recover needs --skip-unreadable for a damaged file, and then suggests no kubectl', async () => {
+  const refused = await run('recover deploy/web -n shop', wrongHash);
+  expect(refused).toMatchObject({ code: 1, printed: '' });
+  expect(refused.said).toContain('add --skip-unreadable');
+  const { code, printed, said } = await run(
+    'recover deploy/web -n shop --skip-unreadable',
+    wrongHash,
+  );
+  expect([code, printed]).toEqual([1, expect.stringContaining('kind: Deployment')]);
+  expect(said).toContain('Do not create them yet');
+  expect(said).not.toContain('kubectl');
+});

@@ -1,0 +1,93 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { utf8 } from '../../../server/common/bytes';
+import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { runCommand } from '../../cli/inProcess';
+
+const data = { a: 'yes', b: '010', c: '1e3', d: 'null', e: 'one\n---\ntwo\n\n', f: '2026-01-01' };
+
+/** The ConfigMap `settings` is deleted. The other objects exist. */
+async function start() {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  const put = (kind: string, name: string, namespace: string | undefined, body = {}) => {
+    const key = ['/registry', `${kind.toLowerCase()}s`, namespace, name].filter(Boolean).join('/');
+    const object = { apiVersion: 'v1', kind, metadata: { name, namespace }, ...body };
+    etcd.store.put(utf8(key), utf8(JSON.stringify(object)));
+  };
+  put('Namespace', 'shop', undefined);
+  put('PersistentVolume', 'disk', undefined, { spec: {} });
+  put('ConfigMap', 'settings', 'shop', { data });
+  put('Secret', 'db', 'shop', { data: { password: 'aHVudGVyMg==' } });
+  etcd.store.delete(utf8('/registry/configmaps/shop/settings'));
+  return (words: string) => runCommand([...words.split(' '), `--endpoints=${etcd.endpoint}`]);
+}
+
+const documents = (yaml: string): unknown[] =>
+  parseAllDocuments(yaml, { version: '1.1' }).map((each): unknown => each.toJS());
+
+it.each(['cm settings', 'cm/settings', 'cm'])('recover %s prints only YAML', async (words) => {
+  const { code, stdout, stderr } = await (await start())(`recover ${words} -n shop`);
+  expect(code).toBe(0);
+  expect(documents(stdout)).toEqual([
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'settings', namespace: 'shop' },
+      data,
+    },
+  ]);
+  expect(stderr).toContain('etcdctl snapshot save');
+  expect(stderr).toMatch(/kubectl --context CONTEXT create -f FILE\n$/);
+});
+
+it('includes an earlier deletion with the --revision that it names', async () => {
+  const run = await start();
+  const { stderr } = await run('recover -n shop --show-secrets');
+  const [, flag] = /(--revision=\d+) includes configmap\/settings/.exec(stderr) ?? [];
+  const { code, stdout } = await run(`recover -n shop --show-secrets ${flag}`);
+  expect(code).toBe(0);
+  expect(documents(stdout)).toMatchObject([{ kind: 'Namespace' }, { kind: 'Secret' }, { data }]);
+});
+
+it.each([
+  ['-n shop', 'Add --show-secrets', 1],
+  ['cm other -n shop', 'configmap/other', 0],
+  ['pods -n shop', 'Nothing was found', 0],
+])('recover %s exits with 1, and suggests no kubectl', async (words, reason, printed) => {
+  const { code, stdout, stderr } = await (await start())(`recover ${words}`);
+  expect([code, documents(stdout).length]).toEqual([1, printed]);
+  expect(stderr).toContain(reason);
+  expect(stdout + stderr).not.toMatch(/kubectl|aHVudGVyMg/);
+});
+
+it.each([
+  ['recover', 'recover needs an object'],
+  ['recover all -n shop', 'give only -n'],
+  ['recover cm,secrets -n shop', 'is not one resource or object'],
+  ['recover cm/a b -n shop', 'is not one resource or object'],
+  ['recover cm/ -n shop', 'is not one resource or object'],
+  ['recover cm settings', 'add -n'],
+  ['recover -n shop --context=prod', 'a context has no history'],
+])('refuses %s', async (words, reason) => {
+  const { code, stdout, stderr } = await (await start())(words);
+  expect([code, stdout, stderr]).toEqual([2, '', expect.stringContaining(reason)]);
+});
+
+it('history --deleted prints a recover command that works', async () => {
+  const run = await start();
+  const { stderr } = await run('history cm --deleted');
+  const [, command = ''] = /safely: etcd-list (.*) --endpoints/.exec(stderr) ?? [];
+  expect(documents((await run(command)).stdout)).toMatchObject([{ data }]);
+});
+
+it.each([
+  ['pv disk -o yaml', true],
+  ['pv -o json --show-secrets', true],
+  ['/registry/ -o ndjson', true],
+  ['pv', false],
+  ['namespaces -o yaml', false],
+])('get %s warns of creating a volume: %s', async (words, warns) => {
+  const { code, stderr } = await (await start())(`get ${words}`);
+  expect([code, stderr.includes('can delete its data')]).toEqual([0, warns]);
+});

@@ -1,0 +1,116 @@
+import { expect, it } from 'vitest';
+import { accountLines } from '../../../server/recover/account';
+import type { FoundObject, Gap } from '../../../server/recover/found';
+import { planRecovery } from '../../../server/recover/planRecovery';
+import type { Recovery } from '../../../server/recover/recover';
+import { found } from './foundObjects';
+
+const ADVICE = { nameAll: 'ALL.', showSecrets: 'SHOW.', addKey: 'KEY.', searchFurther: 'MORE.' };
+
+function lines(objects: FoundObject[], more: Partial<Recovery['search']> = {}, verbose = false) {
+  const plan = planRecovery({ objects }, { showSecrets: false });
+  const cost = { requests: 0, bytes: 0, replayedRevisions: 0 };
+  const search = { deletedEarlier: [], gaps: [], oldestRevision: 5, cost, ...more };
+  const isComplete = plan.manifests.length > 0 && plan.missing.length + search.gaps.length === 0;
+  return accountLines({ plan, search, yaml: '', isComplete }, { ...ADVICE, verbose });
+}
+
+const text = (...args: Parameters<typeof lines>): string =>
+  lines(...args)
+    .join('\n')
+    .replaceAll('\n    ', ' ');
+const volume = (name: string, policy: string): FoundObject =>
+  found('PersistentVolume', name, {
+    spec: { persistentVolumeReclaimPolicy: policy, storageClassName: 'fast' },
+  });
+const maps = (length: number): FoundObject[] =>
+  Array.from({ length }, (_, i) => found('ConfigMap', `map-${i}`));
+const web = found('Deployment', 'web', {}, { group: 'apps' });
+
+it('accounts for every object, warns, and ends with the command', () => {
+  const job = found('Job', 'migrate', {}, { group: 'batch' });
+  const objects = [volume('a', 'Delete'), volume('b', 'Retain'), web, job, found('Event', 'e')];
+  expect(text(objects, { revision: 7 }).split('\n')).toEqual([
+    'Printed 4 of 5 objects, as of revision 7. ALL.',
+    'Printed, without status, uid and finalizers:',
+    '  2 persistentvolumes, deployment/web, job/migrate',
+    'Changed:',
+    '  Reclaim policy set to Retain: persistentvolume/a',
+    '  Suspended until you set spec.suspend to false: job/migrate',
+    'Left out:',
+    '  Made again by Kubernetes, or no longer needed: event/e',
+    'Before you create them:',
+    '  The data may already be gone, since the policy was not Retain: persistentvolume/a',
+    '  etcd does not hold the files of a volume. Two clusters must never use the same disk.',
+    expect.stringContaining('If a volume still exists'),
+    '  Workloads start at once: deployment/web',
+    '  The cluster needs these storage classes: fast',
+    'To create them:',
+    '  kubectl --context CONTEXT create -f FILE',
+  ]);
+});
+
+it('fits a screen, and names every object and deletion only if verbose', () => {
+  const deletedEarlier = maps(50).map((each, i) => ({
+    ...each,
+    name: `old-${i}`,
+    revision: 90 - i,
+  }));
+  const short = lines(maps(2000), { deletedEarlier });
+  expect(short).toHaveLength(10);
+  expect(short).toContain('  2,000 configmaps');
+  expect(short).toContain('  --revision=90 includes configmap/old-0');
+  expect(short).toContain('  --revision=41 goes back before 47 more deletions');
+  const long = text(maps(2000), { deletedEarlier }, true);
+  expect(long.match(/configmap\/(?:map|old)-/g)).toHaveLength(2050);
+  expect(long).not.toContain('ALL.');
+});
+
+it('names the namespaces if there are several, and escapes names', () => {
+  const other = found('ConfigMap', 'a\u001b[2J', {}, { namespace: 'bank' });
+  const account = text([web, other]);
+  expect(account).toContain('in bank, deployment/web in shop');
+  expect(account).not.toContain('\u001b');
+});
+
+it('names the resource of a custom object, and warns of its operator once it is printed', () => {
+  const custom = { group: 'db.example.com', isCustom: true };
+  const leftOut = text([web, found('Restore', 'r', {}, custom)]);
+  expect(leftOut).toContain('name the resource: restores.db.example.com/r');
+  expect(leftOut).not.toContain('operator');
+  expect(text([found('Restore', 'r', {}, { ...custom, reason: 'resource' })])).toMatch(
+    /operator may repeat finished work.*\n.*definitions: restores.db.example.com/,
+  );
+});
+
+const claim = { group: '', resource: 'persistentvolumeclaims', namespace: 'shop', name: 'data' };
+const unsearched = { upTo: '9', revisions: 6000, reason: 'notConfirmed' } as const;
+const unreadable = (why: FoundObject['unreadable']): FoundObject[] => [
+  found('ConfigMap', 'c', {}, { value: undefined, unreadable: why }),
+];
+
+it.each<[string, FoundObject[], Gap[]]>([
+  ['Secrets are left out. SHOW.', [found('Secret', 's')], []],
+  ['Encrypted objects are left out. KEY.', unreadable('encrypted'), []],
+  ['Unreadable objects are left out.', unreadable('undecoded'), []],
+  ['is compacted: persistentvolumeclaim/data', [], [{ kind: 'compacted', ...claim }]],
+  ['history: persistentvolumeclaim/data', [], [{ kind: 'notFound', isBrought: true, ...claim }]],
+  ['of all keys. MORE.', [], [{ kind: 'unsearched', unsearched }]],
+  ['The snapshot is damaged', [], [{ kind: 'damagedFile' }]],
+])('ends with "%s" instead of the command', (reason, objects, gaps) => {
+  const account = text([web, ...objects], { gaps });
+  expect(account).toMatch(/^Incomplete: printed 1 of/);
+  expect(account.split('\n').slice(-2)).toEqual([
+    'Do not create them yet:',
+    expect.stringContaining(reason),
+  ]);
+});
+
+it('says if earlier deletions are unknown', () => {
+  expect(text([web], { unsearchedEarlier: unsearched })).toContain('Unknown: Revisions up to 9');
+});
+
+it('says why there is nothing to create', () => {
+  expect(text([])).toMatch(/^There is nothing to create:\n {2}Nothing was found/);
+  expect(text([found('Event', 'e')])).toMatch(/All objects are left out\.$/);
+});
