@@ -8,6 +8,7 @@ import { confirmed, showInformation } from '../common/notices';
 import { copyToClipboard, showDone } from '../common/statusMessage';
 import { checkWorkspace } from '../language/checkWorkspace';
 import { openSampleManifest } from '../language/sampleManifest';
+import { showRecovery } from '../objects/showRecovery';
 import { editorAccess } from '../queries/editorAccess';
 import { newQueryFile } from '../queries/saveQuery';
 import { openKubectlTerminal } from '../terminal/kubectlTerminal';
@@ -55,6 +56,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
     [commands.showHistory]: (argument) => historyView.show(objects.historySubject(argument)),
+    [commands.showRecovery]: (row) => showRecovery(lsp, row),
     [commands.openChange]: (row) => historyView.open(row),
     [commands.copySelector]: async (text) => {
       if (typeof text === 'string') await copyToClipboard(text, 'the selector');

@@ -74,7 +74,8 @@ export function storedItem(node: StoredNode): TreeItem {
   // Screen readers read it in place of the label.
   item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
   item.iconPath = new ThemeIcon(storedIcon(node));
-  item.contextValue = prefix === '' ? 'stored' : 'stored.keys';
+  const withKeys = kind === 'namespace' ? 'stored.keys.namespace' : 'stored.keys';
+  item.contextValue = prefix === '' ? 'stored' : withKeys;
   if (!hasChildren)
     item.command = { command: commands.listStored, title: 'List', arguments: [node] };
   return item;

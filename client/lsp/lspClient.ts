@@ -49,6 +49,7 @@ const LONG_READS: readonly LspRequest[] = [
   'etcdList/serve',
   'etcdList/usage',
   'etcdList/history',
+  'etcdList/recover',
   'etcdList/checkCluster',
   'etcdList/overview',
   'etcdList/compareWays',

@@ -13,7 +13,11 @@ import {
 } from '../../server/protocol/history';
 import type { Change, History } from '../../server/protocol/history';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
-import type { HistoryParams, HistorySubject } from '../../server/protocol/historyParams';
+import type {
+  HistoryParams,
+  HistorySubject,
+  RecoverySubject,
+} from '../../server/protocol/historyParams';
 import { commands, views } from '../../server/protocol/names';
 import { hasHistoryContext } from '../commands/contextKeys';
 import { confirmed } from '../common/notices';
@@ -24,6 +28,8 @@ import type { ObjectDocuments } from './objectDocuments';
 
 interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' | 'iconPath'> {
   readonly open?: () => Promise<void>;
+  /** What `showRecovery` reads. */
+  readonly deleted?: RecoverySubject;
 }
 
 interface Cluster {
@@ -52,7 +58,12 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
 
   getTreeItem(row: HistoryRow): TreeItem {
     const command = { command: commands.openChange, title: 'Open', arguments: [row] };
-    return Object.assign(new TreeItem(''), row, { command });
+    return Object.assign(
+      new TreeItem(''),
+      row,
+      { command },
+      row.deleted && { contextValue: 'deleted' },
+    );
   }
 
   async open(row: unknown): Promise<void> {
@@ -80,6 +91,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const { subject } = params;
     this.rows = history.changes.map((change) => ({
       ...changeItem(change, subject),
+      ...(history.hasKubernetes && deletedObject(change, subject)),
       open: () => this.objects.showChange(change, subject),
     }));
     this.rows.push(lastRow(history, params, (next) => this.read(next, cluster)));
@@ -115,6 +127,15 @@ function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
     tooltip: `${label} ${description}`,
     iconPath: new ThemeIcon(ICONS[type]),
   };
+}
+
+/** Names the revision, since another object of that name may exist by now. */
+function deletedObject(
+  { type, keyHex: key, before }: Change,
+  { connectionNumber = 0 }: HistorySubject,
+): Pick<HistoryRow, 'deleted'> {
+  if (type !== 'deleted' || before === undefined) return {};
+  return { deleted: { key, revision: Number(before), connectionNumber } };
 }
 
 /** Offers what the read has left out, or else to read again. */

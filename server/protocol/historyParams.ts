@@ -1,9 +1,12 @@
-/** How the extension asks for a history. */
+/** How the extension asks for a history, or for the manifests of a recovery. */
 import * as v from 'valibot';
 import { flag, MAX_NAME_LENGTH, record, text, whole, type TypeOf } from './schema';
 
 /** Each change brings the YAML of two states, which may take megabytes. */
 export const MAX_SHOWN_CHANGES = 100;
+
+/** The connection that listed the object. Any other refuses the request. */
+const connectionNumber = v.exactOptional(whole(0, Number.MAX_SAFE_INTEGER));
 
 export const HistorySubject = record({
   /** Empty for all. */
@@ -11,8 +14,7 @@ export const HistorySubject = record({
   namespace: v.exactOptional(text(MAX_NAME_LENGTH)),
   /** One object's key in hex. Without it, the subject is the resource's deleted objects. */
   key: v.exactOptional(text(8192)),
-  /** The connection that listed the object. Any other refuses the request. */
-  connectionNumber: v.exactOptional(whole(0, Number.MAX_SAFE_INTEGER)),
+  connectionNumber,
 });
 export type HistorySubject = TypeOf<typeof HistorySubject>;
 
@@ -23,3 +25,24 @@ export const HistoryParams = record({
   confirmed: flag,
 });
 export type HistoryParams = TypeOf<typeof HistoryParams>;
+
+/** A whole namespace, or a key in hex with the last revision at which it existed. */
+export const RecoverySubject = v.union([
+  record({ namespace: text(MAX_NAME_LENGTH), connectionNumber }),
+  record({ key: text(8192), revision: whole(1, Number.MAX_SAFE_INTEGER), connectionNumber }),
+]);
+export type RecoverySubject = TypeOf<typeof RecoverySubject>;
+
+export const RecoverParams = record({
+  subject: RecoverySubject,
+  confirmed: flag,
+  showSecrets: flag,
+});
+
+export interface RecoveryDocument {
+  readonly text: string;
+  readonly lacksSecrets: boolean;
+  /** The revisions that etcd would replay if the user agreed. 0 if there is nothing to ask. */
+  readonly toReplay: number;
+  readonly connectionNumber: number;
+}

@@ -28,7 +28,7 @@ import {
   type KeyLevel,
 } from './explorer';
 import type { History } from './history';
-import { HistoryParams } from './historyParams';
+import { HistoryParams, RecoverParams, type RecoveryDocument } from './historyParams';
 import { HoverPlace, type HoverText } from './hover';
 import { HoverMetricParams, ReadMetricsParams, ScrapePart, type MetricsRead } from './metrics';
 import {
@@ -120,6 +120,7 @@ export const requestParams = {
   'etcdList/openObject': OpenObjectParams,
   'etcdList/openNamedObject': ObjectAddress,
   'etcdList/history': HistoryParams,
+  'etcdList/recover': RecoverParams,
   'etcdList/decodeToken': DecodeTokenParams,
   'etcdList/encodeToken': EncodeTokenParams,
   'etcdList/hoverToken': HoverTokenParams,
@@ -206,6 +207,7 @@ interface Results {
   'etcdList/openObject': OpenedObject;
   'etcdList/openNamedObject': OpenedObject;
   'etcdList/history': History;
+  'etcdList/recover': RecoveryDocument;
   'etcdList/decodeToken': TokenFacts;
   'etcdList/encodeToken': TokenFacts;
   /** Null if there is no token under the pointer. */

@@ -31,6 +31,7 @@ export const commands = {
   toggleManagedFields: 'etcdList.toggleManagedFields',
   showHistory: 'etcdList.showHistory',
   showDeleted: 'etcdList.showDeleted',
+  showRecovery: 'etcdList.showRecovery',
   openChange: 'etcdList.openChange',
   copySelector: 'etcdList.copySelector',
   showMetrics: 'etcdList.showMetrics',

@@ -487,7 +487,7 @@ export const vscodeCommands = words(`
   forgetPasswords showLog openTerminal openKubectlTerminal
   runQuery runQueryToEnd runQueryBeside runAllQueries
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
-  showHistory showDeleted openChange
+  showHistory showDeleted showRecovery openChange
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList

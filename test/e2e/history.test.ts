@@ -126,5 +126,18 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.page.keyboard.press('Enter');
       await treeRow(code, /^Revision 8 changed/).waitFor();
     });
+
+    it('opens the manifests for the recovery of a deleted object', async () => {
+      const code = workbench();
+      await code.palette('View: Close All Editors');
+      await etcd.writer.put(...deployment('search', 3, '3.1.0', 'helm', 20));
+      await etcd.writer.delete('/registry/deployments/shop/search');
+      const deleted = /^Revision \d+ deleted .*shop\/search/;
+      await rowMenu(code, /^deployments/, 'Show deleted objects', treeRow(code, deleted));
+      const unsaved = code.page.locator('.tab.dirty').first();
+      await rowMenu(code, deleted, 'Show manifests for recovery', unsaved);
+      expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('deployment/search');
+      await code.screenshot('manifests for recovery');
+    });
   });
 });

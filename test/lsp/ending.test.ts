@@ -395,6 +395,7 @@ describe('an untrusted workspace', () => {
       position: { line: 0, character: 0 },
     },
     'etcdList/history': { subject: { resource: 'pods' }, limit: 20, confirmed: false },
+    'etcdList/recover': { subject: { namespace: 'a' }, confirmed: false, showSecrets: false },
     'etcdList/openObject': { key: '2f', revision: '', resource: '', reveal: true },
     'etcdList/decodeToken': {
       text: 'eyJ2IjoibWV0YSJ9',
@@ -438,6 +439,7 @@ describe('an untrusted workspace', () => {
     'etcdList/compareWays',
     'etcdList/openObject',
     'etcdList/history',
+    'etcdList/recover',
   ];
 
   it('opens no socket for any request, and connects without a restart once trusted', async () => {

@@ -1,8 +1,11 @@
-/** The revisions of an object, or a resource's deletions, as `etcd-list history` reads them. */
+/** The past of objects, as the commands `history` and `recover` read it. */
+import { systemClock } from '../../common/clock';
 import { bytesText } from '../../common/text/numbers';
 import { defaultQuery } from '../../protocol/model';
+import type { HistoryOptions } from '../../sources/history/search';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { onConnection } from '../connections/onConnection';
+import type { OpenConnection } from '../connections/openConnection';
 import type { StartProgress } from '../progress';
 import type { Router } from '../router';
 import { listingConnection, parseKey } from './openObject';
@@ -16,21 +19,42 @@ export function registerHistory(
   holder: ConnectionHolder,
   startProgress: StartProgress,
 ): void {
+  /** Shows progress that the user can cancel. */
+  function withProgress<T>(
+    connection: OpenConnection,
+    requestSignal: AbortSignal,
+    read: (options: Omit<HistoryOptions, 'confirmed'>) => Promise<T>,
+  ): Promise<T> {
+    const progress = startProgress('Reading the history', true, PROGRESS_DELAY_MS);
+    return onConnection(connection, AbortSignal.any([requestSignal, progress.signal]), (signal) =>
+      read({ signal, onProgress: ({ bytes }) => progress.report(bytesText(bytes)) }),
+    ).finally(() => progress.end());
+  }
+
   router.handle('etcdList/history', ({ subject, limit, confirmed }, call) => {
     const connection = listingConnection(holder, subject.connectionNumber);
     const key = subject.key === undefined ? undefined : parseKey(subject.key);
     const resource = subject.resource || ALL_KEYS;
     const query = { ...defaultQuery, resource, namespace: subject.namespace ?? '' };
-    const progress = startProgress('Reading the history', true, PROGRESS_DELAY_MS);
-    const cancelled = AbortSignal.any([call.signal, progress.signal]);
-    return onConnection(connection, cancelled, async (signal, { source }) => {
+    const { source } = connection;
+    return withProgress(connection, call.signal, async ({ signal, ...progress }) => {
       const { readHistory } = await import('../../sources/history/readHistory');
       const list = await source.prepare(toListRequest(query), { signal, notice: () => undefined });
       return readHistory(
         source,
         { list, ...(key && { key }), onlyDeleted: !key, limit, withTexts: true, reveal: false },
-        { signal, confirmed, onProgress: ({ bytes }) => progress.report(bytesText(bytes)) },
+        { signal, confirmed, ...progress },
       );
-    }).finally(() => progress.end());
+    });
+  });
+
+  router.handle('etcdList/recover', ({ subject, confirmed, showSecrets }, call) => {
+    const connection = listingConnection(holder, subject.connectionNumber);
+    const { connectionNumber } = holder;
+    return withProgress(connection, call.signal, async (reading) => {
+      const { recoveryDocument } = await import('./recoveryDocument');
+      const options = { ...reading, confirmed, showSecrets, clock: systemClock };
+      return { ...(await recoveryDocument(connection, subject, options)), connectionNumber };
+    });
   });
 }

@@ -115,6 +115,8 @@ it('reads nothing before the open connection is expanded, then counts, sizes and
   });
   const namespace = await first(tree, resource);
   expect(namespace).toMatchObject({ namespace: 'web', prefix: '/registry/pods/web/' });
+  expect(tree.getTreeItem(resource).contextValue).toBe('stored.keys');
+  expect(tree.getTreeItem(namespace).contextValue).toBe('stored.keys.namespace');
   // The resources are cached for this connection.
   expect(await first(tree, await first(tree))).toBe(resource);
 });

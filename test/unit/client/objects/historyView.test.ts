@@ -9,6 +9,7 @@ vi.mock('vscode', async () => ({
   CancellationTokenSource: (await import('vscode-languageserver/node')).CancellationTokenSource,
   EventEmitter: (await import('vscode-languageserver/node')).Emitter,
   ThemeIcon: Object,
+  TreeItem: Object,
   commands: { executeCommand: vi.fn() },
   window: { createTreeView: () => vscode.view, showWarningMessage: vscode.ask },
 }));
@@ -58,4 +59,25 @@ it('starts with the damage of a snapshot and gives no all-clear, also after Refr
   vscode.view.message = '';
   await view.open(view.getChildren()[0]);
   expect(vscode.view.message.slice(0, start.length)).toBe(start);
+});
+
+it('offers a recovery only for a deleted Kubernetes object whose last state is stored', async () => {
+  const change = { revision: '8', key: '/a', keyHex: '2f61' };
+  const changes = [
+    { ...change, type: 'deleted', before: '7' },
+    { ...change, type: 'deleted' },
+    { ...change, type: 'changed', before: '7' },
+  ];
+  const request = vi.fn().mockResolvedValue({ ...history, changes });
+  const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  const offered = async () => {
+    await view.show({ resource: '' });
+    return view.getChildren().filter((row) => view.getTreeItem(row).contextValue === 'deleted');
+  };
+  expect(await offered()).toMatchObject([
+    { deleted: { key: '2f61', revision: 7, connectionNumber: 3 } },
+  ]);
+  request.mockResolvedValue({ ...history, changes, hasKubernetes: false });
+  expect(await offered()).toEqual([]);
 });

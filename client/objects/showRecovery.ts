@@ -1,0 +1,41 @@
+/** Opens the manifests for recovery in an unsaved editor. */
+import { window, workspace } from 'vscode';
+import { replayQuestion } from '../../server/protocol/history';
+import { RecoverySubject } from '../../server/protocol/historyParams';
+import { fits } from '../../server/protocol/schema';
+import { confirmed } from '../common/notices';
+import { refused } from '../lsp/failure';
+import type { LspCaller } from '../lsp/lspClient';
+
+const SECRET_CHOICES = [
+  { label: 'Leave Secrets out', detail: 'The recovery will be incomplete', isShown: false },
+  {
+    label: 'Include Secrets',
+    detail: 'The editor shows their values, and VS Code backs up unsaved editors on disk',
+    isShown: true,
+  },
+];
+
+/** `row` is a deleted object of the history, or a namespace of the explorer. */
+export async function showRecovery(lsp: LspCaller, row: unknown): Promise<void> {
+  const { deleted, namespace } = (row ?? {}) as { deleted?: unknown; namespace?: unknown };
+  const subject = deleted ?? { namespace };
+  if (!fits(RecoverySubject, subject)) throw refused('Choose a deleted object or a namespace.');
+  const params = { subject, confirmed: false, showSecrets: false };
+  let result = await lsp.request('etcdList/recover', params);
+  // The answers must not apply to a connection that was opened in the meantime.
+  const again = { ...params, subject: { ...subject, connectionNumber: result.connectionNumber } };
+  if (result.toReplay && (await confirmed(replayQuestion(result.toReplay), 'Search'))) {
+    again.confirmed = true;
+    result = await lsp.request('etcdList/recover', again);
+  }
+  if (result.lacksSecrets) {
+    const options = { title: 'Include Secrets in the manifests?', ignoreFocusOut: true };
+    const choice = await window.showQuickPick(SECRET_CHOICES, options);
+    if (choice === undefined) return;
+    if (choice.isShown)
+      result = await lsp.request('etcdList/recover', { ...again, showSecrets: true });
+  }
+  const document = await workspace.openTextDocument({ language: 'yaml', content: result.text });
+  await window.showTextDocument(document);
+}

@@ -1,0 +1,61 @@
+/** What `etcd-list recover` prints, as one text with the account in comments. */
+import { latin1 } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { EtcdError } from '../../etcd/errors';
+import { mayReplay } from '../../protocol/history';
+import type { RecoveryDocument, RecoverySubject } from '../../protocol/historyParams';
+import { accountLines } from '../../recover/account';
+import type { RecoveryQuery } from '../../recover/found';
+import { recover } from '../../recover/recover';
+import { NoHistoryError } from '../../sources/history/errors';
+import { KeyPlaces } from '../../sources/history/keyPlaces';
+import type { OpenConnection } from '../connections/openConnection';
+import { badRequest } from '../failures';
+import { parseKey } from './openObject';
+
+const COMPACTED = 'etcd has compacted that state. Open a snapshot from before the deletion.';
+const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
+
+export async function recoveryDocument(
+  { source, remedies }: OpenConnection,
+  subject: RecoverySubject,
+  options: Parameters<typeof recover>[2],
+): Promise<Omit<RecoveryDocument, 'connectionNumber'>> {
+  if (!source.etcd || source.cannot.history) throw new NoHistoryError(source.cannot.history);
+  const query = toQuery(subject, source.etcd.root);
+  const recovery = await recover(source, query, options).catch((error: unknown) => {
+    throw error instanceof EtcdError && error.code === 'compacted' ? badRequest(COMPACTED) : error;
+  });
+  const { search, plan, yaml } = recovery;
+  const advice = {
+    showSecrets: `${RUN_AGAIN} "Include Secrets".`,
+    searchFurther: `${RUN_AGAIN} "Search".`,
+    addKey: `${remedies.addEncryptionConfig}.`,
+  };
+  const short = comments(accountLines(recovery, { ...advice, verbose: false }));
+  const full = comments(accountLines(recovery, { ...advice, verbose: true }));
+  const notes: string[] = [];
+  if (search.deletedEarlier.length > 0)
+    notes.push(
+      'For earlier deletions, use "Show deleted objects", or etcd-list recover --revision.',
+    );
+  if (full !== short) notes.push('The comments at the end name every object.');
+  const gap = search.gaps.find((each) => each.kind === 'unsearched');
+  const unsearched = gap?.unsearched ?? search.unsearchedEarlier;
+  return {
+    text: `${short}${comments(notes)}${yaml}${full === short ? '' : full}`,
+    lacksSecrets: plan.missing.some(({ why }) => why === 'secret'),
+    toReplay: unsearched && mayReplay(unsearched) ? unsearched.revisions : 0,
+  };
+}
+
+function toQuery(subject: RecoverySubject, root: string): RecoveryQuery {
+  if ('namespace' in subject) return { namespace: subject.namespace };
+  const place = new KeyPlaces(root).find(latin1(parseKey(subject.key)));
+  if (place.isOutside) throw badRequest('This key is not a Kubernetes object.');
+  const { resource, namespace, name } = place;
+  return { resource, namespace, name, revision: BigInt(subject.revision) };
+}
+
+const comments = (lines: readonly string[]): string =>
+  lines.map((line) => `# ${cellText(line)}\n`).join('');

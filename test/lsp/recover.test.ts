@@ -1,0 +1,132 @@
+import { expect, it } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { toHex, utf8 } from '../../server/common/bytes';
+import type { RecoverySubject } from '../../server/protocol/historyParams';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { connectTo, refusalOf, useServer } from './client';
+
+const server = useServer();
+
+const NAMESPACE = '/registry/namespaces/shop';
+const keyOf = (kind: string, name: string): string =>
+  kind === 'Namespace' ? NAMESPACE : `/registry/${kind.toLowerCase()}s/shop/${name}`;
+
+const manifestsIn = (text: string): unknown[] =>
+  parseAllDocuments(text).map((document): unknown => document.errors[0] ?? document.toJS());
+
+/** An etcd with the namespace `shop`. */
+async function start() {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  const put = (kind: string, name: string, rest: object = {}): void => {
+    const metadata = { name, ...(kind !== 'Namespace' && { namespace: 'shop' }) };
+    const object = { apiVersion: 'v1', kind, metadata, ...rest };
+    etcd.store.put(utf8(keyOf(kind, name)), utf8(JSON.stringify(object)));
+  };
+  put('Namespace', 'shop');
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+  /** Deletes a key, and returns what its row in the history would ask for. */
+  const remove = async (key: string): Promise<RecoverySubject> => {
+    etcd.store.delete(utf8(key));
+    const params = { subject: { resource: '' }, limit: 1, confirmed: false };
+    const { changes } = await client.request('etcdList/history', params);
+    return { key: toHex(utf8(key)), revision: Number(changes[0]?.before) };
+  };
+  const recover = (subject: RecoverySubject, answers: object = {}) =>
+    client.request('etcdList/recover', {
+      subject,
+      confirmed: false,
+      showSecrets: false,
+      ...answers,
+    });
+  return { etcd, client, put, remove, recover };
+}
+
+it('returns the object of a deletion, even if another one has its name by now', async () => {
+  const { put, remove, recover } = await start();
+  put('ConfigMap', 'a', { data: { state: 'old' } });
+  const deleted = await remove(keyOf('ConfigMap', 'a'));
+  put('ConfigMap', 'a', { data: { state: 'new' } });
+  const { text, ...rest } = await recover(deleted);
+  expect(rest).toMatchObject({ lacksSecrets: false, toReplay: 0 });
+  expect(manifestsIn(text)).toMatchObject([{ data: { state: 'old' } }]);
+  expect(text.match(/^# Printed 1 of 1 object/gm)).toHaveLength(1);
+  expect(text).not.toMatch(/at the end|earlier deletions/);
+});
+
+it('returns all of a deleted namespace, and its Secrets only on request', async () => {
+  const { put, remove, recover } = await start();
+  put('Secret', 'login', { data: { password: btoa('hunter2') } });
+  put('Namespace', 'shop', {
+    metadata: { name: 'shop', deletionTimestamp: '2026-03-02T09:00:00Z' },
+  });
+  await remove(keyOf('Secret', 'login'));
+  const deleted = await remove(NAMESPACE);
+  const without = await recover(deleted);
+  expect(without.lacksSecrets).toBe(true);
+  expect(without.text).toContain('Secrets are left out. Run "Show manifests for recovery" again');
+  expect(without.text).not.toContain(btoa('hunter2'));
+  expect(without.text).not.toContain('create -f');
+  const whole = await recover(deleted, { showSecrets: true });
+  expect(whole.lacksSecrets).toBe(false);
+  expect(whole.text).toContain('create -f');
+  expect(manifestsIn(whole.text)).toMatchObject([
+    { kind: 'Namespace' },
+    { kind: 'Secret', data: { password: btoa('hunter2') } },
+  ]);
+});
+
+it('names every object in comments that change no manifest', async () => {
+  const { put, remove, recover } = await start();
+  const names = ['a\nkind: Pod', 'b\r---', 'c\u2028d: e', 'd\u0085e: f'];
+  const data = { last: 'ends with empty lines\n\n' };
+  for (const name of [...names, 'gone']) put('ConfigMap', name, { data });
+  put('Secret', 'z', { stringData: data });
+  await remove(keyOf('Secret', 'z'));
+  await remove(keyOf('ConfigMap', 'gone'));
+  const { text } = await recover({ namespace: 'shop' });
+  expect(manifestsIn(text)).toMatchObject([
+    { kind: 'Namespace' },
+    ...names.map((name) => ({ kind: 'ConfigMap', metadata: { name }, data })),
+  ]);
+  const [top, end] = [text.slice(0, text.indexOf('apiVersion')), text.split('# Printed 5')[2]];
+  expect(top).toContain('4 configmaps');
+  expect(top).toContain('# For earlier deletions, use "Show deleted objects"');
+  expect(top).toContain('# The comments at the end name every object.');
+  expect(end).toContain('configmap/b\\r---');
+  expect(`${top}#${end}`).toMatch(/^(#[ -~]*\n)+$/);
+});
+
+it('replays many revisions only if the user agreed', async () => {
+  const { etcd, put, remove, recover } = await start();
+  put('ConfigMap', 'a');
+  await remove(keyOf('ConfigMap', 'a'));
+  await remove(NAMESPACE);
+  const write = (count: number) =>
+    etcd.store.putAll(utf8('/busy'), Array<Uint8Array>(count).fill(utf8('1')));
+  write(6000);
+  const unasked = await recover({ namespace: 'shop' });
+  expect(unasked.toReplay).toBeGreaterThan(6000);
+  expect(unasked.text).not.toContain('--yes');
+  const agreed = await recover({ namespace: 'shop' }, { confirmed: true });
+  expect(agreed.toReplay).toBe(0);
+  expect(manifestsIn(agreed.text)).toMatchObject([{ kind: 'Namespace' }]);
+  write(50_000);
+  expect((await recover({ namespace: 'shop' })).toReplay).toBe(0);
+});
+
+it('refuses a key that is no object, a compacted state, and another connection', async () => {
+  const { etcd, client, put, remove, recover } = await start();
+  const sentence = async (subject: RecoverySubject) =>
+    (await refusalOf(recover(subject))).failure.sentence;
+  etcd.store.put(utf8('pods'), utf8('1'));
+  expect(await sentence(await remove('pods'))).toBe('This key is not a Kubernetes object.');
+  put('ConfigMap', 'a');
+  const deleted = await remove(keyOf('ConfigMap', 'a'));
+  const { connectionNumber } = await recover(deleted);
+  etcd.store.compact(etcd.store.revision);
+  expect(await sentence(deleted)).toContain('Open a snapshot from before the deletion');
+  await connectTo(client, etcd.endpoint);
+  expect(await sentence({ ...deleted, connectionNumber })).toContain('connection has changed');
+});

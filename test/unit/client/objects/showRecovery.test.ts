@@ -1,0 +1,73 @@
+import { beforeEach, expect, it, vi } from 'vitest';
+import { showRecovery } from '../../../../client/objects/showRecovery';
+import type { RecoveryDocument } from '../../../../server/protocol/historyParams';
+
+const vscode = vi.hoisted(() => ({ ask: vi.fn(), pick: vi.fn(), show: vi.fn() }));
+
+vi.mock('vscode', () => ({
+  window: {
+    showWarningMessage: vscode.ask,
+    showQuickPick: vscode.pick,
+    showTextDocument: vscode.show,
+  },
+  workspace: { openTextDocument: (options: unknown) => Promise.resolve(options) },
+}));
+
+beforeEach(() => {
+  for (const mock of Object.values(vscode)) mock.mockReset();
+});
+
+/** The server gives these answers in turn, with the texts "1", "2" and so on. Returns the requests. */
+async function run(row: unknown, ...answers: Partial<RecoveryDocument>[]): Promise<unknown[]> {
+  const request = vi.fn();
+  for (const [index, answer] of answers.entries()) {
+    const plain = { text: `${index + 1}`, lacksSecrets: false, toReplay: 0, connectionNumber: 3 };
+    request.mockResolvedValueOnce({ ...plain, ...answer });
+  }
+  await showRecovery({ request }, row);
+  return request.mock.calls.map(([, params]: unknown[]) => params);
+}
+
+const choose = (label: string) =>
+  vscode.pick.mockImplementation((items: { label: string }[]) =>
+    items.find((item) => item.label === label),
+  );
+
+const shop = { kind: 'namespace', resource: 'pods', namespace: 'shop' };
+
+it('opens a deleted object as unsaved YAML, without a question', async () => {
+  const deleted = { key: '2f', revision: 7, connectionNumber: 3 };
+  expect(await run({ deleted }, {})).toEqual([
+    { subject: deleted, confirmed: false, showSecrets: false },
+  ]);
+  expect(vscode.show.mock.calls).toEqual([[{ language: 'yaml', content: '1' }]]);
+  expect([vscode.ask.mock.calls, vscode.pick.mock.calls]).toEqual([[], []]);
+});
+
+it('replays and includes Secrets once the user agrees, on the same connection', async () => {
+  vscode.ask.mockResolvedValue('Search');
+  choose('Include Secrets');
+  const subject = { namespace: 'shop', connectionNumber: 3 };
+  expect(await run(shop, { toReplay: 9000 }, { lacksSecrets: true }, {})).toEqual([
+    { subject: { namespace: 'shop' }, confirmed: false, showSecrets: false },
+    { subject, confirmed: true, showSecrets: false },
+    { subject, confirmed: true, showSecrets: true },
+  ]);
+  expect(vscode.ask.mock.calls[0]?.[0]).toContain('9,000 revisions');
+  expect(vscode.show.mock.calls).toMatchObject([[{ content: '3' }]]);
+});
+
+it('opens the incomplete recovery if the user declines both', async () => {
+  choose('Leave Secrets out');
+  expect(await run(shop, { toReplay: 9000, lacksSecrets: true })).toHaveLength(1);
+  expect(vscode.show.mock.calls).toMatchObject([[{ content: '1' }]]);
+});
+
+it('opens nothing if the user dismisses the question about Secrets', async () => {
+  expect(await run(shop, { lacksSecrets: true })).toHaveLength(1);
+  expect(vscode.show).not.toHaveBeenCalled();
+});
+
+it.each([undefined, 'shop', { label: 'Refresh' }])('refuses the argument %j', async (row) => {
+  await expect(run(row)).rejects.toThrow('Choose a deleted object or a namespace.');
+});
