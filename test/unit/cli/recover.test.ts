@@ -6,10 +6,15 @@ import { runCommand } from '../../cli/inProcess';
 
 const data = { a: 'yes', b: '010', c: '1e3', d: 'null', e: 'one\n---\ntwo\n\n', f: '2026-01-01' };
 
-/** The ConfigMap `settings` is deleted. The other objects exist. */
-async function start() {
+async function startEtcd() {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());
+  return etcd;
+}
+
+/** The ConfigMap `settings` is deleted. The other objects exist. */
+async function start() {
+  const etcd = await startEtcd();
   const put = (kind: string, name: string, namespace: string | undefined, body = {}) => {
     const key = ['/registry', `${kind.toLowerCase()}s`, namespace, name].filter(Boolean).join('/');
     const object = { apiVersion: 'v1', kind, metadata: { name, namespace }, ...body };
@@ -19,6 +24,7 @@ async function start() {
   put('PersistentVolume', 'disk', undefined, { spec: {} });
   put('ConfigMap', 'settings', 'shop', { data });
   put('Secret', 'db', 'shop', { data: { password: 'aHVudGVyMg==' } });
+  put('PersistentVolumeClaim', 'data', 'bank', { spec: { volumeName: 'lost' } });
   etcd.store.delete(utf8('/registry/configmaps/shop/settings'));
   return (words: string) => runCommand([...words.split(' '), `--endpoints=${etcd.endpoint}`]);
 }
@@ -53,6 +59,7 @@ it('includes an earlier deletion with the --revision that it names', async () =>
 it.each([
   ['-n shop', 'Add --show-secrets', 1],
   ['cm other -n shop', 'configmap/other', 0],
+  ['pvc data -n bank', 'persistentvolume/lost', 1],
   ['pods -n shop', 'Nothing was found', 0],
 ])('recover %s exits with 1, and suggests no kubectl', async (words, reason, printed) => {
   const { code, stdout, stderr } = await (await start())(`recover ${words}`);
@@ -79,6 +86,15 @@ it('history --deleted prints a recover command that works', async () => {
   const { stderr } = await run('history cm --deleted');
   const [, command = ''] = /safely: etcd-list (.*) --endpoints/.exec(stderr) ?? [];
   expect(documents((await run(command)).stdout)).toMatchObject([{ data }]);
+});
+
+it('history --deleted does not point to recover in an etcd without Kubernetes', async () => {
+  const { store, endpoint } = await startEtcd();
+  store.put(utf8('/app/a'), utf8('1'));
+  store.delete(utf8('/app/a'));
+  const { stderr } = await runCommand(['history', '/app/', '--deleted', `--endpoints=${endpoint}`]);
+  expect(stderr).toContain('to print the last state');
+  expect(stderr).not.toContain('recover');
 });
 
 it.each([

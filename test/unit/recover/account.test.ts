@@ -106,6 +106,10 @@ it.each<[string, FoundObject[], Gap[]]>([
   ]);
 });
 
+it('warns that a recycled volume may have lost its data', () => {
+  expect(text([volume('a', 'Recycle')])).toContain('The data may already be gone');
+});
+
 it('says if earlier deletions are unknown', () => {
   expect(text([web], { unsearchedEarlier: unsearched })).toContain('Unknown: Revisions up to 9');
 });
