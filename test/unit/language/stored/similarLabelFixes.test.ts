@@ -26,8 +26,8 @@ function fixed(text: string, uri: string): string[] {
 
 const service = (selector: string): string =>
   `apiVersion: v1\nkind: Service\nspec:\n  selector:${selector}\n`;
-const deployment = (selector: string): string =>
-  `apiVersion: v1\nkind: ConfigMap\n---\napiVersion: apps/v1\nkind: Deployment\nspec:\n  selector:\n${selector}\n`;
+const budget = (selector: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\n---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nspec:\n  selector:\n${selector}\n`;
 const steps = (text: string): string => `steps:\n${text}\n`;
 
 describe('similarLabelFixes replaces only the misspelled key or value', () => {
@@ -37,16 +37,21 @@ describe('similarLabelFixes replaces only the misspelled key or value', () => {
     ['in quotes', service(`\n    "apq": 'ngimx'`), [`"app": 'ngimx'`]],
     ['a value in quotes', service(`\n    app: 'ngimx' # x`), [`app: 'nginx' # x`]],
     ['JSON', service(' {"app":"ngimx"}'), ['selector: {"app":"nginx"}']],
-    ['matchLabels', deployment('    matchLabels:\n      app: ngimx'), ['app: nginx']],
+    ['matchLabels', budget('    matchLabels:\n      app: ngimx'), ['app: nginx']],
     [
       'values of matchExpressions',
-      deployment('    matchExpressions:\n      - {key: app, operator: In, values: [x, "ngimx"]}'),
+      budget('    matchExpressions:\n      - {key: app, operator: In, values: [x, "ngimx"]}'),
       ['- {key: app, operator: In, values: [x, "nginx"]}'],
     ],
     [
       'a key of matchExpressions',
-      deployment('    matchExpressions:\n      - {key: apq, operator: Exists}'),
+      budget('    matchExpressions:\n      - {key: apq, operator: Exists}'),
       ['- {key: app, operator: Exists}'],
+    ],
+    [
+      "no workload's own selector",
+      'apiVersion: apps/v1\nkind: Deployment\nspec:\n  selector: {matchLabels: {app: ngimx}}',
+      [],
     ],
     ['a plain string', 'labelSelector: app=ngimx\n', ['labelSelector: app=nginx']],
     [
