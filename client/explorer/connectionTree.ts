@@ -175,11 +175,12 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   }
 
   private keysBelow(prefix: string): Promise<ExplorerNode[]> {
-    return this.setup.lsp
-      .request('etcdList/keyLevel', { prefix })
-      .then(keyNodes, (error: unknown) => [
-        { kind: 'message', text: failureOfRequest(error).sentence },
-      ]);
+    const { status } = this.setup.status;
+    const isDamaged = status.state === 'connected' && status.damage !== undefined;
+    return this.setup.lsp.request('etcdList/keyLevel', { prefix }).then(
+      (level) => keyNodes(level, isDamaged),
+      (error: unknown) => [{ kind: 'message', text: failureOfRequest(error).sentence }],
+    );
   }
 
   /** Estimates sizes one after the other, and shows each. Stops at the first that fails. */

@@ -135,8 +135,11 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   return isCounted ? rows : [note, ...rows];
 }
 
-export function keyNodes({ entries, keysLeft }: KeyLevel): ExplorerNode[] {
-  if (entries.length === 0) return [{ kind: 'message', text: 'No keys were found.' }];
+export function keyNodes({ entries, keysLeft }: KeyLevel, isDamaged: boolean): ExplorerNode[] {
+  const none = isDamaged
+    ? 'The damaged snapshot shows no keys, but it may have lost some.'
+    : 'No keys were found.';
+  if (entries.length === 0) return [{ kind: 'message', text: none }];
   const nodes = entries.map((entry): StoredNode => ({
     ...entry,
     kind: entry.keys === undefined ? 'key' : 'prefix',

@@ -19,7 +19,7 @@ export async function runApp(
   isDemo = false,
 ): Promise<ExitCode> {
   const code = await parseAndRun(argv, context, version, isDemo);
-  const [late] = context.lateErrors.splice(0);
+  const [late] = context.lateErrors?.splice(0) ?? [];
   if (late === undefined || closedByReader(context.signal)) return code;
   // It also follows an error such as "not found", which it may explain.
   context.notes.line(`${context.style.red('error:')} ${late.message}`);

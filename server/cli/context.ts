@@ -16,8 +16,11 @@ export interface Context {
   readonly rows: RowOutput;
   /** From now on, a reader that closes standard output does not stop the command: rows are dropped. */
   readonly outliveReader: () => void;
-  /** The command goes on, and then fails with the first of these. Its own failure keeps its exit code. */
-  readonly lateErrors: CliError[];
+  /**
+   * The command goes on, and then fails with the first of these. Its own failure keeps its exit code.
+   * Absent for a tool of `mcp`, which gives its answer with the warnings.
+   */
+  readonly lateErrors?: CliError[];
   readonly notes: MessageOutput;
   /** Style of standard error. */
   readonly style: Style;

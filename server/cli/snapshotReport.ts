@@ -10,11 +10,11 @@ import { CliError, failure } from './exit';
 export function reportHealth(path: string, health: SnapshotHealth, context: Context): void {
   if (health.damage !== undefined) {
     warn(context, describeDamage(path, health.damage));
-    context.lateErrors.push(
+    context.lateErrors?.push(
       failure('the snapshot is damaged, so this answer may be incomplete or wrong'),
     );
   }
-  if (!health.hasChecksum) note(context, NO_CHECKSUM);
+  if (health.isDataFile) note(context, NO_CHECKSUM);
 }
 
 /** Names `--skip-unreadable` in the error, if the command has that flag and it would help. */

@@ -2,7 +2,7 @@
 import { counted } from '../common/text/numbers';
 import { duration } from '../common/text/time';
 import { utcClock, utcDay } from '../common/text/utcTime';
-import type { LostRevisions, SnapshotDamage } from '../protocol/snapshotHealth';
+import type { LostRevisions, SnapshotDamage, SnapshotHealth } from '../protocol/snapshotHealth';
 import { plainMessage } from './failureText';
 
 const MAX_RANGES = 5;
@@ -11,8 +11,7 @@ export const NO_CHECKSUM =
   'this data file has no checksum, and lacks the writes that are only in the wal folder';
 
 /** For a snapshot that is read although it is damaged: it may be the only backup. */
-export function describeDamage(path: string, damage: SnapshotDamage | string): string {
-  const { why, lost } = typeof damage === 'string' ? { why: damage, lost: [] } : damage;
+export function describeDamage(path: string, { why, lost }: SnapshotDamage): string {
   const sentences = [`the snapshot ${plainMessage(path)} is damaged: ${why}`];
   if (lost.length > 0) sentences.push(`Lost revisions: ${rangesText(lost)}`);
   sentences.push(
@@ -34,9 +33,16 @@ function rangesText(lost: readonly LostRevisions[]): string {
 }
 
 /** `at` is the result of `findWriteTime`, for `revision` if there is one. */
-export function describeWriteTime(at: number | undefined, now: number, revision?: bigint): string {
+export function describeWriteTime(
+  at: number | undefined,
+  now: number,
+  { snapshot }: { readonly snapshot?: SnapshotHealth | undefined },
+  revision?: bigint,
+): string {
   const write = revision === undefined ? "the snapshot's newest write" : `revision ${revision}`;
   if (at === undefined) return `the time of ${write} is unknown`;
-  const age = now - at >= 1000 ? `, ${duration(now - at)} ago` : '';
-  return `${write} is from ${utcDay(at)} ${utcClock(at)} UTC${age}`;
+  // One revision, such as a deletion, may have no time of its own. Damage may hide newer writes.
+  const mayBeLater = revision !== undefined || snapshot?.damage !== undefined;
+  const age = now - at >= 1000 ? `, ${mayBeLater ? 'at most ' : ''}${duration(now - at)} ago` : '';
+  return `${write} is from ${utcDay(at)} ${utcClock(at)} UTC${mayBeLater ? ' or later' : ''}${age}`;
 }

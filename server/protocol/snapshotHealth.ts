@@ -1,7 +1,9 @@
 /** How far a snapshot or a data file can be trusted. */
 export interface SnapshotHealth {
-  /** False for a data folder or a copied data file, which also lack the writes that are only in `wal`. */
+  /** False for a data file, and for a snapshot that is cut off. */
   readonly hasChecksum: boolean;
+  /** A data folder or a copied data file. It lacks the writes that are only in `wal`. */
+  readonly isDataFile: boolean;
   /** If set, objects may be missing or old, and deleted ones may be back. */
   readonly damage?: SnapshotDamage;
 }

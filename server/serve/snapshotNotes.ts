@@ -7,6 +7,7 @@ import type { ServeOptions } from './model';
 
 const NO_EVENTS =
   'the snapshot has no Events. They may be in another etcd, or may have expired before it was taken';
+const NO_EVENTS_LEFT = 'the damaged snapshot shows no Events, but it may have lost some';
 
 /** Empty for other sources. Call it after `startServer`, which checks the revision. */
 export async function snapshotNotes(
@@ -17,9 +18,10 @@ export async function snapshotNotes(
   if (source.snapshot === undefined || source.etcd === undefined) return [];
   const at = await findWriteTime(source, signal, revision);
   const ages = at === undefined ? 'count up to now' : 'include the time since then';
-  const notes = [`${describeWriteTime(at, now, revision)}. Ages and durations ${ages}`];
+  const notes = [`${describeWriteTime(at, now, source, revision)}. Ages and durations ${ages}`];
   const key = concatBytes(rootBytes(source.root), utf8('events/'));
   const events = { key, rangeEnd: prefixEnd(key), countOnly: true };
-  if ((await source.etcd.reader.range(events, { signal })).count === 0n) notes.push(NO_EVENTS);
+  if ((await source.etcd.reader.range(events, { signal })).count === 0n)
+    notes.push(source.snapshot.damage ? NO_EVENTS_LEFT : NO_EVENTS);
   return notes;
 }

@@ -6,6 +6,7 @@ import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { connectMcp, type McpSession } from '../support/mcpClient';
 import { notReadOnly } from '../support/readOnly';
+import { shopSnapshot } from '../support/shopSnapshot';
 import { cli } from './process';
 
 interface Schema {
@@ -388,4 +389,18 @@ describe('the tools on an etcd of 60 MB', () => {
     expect((await waiting).text).toContain('configmaps');
     expect(progress).toContainEqual(expect.stringContaining('measuring'));
   });
+});
+
+it('warns of a damaged snapshot beside the answer, or beside the real error', async () => {
+  const path = join(folder, 'damaged.db');
+  writeFileSync(path, shopSnapshot().subarray(0, -5));
+  const mcp = await connectMcp(['mcp', `--snapshot=${path}`]);
+  onTestFinished(() => mcp.client.close());
+  const listed = await mcp.call('run_list', { resource: 'pods', limit: 5 });
+  const unknown = await mcp.call('run_list', { resource: 'widgets', limit: 5 });
+  expect([listed.isError, unknown.isError]).toEqual([false, true]);
+  expect(listed.text).toMatch(/"returned":[1-5]/);
+  expect(unknown.json['error']).toContain('widgets');
+  for (const { json } of [listed, unknown])
+    expect(json['messages']).toContainEqual(expect.stringContaining('Objects may be missing'));
 });

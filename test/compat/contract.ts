@@ -66,12 +66,12 @@ export const flags = {
     --kubernetes-version=1.33.2 --feature-gates=ListFromCacheSnapshot=true`),
   history: words(`
     -n web --namespace=web -A --all-namespaces -l app --selector=app --deleted --diff --limit=5
-    -o json --output=json -y --yes --show-secrets`),
+    -o json --output=json -y --yes --show-secrets --prefix=config/ --skip-unreadable`),
   recover: words(
     '-n web --namespace=web --revision=1 --show-secrets --skip-unreadable --verbose -y --yes',
   ),
   doctor: [],
-  resources: words('--storage -y --yes -o table --output=table'),
+  resources: words('--storage -y --yes -o table --output=table --skip-unreadable'),
   mcp: [],
   lsp: words('--helm'),
   serve: words('--show-secrets --skip-unreadable --stream=auto --receipt=json'),

@@ -8,6 +8,7 @@ import { cli } from '../cli/process';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
 import { zipOf } from '../unit/reports/audit/log/support';
+import { damagedShop } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import {
@@ -223,6 +224,24 @@ describe('a snapshot with history', () => {
     expect([outcome(stock), stock.stdout]).toEqual([0, expect.stringContaining('name: stock\n')]);
     expect(await run('recover', 'secrets', ...shop)).toMatchObject({ code: 1, stdout: '' });
   });
+
+  it.each(['resources --storage', 'history --prefix=/registry/pods/'])(
+    '%s says how whole the file is',
+    async (command) => {
+      writeFileSync(join(dir, 'torn.db'), damagedShop());
+      const args = [...command.split(' '), '--skip-unreadable', '--snapshot=torn.db', '-o', 'json'];
+      const { code, stdout } = await run(...args);
+      expect(code).toBe(exitCodes.failed);
+      expectShape(JSON.parse(stdout), {
+        snapshot: {
+          hasChecksum: 'boolean',
+          isDataFile: 'boolean',
+          damage: { why: 'string', lost: [{ from: 'string' }] },
+          ...(command.startsWith('resources') && { writeTime: 'string|null' }),
+        },
+      });
+    },
+  );
 
   it('get and query files list a key outside of the root with --prefix', async () => {
     const from = ['--snapshot=history.db.gz', '-o', 'json'];

@@ -51,11 +51,28 @@ it('resources --storage counts versions and keys, and names unreadable objects',
   expect(report).toMatchObject({
     resources: [{ resource: 'secrets', storageVersion: null, stored, notInStorageVersion }],
     skipped: ['masterleases'],
+    otherRoots: [],
   });
   expectShape(report, {
     resources: [{ unreadable: { count: 'number', items: [each('string', 'key reason')] } }],
     cost: each('number', 'requests keys bytes'),
   });
+});
+
+it('resources --storage has the version and key of a KMS provider', async () => {
+  const { store, endpoint } = await startEtcd();
+  // An EncryptedObject with its data, key ID and encrypted seed.
+  store.put(
+    utf8('/registry/secrets/shop/db'),
+    utf8('k8s:enc:kms:v2:vault:\n\x01a\x12\x02k1\x1a\x01b'),
+  );
+  const args = ['resources', 'secrets', '--storage', '--yes', '-ojson', `--endpoints=${endpoint}`];
+  const { resources } = jsonOf(await cli.run(args)) as {
+    resources: [{ stored: { encryption: unknown }[] }];
+  };
+  expect(resources[0].stored.map(({ encryption }) => encryption)).toContainEqual(
+    expect.objectContaining({ provider: 'kms', version: 'v2', keyId: 'k1' }),
+  );
 });
 
 it.each([

@@ -58,7 +58,10 @@ describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
       for (const snapshot of [...snapshots, defragmented, compactedAtDeletion]) {
         for (const bytes of [snapshot, withoutHash(snapshot)]) {
           const reader = await open(file, bytes);
-          expect(reader.health).toEqual({ hasChecksum: bytes === snapshot });
+          expect(reader.health).toEqual({
+            hasChecksum: bytes === snapshot,
+            isDataFile: bytes !== snapshot,
+          });
           await checkContent(reader);
           reader.close();
         }

@@ -19,7 +19,7 @@ export function runResources(plan: ResourcesPlan, context: Context): Promise<voi
   const { notes, rows, signal } = context;
   return withSession(plan, context, async ({ source }) => {
     const writeTime = await findWriteTime(source, signal);
-    if (source.snapshot) note(context, describeWriteTime(writeTime, context.clock.now()));
+    if (source.snapshot) note(context, describeWriteTime(writeTime, context.clock.now(), source));
     if (plan.storage) return printStorage(source, { ...plan, writeTime }, context);
     const onProgress = (count: number): void =>
       notes.status(`looking for prefixes, ${count} found …`);

@@ -101,10 +101,10 @@ async function findPrefixes(
   ];
 }
 
-function snapshotJson({ hasChecksum, damage }: SnapshotHealth, at: number | undefined): JsonObject {
+function snapshotJson({ damage, ...health }: SnapshotHealth, at: number | undefined): JsonObject {
   return {
     writeTime: at === undefined ? null : new Date(at).toISOString(),
-    hasChecksum,
+    ...health,
     ...(damage && { damage: { ...damage, lost: damage.lost.map((range) => ({ ...range })) } }),
   };
 }

@@ -100,7 +100,6 @@ export class ToolCall {
       stdin: Readable.from([Buffer.from(options.input ?? '')]),
       invocation: { program: 'etcd-list', argv },
       outliveReader: () => undefined,
-      lateErrors: [],
       askSecret: () =>
         Promise.reject(
           usageError(

@@ -83,7 +83,7 @@ export const GET_FLAGS = [
     name: 'skip-unreadable',
     short: '',
     value: 'switch',
-    about: 'Skip and name unreadable objects, and read what is left of a damaged snapshot',
+    about: 'Skip and name unreadable objects',
   },
   { name: 'no-headers', short: '', value: 'switch', about: 'Print the table without its header' },
   { name: 'show-labels', short: '', value: 'switch', about: 'Add a column with all labels' },

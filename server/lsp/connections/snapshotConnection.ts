@@ -40,9 +40,9 @@ export class SnapshotConnection extends OpenConnection {
       rangeStreamEvidence: reason,
       probedAt: 0,
       ...(this.damage !== undefined && { damage: this.damage }),
-      ...(this.source.snapshot?.hasChecksum === false && { noChecksum: asSentence(NO_CHECKSUM) }),
+      ...(this.source.snapshot?.isDataFile && { noChecksum: asSentence(NO_CHECKSUM) }),
       // Without an age, since the status is shown for hours.
-      writeTime: describeWriteTime(this.writtenAt, -Infinity),
+      writeTime: describeWriteTime(this.writtenAt, -Infinity, this.source),
     };
   }
 }

@@ -126,7 +126,7 @@ export const hasOtherRoots = ({ otherKeys }: EtcdUsage): boolean => otherKeys > 
 export const readCostText = ({ cost: { keys, bytes, requests } }: EtcdUsage): string =>
   `read ${counted(keys, 'key')}, ${bytesText(bytes)}, in ${counted(requests, 'request')}`;
 
-export function describeDatabase(database: DatabaseUsage): DatabaseSize {
+export function describeDatabase(database: DatabaseUsage, isDamaged = false): DatabaseSize {
   const { endpoint, sizeBytes, inUseBytes, quotaBytes } = database;
   const quota =
     quotaBytes === undefined
@@ -136,14 +136,15 @@ export function describeDatabase(database: DatabaseUsage): DatabaseSize {
   const inUse = inUseBytes === 0 ? '' : `, ${bytesText(inUseBytes)} in use`;
   const sentences = [`Database of ${endpoint}: ${bytesText(sizeBytes)}${quota}${inUse}.`];
   const free = sizeBytes - inUseBytes;
-  if (inUseBytes > 0 && free > 0.1 * sizeBytes)
+  // The lost pages of a damaged snapshot look free.
+  if (!isDamaged && inUseBytes > 0 && free > 0.1 * sizeBytes)
     sentences.push(`Defragmentation frees about ${bytesText(free)}.`);
   return { text: sentences.join(' '), sizeBytes, inUseBytes, quotaBytes };
 }
 
 function databaseSize(database: DatabaseUsage, usage: EtcdUsage): DatabaseSize {
   const { total, history } = usage;
-  const size = describeDatabase(database);
+  const size = describeDatabase(database, usage.isDamaged);
   const hasAllKeys = !usage.isNarrowed && !hasOtherRoots(usage);
   const isUnexplained = database.inUseBytes > 2 * (total.bytes + total.marginBytes);
   if (history.kind !== 'unknown' || !hasAllKeys || !isUnexplained) return size;

@@ -64,7 +64,7 @@ export function serverReport(usage: ServerUsage, { top, now }: ServerReportOptio
       ...serverNotes(usage, now),
     ],
     objects: [],
-    databases: usage.etcd?.databases.map(describeDatabase) ?? [],
+    databases: usage.etcd?.databases.map((database) => describeDatabase(database)) ?? [],
     hasAlarm: Boolean(usage.etcd?.alarms.length),
   };
 }

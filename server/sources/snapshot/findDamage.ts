@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import type { ReadState } from './storedState';
 
 export const HASH_BYTES = 32;
-export const WRONG_HASH = 'its SHA-256 does not match';
+export const WRONG_HASH = 'its SHA-256 does not match (objects may be altered)';
 /** A database is a whole number of these long. */
 export const SECTOR_BYTES = 512;
 /** A file up to this size is hashed sooner than a thread starts. */

@@ -6,6 +6,8 @@ import { MisplacedPageError, type BoltError } from './errors';
 /** A key of the bucket is a revision: two numbers of 8 bytes with `_` between, and a `t` for a deletion. */
 export const REVISION_BYTES = 17;
 
+const FIRST_WRITE = 2n;
+
 /** One write of a transaction. `sub` counts the writes from 0. */
 interface Revision {
   readonly main: bigint;
@@ -26,6 +28,8 @@ export class Losses {
   /** The `at` of each link that led to damage. */
   readonly links = new Set<number>();
   private readonly ranges: Range[] = [];
+  /** Another page has replaced the root, so both ends of the revisions may be lost. */
+  private hasWrongRoot = false;
   /** An etcd that nobody has written to is at revision 1. */
   private last: Revision = { main: 1n, sub: 0 };
 
@@ -45,9 +49,20 @@ export class Losses {
     if (!follows && next.main > this.compacted) {
       this.why ??= 'its revisions have a gap';
       const from = isSameTransaction ? next.main : this.latestRevision + 1n;
+      this.hasWrongRoot ||= this.last.main < FIRST_WRITE && this.ranges.length === 0;
       this.ranges.push({ from, to: revisionBefore(next) });
     }
     this.last = next;
+  }
+
+  /**
+   * The last revision changes or deletes a key that has no earlier write. A compaction keeps that
+   * write for all revisions after it. Only this shows that a newer page has replaced the root.
+   */
+  addOrphan(): void {
+    if (this.last.main <= this.compacted || this.ranges.length > 0) return;
+    this.why ??= 'its older revisions are missing';
+    this.hasWrongRoot = true;
   }
 
   /** The branch above a lost page still knows which revisions the page had. */
@@ -70,8 +85,13 @@ export class Losses {
 
   /** Oldest first. Ranges that touch are joined. */
   lostRevisions(): LostRevisions[] {
+    const ranges = [...this.ranges];
+    if (this.hasWrongRoot) {
+      if (this.compacted >= FIRST_WRITE) ranges.push({ from: FIRST_WRITE, to: this.compacted });
+      ranges.push({ from: this.last.main, to: undefined });
+    }
     const joined: Range[] = [];
-    for (const { from, to } of this.ranges.toSorted((a, b) => Number(a.from - b.from))) {
+    for (const { from, to } of ranges.sort((a, b) => Number(a.from - b.from))) {
       const before = joined.at(-1);
       if (before === undefined) joined.push({ from, to });
       else if (before.to === undefined) break;

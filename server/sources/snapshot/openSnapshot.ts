@@ -33,10 +33,12 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     const { size: fileSize } = fstatSync(fd);
     const file = new BoltFile(fd, fileSize);
     const { fileDamage, state } = await checkAndIndex(fd, file, how);
-    const hasChecksum = fileSize % SECTOR_BYTES !== 0;
+    // A file that is cut off has no hash either, but may have been a snapshot.
+    const tailBytes = fileSize < file.neededBytes ? undefined : fileSize % SECTOR_BYTES;
+    const isDataFile = tailBytes === 0;
     const describe = (pageDamage: string | undefined): string => {
       const why = [fileDamage, pageDamage].filter(Boolean).join(', and ');
-      return hasChecksum ? why : `${why} (a likely cause is copying the file of a running member)`;
+      return isDataFile ? `${why} (a likely cause is copying the file of a running member)` : why;
     };
     if (state === undefined) {
       throw refusal(describe('the root of its pages is lost, so its keys cannot be found'));
@@ -48,11 +50,10 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     if (losses.unreadable !== undefined && how.skipsDamage !== true) {
       throw new SnapshotFileError(path, refusal(describe(losses.unreadable)), true);
     }
-    let health: SnapshotHealth = { hasChecksum };
+    let health: SnapshotHealth = { hasChecksum: tailBytes === HASH_BYTES, isDataFile };
     if (fileDamage !== undefined || losses.why !== undefined) {
       const why = describe(losses.unreadable ?? losses.why);
-      health = { hasChecksum, damage: { why, lost: losses.lostRevisions() } };
-      how.onDamage?.(why);
+      health = { ...health, damage: { why, lost: losses.lostRevisions() } };
     }
     // etcd grows its data file ahead of time. Its own size, and its quota, leave that part out.
     const size = fileSize > file.neededBytes + HASH_BYTES ? file.neededBytes : fileSize;

@@ -48,8 +48,6 @@ export interface ReadState {
   readonly skipsDamage?: boolean;
   /** Called with the number of bytes that the step has done. */
   readonly onProgress?: (bytes: number, step: 'unpacking' | 'checking' | 'reading') => void;
-  /** Called with the end of a sentence about the file, if its data may be wrong. */
-  readonly onDamage?: (why: string) => void;
 }
 
 const NOT_OF_ETCD =
@@ -147,10 +145,11 @@ class Found {
     this.revisions += page.elements;
     const number = Math.floor(page.offset / this.file.pageSize);
     this.currentPages[number] = 1;
-    for (const { revision, key, offset, length } of writes) {
+    for (const { revision, key, isCreation, offset, length } of writes) {
       this.losses.addRevision(revision);
       if (key === undefined) continue;
       const replaced = this.places.get(key);
+      if (replaced === undefined && !isCreation) this.losses.addOrphan();
       if (replaced === undefined) this.keyBytes += key.length;
       else this.currentPages[replaced.page] = 0;
       if (revision.length > REVISION_BYTES) {
@@ -176,7 +175,11 @@ interface Write extends Omit<StoredPlace, 'page'> {
   readonly revision: Buffer;
   /** A restore with --bump-revision leaves a revision without a key. */
   readonly key: string | undefined;
+  readonly isCreation: boolean;
 }
+
+/** In a `KeyValue` message. It is 1 for a new key, and absent for a deletion. */
+const VERSION_FIELD = 4;
 
 /** Undefined if any is damaged: the others on its page cannot be trusted then. */
 function readWrites(page: LeafPage): Write[] | undefined {
@@ -186,9 +189,13 @@ function readWrites(page: LeafPage): Write[] | undefined {
       const { key: revision, value, offset } = elementOf(page, i);
       if (!isRevision(revision)) return undefined;
       const fields = new WireReader(value);
-      while (fields.next('KeyValue')) fields.skip();
+      let isCreation = false;
+      while (fields.next('KeyValue')) {
+        if (fields.field === VERSION_FIELD) isCreation = value[fields.at] === 1;
+        fields.skip();
+      }
       const key = value.length === 0 ? undefined : keyOf(value);
-      writes.push({ revision, key, offset, length: value.length });
+      writes.push({ revision, key, isCreation, offset, length: value.length });
     }
   } catch {
     return undefined;

@@ -57,6 +57,7 @@ describe('the time of a backup', () => {
     expect(JSON.parse(printed)).toHaveProperty('snapshot', {
       writeTime: expect.stringMatching(/^2026-12-30T11:59:/) as string,
       hasChecksum: true,
+      isDataFile: false,
     });
   });
 
@@ -69,7 +70,11 @@ describe('the time of a backup', () => {
 
   it('is that of --revision', async () => {
     const { said } = await run('serve --revision=33', whole);
-    expect(said).toContain('revision 33 is from 2026-12-30 11:59:48 UTC');
+    expect(said).toContain('revision 33 is from 2026-12-30 11:59:48 UTC or later, at most 27 min');
+  });
+
+  it('may be later if the file is damaged', async () => {
+    expect((await run('resources', wrongHash)).said).toContain('UTC or later, at most 27 min');
   });
 });
 
@@ -77,7 +82,7 @@ it('says nothing about Events if the backup has one', async () => {
   const { etcd, put } = await serve();
   put('events/shop/a', {});
   const access = (await openEtcd({ endpoints: [etcd.endpoint] })).etcd!;
-  const source = etcdSource({ ...access, snapshot: { hasChecksum: true } });
+  const source = etcdSource({ ...access, snapshot: { hasChecksum: true, isDataFile: false } });
   expect(await snapshotNotes({ source }, 0, new AbortController().signal)).toEqual([
     "the time of the snapshot's newest write is unknown. Ages and durations count up to now",
   ]);
@@ -89,6 +94,24 @@ it('says once that a data file has no checksum', async () => {
   expect((await run('get pods', whole)).said).not.toContain('checksum');
 });
 
+it.each([0, 32, 100])(
+  'does not take a snapshot that is cut %i bytes into a page for a data file',
+  async (bytes) => {
+    const path = save('short.db', shop.subarray(0, shop.length - 32 - 4096 + bytes));
+    const { all } = await run('resources --storage -o json --skip-unreadable', path);
+    expect(all).toContain('it is cut off');
+    expect(all).not.toMatch(/running member|wal folder|"hasChecksum": true/);
+  },
+);
+
+it('has no checksum if a snapshot is cut inside its hash', async () => {
+  const { printed, said } = await run('history cm -o json', save('end.db', shop.subarray(0, -5)));
+  expect(JSON.parse(printed)).toMatchObject({
+    snapshot: { hasChecksum: false, isDataFile: false },
+  });
+  expect(said).not.toContain('wal folder');
+});
+
 describe('a damaged backup', () => {
   it.each([
     ['get nodes', 'no nodes found'],
@@ -96,6 +119,7 @@ describe('a damaged backup', () => {
     ['resources --storage', 'No resource mixes'],
     ['resources nodes --storage', 'no objects found'],
     ['usage -n none', 'has no current keys'],
+    ['serve', 'has no Events'],
     ['usage', /nothing stands out/i],
     ['overview', /nothing stands out/i],
     ['lint -n shop', /0 errors, 0 warnings(?!, but)/],

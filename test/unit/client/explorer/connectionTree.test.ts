@@ -157,6 +157,18 @@ it('marks the row of a damaged snapshot', async () => {
   expect(tree.getTreeItem(await first(tree))).toMatchObject(marked);
 });
 
+it.each([
+  [connected, 'No keys were found.'],
+  [
+    { ...connected, damage: 'Damaged.' },
+    'The damaged snapshot shows no keys, but it may have lost some.',
+  ],
+])('says that there are no keys only if none can be lost', async (status, text) => {
+  const { tree, lsp } = setup(status);
+  lsp.answers['etcdList/keyLevel'] = () => ({ entries: [], keysLeft: 0 });
+  expect(await first(tree, { kind: 'otherKeys' })).toEqual({ kind: 'message', text });
+});
+
 it('shows an outage, and reads the counts again when another etcd takes over', async () => {
   const { tree, lsp, status, shown } = setup(connected);
   const show = (next: ConnectionStatus): void => {

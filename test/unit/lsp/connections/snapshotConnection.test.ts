@@ -42,7 +42,7 @@ it('opens a snapshot whose SHA-256 does not match, and says so', async () => {
   expect(await client.request('etcdList/connectSnapshot', { path: damaged })).toMatchObject({
     state: 'connected',
     damage:
-      'The snapshot damaged.db is damaged: its SHA-256 does not match. Objects may be missing or old, and deleted ones may be back. Use another copy if you have one.',
+      'The snapshot damaged.db is damaged: its SHA-256 does not match (objects may be altered). Objects may be missing or old, and deleted ones may be back. Use another copy if you have one.',
   });
 });
 

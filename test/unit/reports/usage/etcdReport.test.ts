@@ -29,6 +29,11 @@ it('says how to free space, unless the server does not report the size in use', 
   ]);
 });
 
+it('does not count the lost pages of a damaged snapshot as free space', () => {
+  const [database] = etcdReport({ ...usage, isDamaged: true }, page).databases;
+  expect(database?.text).not.toContain('Defragmentation');
+});
+
 it('does not take keys under other roots for history, and names members that did not answer', () => {
   const { notes, databases } = etcdReport({ ...usage, otherKeys: 900 }, page);
   expect(notes).toContain('Database of b:1: no answer.');

@@ -192,6 +192,31 @@ describe('a file is read with a warning', () => {
     expect(reader.health.damage?.why).toContain('its newest revisions are missing');
   });
 
+  it('if the newest branch has taken the place of the root', async () => {
+    const { bytes, keyRoot, leaves, keys } = dataFile(compactedAt600);
+    // It begins before the compaction, so its revisions have no gap.
+    const first = leaves.findLastIndex((leaf) => bytes.readUInt32BE(keys(leaf)[0]! + 4) <= 600);
+    const kept = leaves.slice(first);
+    bytes.writeUInt16LE(kept.length, keyRoot + 10);
+    kept.forEach((leaf, i) => {
+      const [at, key] = [keyRoot + 16 + 16 * i, keyRoot + 16 + 16 * kept.length + 18 * i];
+      const length = bytes.readUInt32LE(leaf + 24);
+      bytes.writeUInt32LE(key - at, at);
+      bytes.writeUInt32LE(length, at + 4);
+      bytes.writeBigUInt64LE(BigInt(leaf / PAGE), at + 8);
+      bytes.copy(bytes, key, keys(leaf)[0], keys(leaf)[0]! + length);
+    });
+    const { why, lost } = (await damageOf(bytes))!;
+    expect(why).toContain('its older revisions are missing');
+    expect(lost).toEqual([{ from: '2', to: '600' }, { from: '890' }]);
+  });
+
+  it('if a newer leaf has taken the place of the root, which loses both ends', async () => {
+    const { bytes, keyRoot, leafWith } = dataFile(compactedAt600);
+    replace(bytes, keyRoot, leafWith(823));
+    expect((await damageOf(bytes))?.lost).toMatchObject([{ from: '2' }, { from: '826' }]);
+  });
+
   it('if its revisions have a gap', async () => {
     const { bytes, leafWith, range } = dataFile(plain);
     const leaf = leafWith(403);
@@ -204,21 +229,6 @@ describe('a file is read with a warning', () => {
   it('if one of its first two pages is lost', async () => {
     const damage = await damageOf(dataFile(plain).zero(0));
     expect(damage?.why).toContain('one of its first two pages');
-  });
-
-  it('and reports it to onDamage once', async () => {
-    writeFileSync(file, dataFile(plain).zero(PAGE));
-    const reasons: string[] = [];
-    const { signal } = new AbortController();
-    const onDamage = (why: string) => reasons.push(why);
-    const reader = await openSnapshot(file, {
-      clock: systemClock,
-      signal,
-      byteBudget: 1,
-      onDamage,
-    });
-    reader.close();
-    expect(reasons).toEqual([reader.health.damage?.why]);
   });
 });
 
@@ -244,7 +254,7 @@ describe('zeros inside a long value', () => {
   it('are data if the hash is right', async () => {
     const reader = await open(file, withHash(zeroed), true);
     reader.close();
-    expect(reader.health).toEqual({ hasChecksum: true });
+    expect(reader.health).toEqual({ hasChecksum: true, isDataFile: false });
   });
 });
 
@@ -253,7 +263,9 @@ describe('the hash of a large file', () => {
 
   it('is checked', async () => {
     expect(await damageOf(withHash(large))).toBeUndefined();
-    expect((await damageOf(withHash(large, plain)))?.why).toBe('its SHA-256 does not match');
+    expect((await damageOf(withHash(large, plain)))?.why).toBe(
+      'its SHA-256 does not match (objects may be altered)',
+    );
   });
 
   it('ends with the reason of an abort', async () => {

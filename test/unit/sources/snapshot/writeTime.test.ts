@@ -74,8 +74,12 @@ describe("the time of a snapshot's newest write", () => {
 
   it('is shown with its age, unless it lies in the future', () => {
     const [early, late] = [Date.parse(at(10)), Date.parse(at(37))];
-    expect(describeWriteTime(early, late)).toMatch(/ is from 2026-03-09 18:10:00 UTC, 27 min ago$/);
-    expect(describeWriteTime(late, early, 5n)).toBe('revision 5 is from 2026-03-09 18:37:00 UTC');
+    expect(describeWriteTime(early, late, {})).toMatch(
+      / is from 2026-03-09 18:10:00 UTC, 27 min ago$/,
+    );
+    expect(describeWriteTime(late, early, {}, 5n)).toBe(
+      'revision 5 is from 2026-03-09 18:37:00 UTC or later',
+    );
   });
 });
 
