@@ -78,6 +78,10 @@ it('gives the whole answer, a warned part or a refusal for a damaged snapshot', 
   expect(outcomes).toContain('warned');
 }, 160_000);
 
+it('finds no damage in a whole file whose compaction removed the first writes of keys', async () => {
+  expect(await damageOf(withoutHash(compactedAt600))).toBeUndefined();
+});
+
 describe('an unreadable page', () => {
   it('is refused, and passed over on request', async () => {
     const { bytes, leafWith, range, zero } = dataFile(plain);
