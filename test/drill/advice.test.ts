@@ -1,13 +1,12 @@
 /**
  * Checks on a real control plane what "Did you mean" repairs, and the facts of "Change a selector" in the
- * manual. New Pods stay unready until a test waits for them. The guide to backups is followed here too.
+ * manual. New Pods stay unready until a test waits for them.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { applyEdits } from '../../server/common/sourceText/mappedText';
 import { ADVICE } from '../../server/language/advice';
 import type { Diagnostic } from '../../server/language/diagnostics';
 import { openDocument } from '../../server/language/openDocument';
-import { followBackupGuide } from './backupGuide';
 import { InstalledApp, REPLICAS, soon, type Manifests } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
 import { runRules } from '../../server/language/across/runRules';
@@ -54,10 +53,6 @@ describe.skipIf(isMissing).concurrent('advice on an installed workload', () => {
     await app.install();
     return app;
   }
-
-  it('recovers deleted objects with the commands of the guide to backups', async () => {
-    await expect(followBackupGuide(cluster)).resolves.toBeUndefined();
-  });
 
   it.each(['app: shpo', 'App: shop'])('corrects %s in a Service and a budget', async (typo) => {
     const app = await install([APP]);

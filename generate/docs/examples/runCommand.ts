@@ -8,6 +8,7 @@ import { makeStyle } from '../../../server/cli/style';
 /** Just after the demo's last write. */
 const NOW = Date.parse('2026-01-01T00:00:00Z');
 const TERMINAL = { isTTY: true, columns: 100 };
+const TO_FILE = / > [\w.-]+$/;
 
 function parseArguments(command: string): string[] {
   const [program, ...words] = command.match(/(?:'[^']*'|[^\s'])+/g) ?? [];
@@ -38,12 +39,14 @@ function withoutDemoPort(output: string): string {
 
 /** Returns the lines that a terminal shows. Paths start at the current folder. */
 export async function runCommand(command: string, exitCode: number): Promise<string[]> {
-  const argv = parseArguments(command);
+  const argv = parseArguments(command.replace(TO_FILE, ''));
   const printed: string[] = [];
   const context: Context = {
     env: { NO_COLOR: '1' },
     clock: { now: () => NOW, monotonic: () => 0 },
-    rows: { ...TERMINAL, write: (text) => Promise.resolve(void printed.push(text)) },
+    rows: TO_FILE.test(command)
+      ? { ...TERMINAL, isTTY: false, write: () => Promise.resolve() }
+      : { ...TERMINAL, write: (text) => Promise.resolve(void printed.push(text)) },
     notes: {
       ...TERMINAL,
       line: (text) => void printed.push(`${text}\n`),
