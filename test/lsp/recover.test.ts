@@ -130,3 +130,20 @@ it('refuses a key that is no object, a compacted state, and another connection',
   await connectTo(client, etcd.endpoint);
   expect(await sentence({ ...deleted, connectionNumber })).toContain('connection has changed');
 });
+
+it('names the setting for an encrypted object, and does not ask about Secrets', async () => {
+  const { etcd, recover } = await start();
+  etcd.store.put(utf8(keyOf('ConfigMap', 'a')), utf8(`k8s:enc:aescbc:v1:key1:${'x'.repeat(32)}`));
+  const { text, lacksSecrets } = await recover({ namespace: 'shop' });
+  expect(text).toContain('Encrypted objects are left out. Add "encryptionConfig"');
+  expect(lacksSecrets).toBe(false);
+});
+
+it('offers to search for earlier deletions in a namespace that exists', async () => {
+  const { etcd, put, recover } = await start();
+  put('ConfigMap', 'a');
+  etcd.store.putAll(utf8('/busy'), Array<Uint8Array>(6000).fill(utf8('1')));
+  const { text, toReplay } = await recover({ namespace: 'shop' });
+  expect(toReplay).toBeGreaterThan(5000);
+  expect(text).toContain('create -f');
+});

@@ -93,3 +93,20 @@ it('stops a list that waits for acknowledgements when its progress is cancelled'
   expect(done.total.returned).toBe(rowsOf(client).length);
   expect(done.total.returned).toBeLessThan(3000);
 });
+
+it('stops a stalled recovery when its progress is cancelled', async () => {
+  const { client, stall } = await connected();
+  const tokens: unknown[] = [];
+  client.rpc.onRequest('window/workDoneProgress/create', ({ token }: { token: unknown }) => {
+    tokens.push(token);
+    return null;
+  });
+  const next = stall();
+  const params = { subject: { namespace: 'web' }, confirmed: false, showSecrets: false };
+  const answer = refusalOf(client.request('etcdList/recover', params));
+  const call = await next();
+  await waitFor(() => JSON.stringify(client.progress).includes('Reading the history'));
+  await client.notify('window/workDoneProgress/cancel', { token: tokens.at(-1) });
+  await waitFor(() => call.cancelled);
+  expect((await answer).failure.code).toBe('cancelled');
+});
