@@ -31,7 +31,8 @@ export type Recognized =
   /** Counts of requests that name only who sent them. */
   | { readonly kind: 'senders'; readonly senders: ReadonlyMap<string, number> };
 
-const SQLITE = 'SQLite format 3\0';
+/** The first 16 bytes of kine's database, and of a snapshot whose first pages are zeroed. */
+const OTHER_DATABASES = ['SQLite format 3\0', '\0'.repeat(16)];
 const METRIC = /(?:^|"__name__":\s*")(?:# HELP )?(?:apiserver|etcd|aggregator)_\w+[ {"]/m;
 const MANIFEST = [/(?:^|[{,])\s?[ \t]*"?apiVersion"?:/m, /(?:^|[{,])\s?[ \t]*"?kind"?:/m];
 /** How kubectl and the API server start a list of objects. */
@@ -47,8 +48,8 @@ export async function recognize(head: Buffer, context: Context): Promise<Recogni
   const text = decodeText(bytes);
   const isZippedSnapshot = isZip(head) && /snapshot|\.db/.test(head.toString('latin1', 0, 200));
   if (isBolt(bytes) || isZippedSnapshot) return { kind: 'snapshot' };
-  // kine's database holds objects, whose JSON would pass for a manifest.
-  if (bytes.toString('latin1', 0, SQLITE.length) === SQLITE) return { kind: 'unknown' };
+  // These hold objects, whose JSON would pass for a manifest.
+  if (OTHER_DATABASES.includes(bytes.toString('latin1', 0, 16))) return { kind: 'unknown' };
   if (isZip(bytes) || isTar(bytes)) return { kind: 'log' };
   const isWhole = bytes.length < HEAD_BYTES;
   if (isWhole && isArgumentLine(text)) return { kind: 'query' };

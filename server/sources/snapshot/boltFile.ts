@@ -1,6 +1,6 @@
 /** Reads a bbolt database, the format of etcd's data file and of its snapshots. Never writes to it. */
 import { readSync } from 'node:fs';
-import { BoltError, MisplacedPageError } from './errors';
+import { BoltError, MisplacedPageError, UnusableSnapshotError } from './errors';
 
 /** Pages and their elements both begin with 16 bytes. */
 const HEADER = 16;
@@ -95,7 +95,7 @@ export class BoltFile {
     readonly size: number,
   ) {
     const [meta, older] = readMetas(fd);
-    if (meta === undefined) throw new BoltError('it is not a bbolt database');
+    if (meta === undefined) throw withoutMeta(fd);
     this.pageSize = meta.pageSize;
     this.neededBytes = meta.pages * meta.pageSize;
     this.root = meta.root;
@@ -309,4 +309,13 @@ function checksum(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
   return hash;
+}
+
+function withoutMeta(fd: number): Error {
+  const start = Buffer.alloc(HEADER + META_BYTES, 1);
+  readSync(fd, start, 0, start.length, 0);
+  if (start.some((byte) => byte !== 0)) return new BoltError('it is not a bbolt database');
+  return new UnusableSnapshotError(
+    'it starts with zeros, so the root of its pages is lost; use another copy if you have one',
+  );
 }

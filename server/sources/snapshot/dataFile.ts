@@ -1,7 +1,7 @@
 /** Finds etcd's data file in what the user named: the file itself, an archive, or a data folder. */
 import { createReadStream, existsSync, openSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isGzip, unpackGzip } from '../../common/unpackGzip';
+import { GzipError, isGzip, unpackGzip } from '../../common/unpackGzip';
 import { UnpackLimit } from '../../common/unpackLimit';
 import { isZip, zipEntries } from '../../common/zipEntries';
 import { isBolt } from './boltFile';
@@ -47,9 +47,18 @@ export async function openDataFile(path: string, how: Unpacking): Promise<number
   return openSync(file, 'r');
 }
 
-/** Opens the file only when the first piece is asked for. */
+/** Opens the file only when the first piece is asked for. A cut one gives what it has. */
 async function* readGzip(file: string): AsyncGenerator<Uint8Array> {
-  yield* unpackGzip(createReadStream(file));
+  let bytes = 0;
+  try {
+    for await (const piece of unpackGzip(createReadStream(file))) {
+      bytes += piece.length;
+      yield piece;
+    }
+  } catch (error) {
+    // The database's own size and hash then show that it is cut off.
+    if (!(error instanceof GzipError && error.isCut && bytes >= HEAD_BYTES)) throw error;
+  }
 }
 
 function findInFolder(folder: string): string {

@@ -225,6 +225,13 @@ it('does not take a SQLite file for a manifest', async () => {
   expect(said).not.toContain('manifest');
 });
 
+it('does not take a snapshot whose start is zeroed for a manifest', async () => {
+  const path = save('zeroed.db', `${'\0'.repeat(8192)}{"kind":"Pod","apiVersion":"v1"}`);
+  const { said } = await run('get pods', path);
+  expect(said).toContain('root of its pages is lost');
+  expect(said).not.toContain('manifest');
+});
+
 it('recover needs --skip-unreadable for a damaged file, and then suggests no kubectl', async () => {
   const refused = await run('recover deploy/web -n shop', wrongHash);
   expect(refused).toMatchObject({ code: 1, printed: '' });

@@ -79,6 +79,7 @@ describe('a damaged snapshot', () => {
     ['flipped.db', flipped, 'its SHA-256 does not match'],
     ['flipped.gz', gzipSync(flipped), 'its SHA-256 does not match'],
     ['cut.db', small.subarray(0, -5), 'it is cut off'],
+    ['cut.db.gz', gzipSync(small).subarray(0, -20), 'it is cut off'],
     ['longer.db', Buffer.concat([small, Buffer.from('\r\n')]), 'has other bytes'],
   ])('%s shows its data, warns and exits with 1', async (name, bytes, why) => {
     const { code, printed, said } = await getPods(save(name, bytes));
@@ -146,7 +147,8 @@ describe('--snapshot', () => {
     ['state.zip', zip({ 'state.db': sqlite }), 'as kine keeps'],
     ['a.tgz', gzipSync('ustar'.padStart(262)), 'it is a tar archive; unpack it first'],
     ['text.gz', gzipSync('text'), 'it is a gzip file, but not of a bbolt database'],
-    ['cut.gz', gzipSync(small).subarray(0, -20), 'the gzip file is cut off'],
+    ['cut.gz', gzipSync(small).subarray(0, 20), 'the gzip file is cut off'],
+    ['zeroed.db', Buffer.from(small).fill(0, 0, 8192), 'starts with zeros, so the root of its'],
     ['cut.zip', zip({ small }).subarray(0, -20), 'the zip file is damaged or cut off'],
     ['two.zip', zip({ a: small, b: small }), 'it is a zip of 2 snapshots'],
     ['none.zip', zip({ state }), 'it is a zip file without a bbolt database'],
