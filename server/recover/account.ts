@@ -63,7 +63,7 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
       const members = entries.filter((entry) => has(entry, code));
       return members.length > 0 ? [`${texts[code]}: ${list(members)}`] : [];
     });
-  const printed = entries.filter(({ outcome }) => outcome === 'printed');
+  const printed = entries.filter(({ why }) => why === undefined);
   const changed = groups(CHANGES, ({ changes }, change) => changes.includes(change));
   const leftOut = groups(REASONS, ({ why }, reason) => why === reason);
   const hint = options.verbose || all.length <= MAX_NAMED ? undefined : options.nameAll;
@@ -75,20 +75,21 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
     ...section('Deleted earlier, and not included:', earlierDeletions(recovery, options, list)),
     ...section('Before you create them:', warnings(recovery, list)),
   ];
+  const verb = printed.some(isDefaultAccount) ? 'apply' : 'create';
   if (recovery.isComplete)
-    return [...lines, 'To create them:', '  kubectl --context CONTEXT create -f FILE'];
+    return [...lines, `To ${verb} them:`, `  kubectl --context CONTEXT ${verb} -f FILE`];
   const heading = printed.length > 0 ? 'Do not create them yet:' : 'There is nothing to create:';
   return [...lines, ...section(heading, obstacles(recovery, options, list))];
 }
 
+/** Kubernetes makes it in every namespace, so `create` would fail. */
+const isDefaultAccount = ({ group, resource, name }: ObjectName): boolean =>
+  group === '' && resource === 'serviceaccounts' && name === 'default';
+
 type ListObjects = (objects: readonly ObjectName[]) => string;
 
-function title({
-  plan: { entries, manifests },
-  search: { revision },
-  isComplete,
-}: Recovery): string {
-  const count = `${thousands(manifests.length)} of ${counted(entries.length, 'object')}`;
+function title({ plan, search: { revision }, isComplete }: Recovery): string {
+  const count = `${thousands(plan.manifests.length)} of ${counted(plan.entries.length, 'object')}`;
   const state = revision === undefined ? '' : `, as of revision ${revision}`;
   return `${isComplete ? 'Printed' : 'Incomplete: printed'} ${count}${state}.`;
 }
@@ -138,7 +139,7 @@ function earlierDeletions(
 }
 
 function warnings({ plan }: Recovery, list: ListObjects): string[] {
-  const { workloads, volumes, needs } = plan;
+  const { workloads, volumes, podClaims, needs } = plan;
   const erased = volumes
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => ({ group: '', resource: 'persistentvolumes', namespace: '', name }));
@@ -151,6 +152,12 @@ function warnings({ plan }: Recovery, list: ListObjects): string[] {
       'If a volume still exists, create leaves it as it is, and its claim waits. The manual has the safe steps (docs/backups.md).',
     );
   }
+  if (podClaims.length > 0)
+    lines.push(`An ephemeral volume's claim blocks a new Pod of the same name: ${list(podClaims)}`);
+  if (plan.isWholeNamespace)
+    lines.push(
+      'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks, are not included.',
+    );
   if (workloads.length > 0) lines.push(`Workloads start at once: ${list(workloads)}`);
   if (needs.definitions.length > 0) {
     lines.push(

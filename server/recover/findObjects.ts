@@ -10,11 +10,12 @@ import type { HistoryOptions } from '../sources/history/search';
 import type { Source } from '../sources/source';
 import { sourceAtRevision } from '../sources/sourceAtRevision';
 import type { FoundObject, FoundObjects, RecoveryQuery } from './found';
+import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, VOLUMES } from './states/claims';
-import { findEarlierDeletions, isReplaced } from './states/earlierDeletions';
-import { findNamespace, readNamespace } from './states/namespaceState';
+import { findEarlierDeletions } from './states/earlierDeletions';
+import { findDeletedNamespace, findNamespace, readNamespace } from './states/namespaceState';
 import { StateFinder, type State } from './states/stateFinder';
-import { rawKey, Timeline } from './states/timeline';
+import { rawKey, Timeline, type Deletions } from './states/timeline';
 
 export type FindOptions = HistoryOptions & Partial<Pick<PrepareOptions, 'notice'>>;
 
@@ -50,24 +51,40 @@ export async function findObjects(
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
   const { states, reason, revision, earlierPath } = await select(finder, scope, latest);
+  const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
-  for (const state of states) await addObject(finder, found, state, reason);
+  const add = (state: State | undefined, why: FoundObject['reason'] = 'brought'): void => {
+    if (state === undefined || found.has(rawKey(state.kv))) return;
+    const key = rawKey(state.kv);
+    const object = {
+      ...finder.nameOf(key),
+      ...finder.read(state.kv),
+      reason: why,
+      revision: state.revision,
+    };
+    found.set(key, object);
+    if (state.isCompacted && !whyLeftOut(object)) finder.noteGap('compacted', key);
+  };
+  for (const state of states) add(state, reason);
+  const searches: Deletions[] = earlierPath ? [await timeline.deletions(earlierPath, upTo)] : [];
+  const claimsPath = keyOf(finder, CLAIMS, scope.namespace && `${scope.namespace}/`);
+  const namespaces = new Map<string, number>();
   // The loop also visits what it adds, so a workload's claims bring their volumes.
   for (const object of found.values()) {
+    if (whyLeftOut(object)) continue;
+    if (object.namespace !== '') namespaces.set(object.namespace, object.revision);
     if (object.isCustom) continue;
     if (object.resource === CLAIMS) {
-      const volume = await findVolume(finder, object);
-      if (volume) await addObject(finder, found, volume, 'brought');
+      add(await findVolume(finder, object));
     } else if (object.reason !== 'namespace') {
-      for (const claim of await findClaims(finder, object, revision ?? latest))
-        await addObject(finder, found, claim, 'brought');
+      const { claims, ...deletions } = await findClaims(finder, object, upTo, claimsPath);
+      for (const claim of claims) add(claim);
+      searches.push(deletions);
     }
   }
-  const earlier =
-    earlierPath === undefined
-      ? { deletedEarlier: [] }
-      : await findEarlierDeletions(finder, earlierPath, revision ?? latest, found);
+  for (const [name, seenAt] of namespaces) add(await findDeletedNamespace(finder, name, seenAt));
+  const earlier = await findEarlierDeletions(finder, searches, found);
   const { gaps, window } = finder;
   if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
   const objects = [...found.values()];
@@ -115,7 +132,6 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
   const key = keyOf(finder, ...path, name ?? '');
   if (!name) return selectResource(finder, key, namespace, latest);
   const state = await finder.find(key, latest);
-  if (state === undefined) finder.noteMissing(key, false);
   // A StatefulSet replaces a deleted claim with an empty one.
   const earlierPath = target.name === CLAIMS ? key : undefined;
   return { states: state ? [state] : [], reason: 'object', earlierPath };
@@ -127,7 +143,7 @@ async function selectNamespace(
   latest: number,
 ): Promise<Selection> {
   const own = await findNamespace(finder, name, latest);
-  if (own === undefined) finder.noteMissing(keyOf(finder, 'namespaces', name), false);
+  if (own === undefined) finder.noteGap('notFound', keyOf(finder, 'namespaces', name));
   const revision = own?.revision ?? latest;
   const states = own ? [own] : [];
   for await (const kv of readNamespace(finder, name, revision))
@@ -143,7 +159,7 @@ async function selectResource(
   latest: number,
 ): Promise<Selection> {
   const own = namespace === '' ? undefined : await findNamespace(finder, namespace, latest);
-  if (own?.isCompacted) finder.gaps.push({ kind: 'compacted', ...finder.nameOf(rawKey(own.kv)) });
+  if (own?.isCompacted) finder.noteGap('compacted', rawKey(own.kv));
   const revision = own?.revision ?? latest;
   const states: State[] = [];
   for (const kv of await finder.timeline.list(prefix, revision))
@@ -159,20 +175,4 @@ async function selectResource(
     keys.add(deletion.key);
   }
   return { states, reason: 'resource', earlierPath: prefix };
-}
-
-async function addObject(
-  finder: StateFinder,
-  found: Map<RawKey, FoundObject>,
-  state: State,
-  reason: FoundObject['reason'],
-): Promise<void> {
-  const { kv, revision, isCompacted } = state;
-  const key = rawKey(kv);
-  if (found.has(key)) return;
-  const name = finder.nameOf(key);
-  const isDeleted = (await finder.survivor(state, finder.window.latest)) === undefined;
-  const object = { key: kv.key, ...name, ...finder.read(kv), reason, revision, isDeleted };
-  found.set(key, object);
-  if (isCompacted && !isReplaced(object)) finder.gaps.push({ kind: 'compacted', ...name });
 }

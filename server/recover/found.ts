@@ -20,7 +20,6 @@ export interface ObjectName {
 }
 
 export interface FoundObject extends ObjectName {
-  readonly key: Uint8Array;
   /** The resource stands in for the kind of an unreadable custom resource. */
   readonly kind: string;
   readonly isCustom: boolean;
@@ -33,8 +32,6 @@ export interface FoundObject extends ObjectName {
   readonly isSecret: boolean;
   /** A revision at which the object had this state. */
   readonly revision: number;
-  /** Whether it is deleted or being deleted at the source's latest revision. */
-  readonly isDeleted: boolean;
 }
 
 export interface EarlierDeletion extends ObjectName {
@@ -46,8 +43,8 @@ export interface EarlierDeletion extends ObjectName {
 export type Gap =
   /** The state before the deletion began is compacted. The oldest state is used instead. */
   | ({ readonly kind: 'compacted' } & ObjectName)
-  /** It is not stored, and the history has no deletion of it. `isBrought`: a claim or a volume. */
-  | ({ readonly kind: 'notFound'; readonly isBrought: boolean } & ObjectName)
+  /** It is not stored, and the history has no deletion of it. */
+  | ({ readonly kind: 'notFound' } & ObjectName)
   | { readonly kind: 'unsearched'; readonly unsearched: Unsearched }
   | { readonly kind: 'damagedFile' };
 
@@ -55,7 +52,7 @@ export interface FoundObjects {
   readonly objects: readonly FoundObject[];
   /** The revision of a namespace's one state. */
   readonly revision?: number | undefined;
-  /** Not among the objects, newest first. Without Events, and what controllers replace. */
+  /** Not among the objects, newest first. Without what a recovery would leave out. */
   readonly deletedEarlier: readonly EarlierDeletion[];
   /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */
   readonly unsearchedEarlier?: Unsearched | undefined;

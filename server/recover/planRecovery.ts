@@ -1,11 +1,12 @@
 /** Decides which of the found objects are printed, in which form and in which order. */
 import { annotationsOf } from '../kube/convert/edit';
 import type { JsonObject } from '../kube/decode/jsonValue';
-import type { FoundObject, FoundObjects } from './found';
-import { objectAt, objectsAt, textOf, valueAt } from './manifests/fields';
+import { textAt, valueAt } from '../lists/targets/jsonFields';
+import type { FoundObject, FoundObjects, ObjectName } from './found';
+import { objectAt, objectsAt, podVolumes } from './manifests/fields';
 import { makeSafe } from './manifests/makeSafe';
 import type { PlanEntry, Reason, RecoveryPlan } from './manifests/model';
-import { whyLeftOut } from './manifests/whyLeftOut';
+import { hasBuiltInOwner, whyLeftOut } from './manifests/whyLeftOut';
 
 const WORKLOADS: readonly string[] = [
   'StatefulSet',
@@ -61,12 +62,13 @@ export function planRecovery(
       missing.push(leaveOut(found, 'secret'));
     } else {
       const { manifest, changes } = makeSafe(found.value, builtInKind(found));
-      printed.push({ found, manifest, entry: { ...nameOf(found), outcome: 'printed', changes } });
+      printed.push({ found, manifest, entry: { ...nameOf(found), changes } });
     }
   }
   const originals = printed.map(({ found }) => found);
   const builtIn = originals.filter(({ isCustom }) => !isCustom);
   const custom = originals.filter(({ isCustom }) => isCustom);
+  const claims = builtIn.filter(({ kind }) => kind === 'PersistentVolumeClaim');
   return {
     manifests: printed.map(({ manifest }) => manifest),
     entries: [...printed.map(({ entry }) => entry), ...missing, ...unwanted],
@@ -74,14 +76,16 @@ export function planRecovery(
       definitions: distinct(custom.map(({ resource, group }) => `${resource}.${group}`)),
       storageClasses: distinct(builtIn.flatMap(({ value = {} }) => findStorageClasses(value))),
     },
-    workloads: printed
-      .filter(({ found }) => WORKLOADS.includes(builtInKind(found)))
-      .map(({ entry }) => entry),
+    workloads: builtIn.filter(({ kind }) => WORKLOADS.includes(kind)).map(nameOf),
+    podClaims: claims.filter(({ value = {} }) => hasBuiltInOwner(value, ['Pod'])).map(nameOf),
+    isWholeNamespace: builtIn.some(
+      ({ kind, reason }) => kind === 'Namespace' && reason === 'namespace',
+    ),
     volumes: builtIn
       .filter(({ kind }) => kind === 'PersistentVolume')
       .map(({ name, value = {} }) => ({
         name,
-        policy: textOf(valueAt(value, 'spec.persistentVolumeReclaimPolicy')),
+        policy: textAt(value, 'spec', 'persistentVolumeReclaimPolicy'),
       })),
     missing,
   };
@@ -96,18 +100,12 @@ function rank(found: FoundObject): number {
   return ORDER.indexOf(ORDER.includes(kind) ? kind : OTHER_KINDS);
 }
 
-function nameOf({
-  group,
-  resource,
-  kind,
-  namespace,
-  name,
-}: FoundObject): Omit<PlanEntry, 'outcome' | 'changes'> {
-  return { group, resource, kind, namespace, name };
+function nameOf({ group, resource, namespace, name }: FoundObject): ObjectName {
+  return { group, resource, namespace, name };
 }
 
 function leaveOut(found: FoundObject, why: Reason): PlanEntry {
-  return { ...nameOf(found), outcome: 'leftOut', changes: [], why };
+  return { ...nameOf(found), changes: [], why };
 }
 
 function distinct(names: readonly string[]): string[] {
@@ -116,13 +114,13 @@ function distinct(names: readonly string[]): string[] {
 
 /** The classes of a volume, a claim, or a workload's templates for claims. */
 function findStorageClasses(object: JsonObject): string[] {
-  const ephemeral = ['spec', 'spec.template.spec', 'spec.jobTemplate.spec.template.spec']
-    .flatMap((podSpec) => objectsAt(object, `${podSpec}.volumes`))
-    .map((volume) => objectAt(volume, 'ephemeral.volumeClaimTemplate'));
-  return [object, ...objectsAt(object, 'spec.volumeClaimTemplates'), ...ephemeral].map((claim) =>
-    textOf(
+  const ephemeral = podVolumes(object).map((each) =>
+    objectAt(each, 'ephemeral', 'volumeClaimTemplate'),
+  );
+  return [object, ...objectsAt(object, 'spec', 'volumeClaimTemplates'), ...ephemeral].map((claim) =>
+    textAt(
       annotationsOf(claim)['volume.beta.kubernetes.io/storage-class'] ??
-        valueAt(claim, 'spec.storageClassName'),
+        valueAt(claim, 'spec', 'storageClassName'),
     ),
   );
 }

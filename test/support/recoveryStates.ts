@@ -26,6 +26,7 @@ const TYPES: Record<string, string> = {
   persistentvolumes: 'v1 PersistentVolume',
   deployments: 'apps/v1 Deployment',
   statefulsets: 'apps/v1 StatefulSet',
+  jobs: 'batch/v1 Job',
   cronjobs: 'batch/v1beta1 CronJob',
   'example.com': 'example.com/v1 Widget',
 };
@@ -33,7 +34,7 @@ const NAMESPACE = 'namespaces/shop';
 const CLAIM = 'persistentvolumeclaims/shop/data';
 const VOLUME = 'persistentvolumes/disk';
 const DELETING = { deletionTimestamp: '2024-01-01T00:00:00Z' };
-const OWNED = { ownerReferences: [{ apiVersion: 'apps/v1', controller: true }] };
+const OWNED = { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet' }] };
 const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
 
 /** Each object has a label `state`, which shows the write that was chosen. */
@@ -76,17 +77,17 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     const query = { resource: 'cm', name: 'a' };
     await c.put('configmaps/shop/a', 'old');
     const revision = await c.put('configmaps/shop/a');
-    const check = async (isDeleted: boolean) => {
+    const check = async () => {
       const found = await c.find(query);
       expect([states(found), found.gaps]).toEqual([['a good'], []]);
-      expect(found.objects[0]).toMatchObject({ kind: 'ConfigMap', revision, isDeleted });
+      expect(found.objects[0]).toMatchObject({ kind: 'ConfigMap', revision });
     };
-    await check(false);
+    await check();
     await c.mark('configmaps/shop/a');
     await c.mark('configmaps/shop/a');
-    await check(true);
+    await check();
     await c.remove('configmaps/shop/a');
-    await check(true);
+    await check();
     const old = await c.find({ ...query, revision: BigInt(revision - 1) });
     expect(states(old)).toEqual(['a old']);
   });
@@ -115,7 +116,8 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
       expect(states(found)).toEqual(['shop good', 'a good', 'w good', 'data good', 'disk good']);
       expect(found).toMatchObject({ gaps: [], deletedEarlier: [], revision });
       expect(found.objects.filter((each) => each.isCustom)).toMatchObject([{ name: 'w' }]);
-      expect(states(await c.find({ resource: 'configmaps' }))).toEqual(['a good']);
+      const maps = states(await c.find({ resource: 'configmaps' }));
+      expect(maps.filter((state) => state !== 'shop good')).toEqual(['a good']);
     };
     await check();
     await c.mark(NAMESPACE);
@@ -200,7 +202,65 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     await c.put(claim('1'), 'resized');
     const found = await c.find({ resource: 'sts', name: 'db' });
     expect(states(found)).toEqual(['db good', 'data-db-1 resized', 'data-db-5 good']);
-    expect(found.gaps).toMatchObject([{ kind: 'notFound', name: 'data-db-2', isBrought: true }]);
+    expect(found.gaps).toMatchObject([{ kind: 'notFound', name: 'data-db-2' }]);
+  });
+
+  test("names a workload's claims that were deleted or replaced before it", async (c) => {
+    const claim = (name: string) => `persistentvolumeclaims/shop/${name}`;
+    const mounts = [{ name: 'logs', persistentVolumeClaim: { claimName: 'logs' } }];
+    const spec = {
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+      template: { spec: { volumes: mounts } },
+    };
+    await c.put('statefulsets/shop/db', 'good', {}, { spec });
+    for (const name of ['data-db-0', 'data-db-1', 'logs', 'data-db-backup-0']) {
+      await c.put(claim(name));
+      await c.remove(claim(name));
+    }
+    for (const name of ['data-db-0', 'logs']) await c.put(claim(name), 'empty');
+    const check = async () => {
+      for (const name of ['db', undefined]) {
+        const { deletedEarlier } = await c.find({ resource: 'sts', name });
+        expect(deletedEarlier.map((each) => each.name)).toEqual(['logs', 'data-db-1', 'data-db-0']);
+      }
+    };
+    await check();
+    await c.remove('statefulsets/shop/db');
+    await check();
+  });
+
+  test('brings the Namespace only while it is deleted', async (c) => {
+    const find = async () => states(await c.find({ resource: 'deploy', name: 'web' }));
+    await c.put(NAMESPACE);
+    await c.put('deployments/shop/web');
+    expect(await find()).toEqual(['web good']);
+    await c.mark(NAMESPACE);
+    await c.remove('deployments/shop/web');
+    expect(await find()).toEqual(['web good', 'shop good']);
+    await c.remove(NAMESPACE);
+    expect(await find()).toEqual(['web good', 'shop good']);
+    await c.put(NAMESPACE, 'new');
+    expect(await find()).toEqual(['web good']);
+  });
+
+  test('reports no gap for an object that is left out', async (c) => {
+    const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+    await c.put(NAMESPACE);
+    await c.mark('example.com/widgets/shop/w');
+    const job = { spec: { template: { spec: { volumes } } }, status };
+    await c.etcd.compact(BigInt(await c.put('jobs/shop/done', 'good', {}, job)));
+    expect(await c.find()).toMatchObject({ objects: { length: 3 }, gaps: [] });
+    expect(await c.find({ resource: 'jobs' })).toMatchObject({ objects: { length: 1 }, gaps: [] });
+  });
+
+  test('names an earlier deletion only if a recovery would print the object', async (c) => {
+    const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+    const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', controller: true };
+    await c.put(NAMESPACE);
+    await c.put('jobs/shop/done', 'good', {}, { status });
+    const revision = await c.put('secrets/shop/login', 'good', { ownerReferences: [owner] });
+    await c.remove('secrets/shop/login', 'jobs/shop/done');
+    expect(earlier(await c.find())).toEqual([['login', revision]]);
   });
 
   test('reports a state that is compacted, and what is missing', async (c) => {
@@ -216,11 +276,11 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect(found).toMatchObject({ revision, oldestRevision: revision });
     expect(found.gaps).toMatchObject([
       { kind: 'compacted', name: 'shop' },
-      { kind: 'notFound', name: 'disk', isBrought: true },
+      { kind: 'notFound', name: 'disk' },
     ]);
     expect((await c.find({ resource: 'cm' })).gaps).toMatchObject([{ kind: 'compacted' }]);
     const query = { resource: 'cm', name: 'none' };
-    expect((await c.find(query)).gaps).toMatchObject([{ kind: 'notFound', isBrought: false }]);
+    expect((await c.find(query)).gaps).toMatchObject([{ kind: 'notFound' }]);
     await expect(c.find({ ...query, revision: 2n })).rejects.toMatchObject({ code: 'compacted' });
     const future = c.find({ ...query, revision: 99n });
     await expect(future).rejects.toMatchObject({ code: 'futureRevision' });

@@ -57,6 +57,8 @@ export interface Printable {
   readonly value: JsonObject;
   /** Set if some fields are unknown. One of a few fixed texts, so show it only once. */
   readonly warning?: string;
+  /** Set with `warning`: `removed` if older releases had all those fields. */
+  readonly undecoded?: 'unknown' | 'removed';
   /**
    * Set when the bytes are damaged: where, and how. The value then holds what was read, and says so
    * under `x-damaged`.
@@ -64,11 +66,12 @@ export interface Printable {
   readonly damage?: string;
 }
 
+/** @internal */
 export const UNDECODED_WARNING =
   `Objects of kinds that Kubernetes ${RELEASE} does not have show apiVersion, kind and metadata by ` +
   'name, and other fields by number under x-undecoded.';
 
-export const UNKNOWN_FIELDS_WARNING =
+const UNKNOWN_FIELDS_WARNING =
   `Fields that Kubernetes ${RELEASE} does not have are shown by number under x-undecoded. ` +
   'Newer API servers store them.';
 
@@ -153,25 +156,23 @@ function printProtobuf(object: StoredObject, options: PrintOptions): Printable {
   const mask = maskFor(object, options);
   const shape = kindShape(apiVersion, kind);
   const read = options.dropsManagedFields === true ? readWithoutFieldSets : readNamed;
-  const { value, damage, warning } =
+  const { value, damage, ...warned } =
     shape === undefined ? readNumbered(raw, type, mask) : byName(read(shape, raw), type, mask);
   const versioned = withVersion(value, options);
-  const warned = warning === undefined ? {} : { warning };
   if (damage.length === 0) return { value: versioned, ...warned };
   const places = damage.map(mask.damage);
   return { value: { ...versioned, 'x-damaged': places }, ...warned, damage: sentenceOf(places) };
 }
 
-interface Parts {
-  readonly value: JsonObject;
+interface Parts extends Omit<Printable, 'damage'> {
   readonly damage: readonly Damage[];
-  readonly warning?: string;
 }
 
 function byName(read: NamedObject, type: ItemType, mask: Mask): Parts {
   const parts = { value: mask.whole({ ...type, ...read.value }), damage: read.damage };
-  if (read.hasUnknown) return { ...parts, warning: UNKNOWN_FIELDS_WARNING };
-  return read.hasRemoved ? { ...parts, warning: REMOVED_FIELDS_WARNING } : parts;
+  if (read.hasUnknown) return { ...parts, warning: UNKNOWN_FIELDS_WARNING, undecoded: 'unknown' };
+  if (read.hasRemoved) return { ...parts, warning: REMOVED_FIELDS_WARNING, undecoded: 'removed' };
+  return parts;
 }
 
 function readNumbered(raw: Uint8Array, type: ItemType, mask: Mask): Parts {
@@ -191,6 +192,7 @@ function readNumbered(raw: Uint8Array, type: ItemType, mask: Mask): Parts {
     value: { ...named, 'x-undecoded': joinFields(rest) },
     damage: [...inside, ...damage],
     warning: UNDECODED_WARNING,
+    undecoded: 'unknown',
   };
 }
 

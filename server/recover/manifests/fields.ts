@@ -1,7 +1,8 @@
-/** Reads and removes the members of a manifest, by paths such as `spec.claimRef`. */
+/** Reads and removes the members of a manifest. */
 import { edit, objectOf, objectsOf } from '../../kube/convert/edit';
 import type { Conversion } from '../../kube/convert/edit';
-import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import { valueAt } from '../../lists/targets/jsonFields';
 
 /** The random end of a generated name. Upstream: `apimachinery/pkg/util/rand`. */
 const RANDOM_END = /^[bcdfghjklmnpqrstvwxz2456789]{5}$/;
@@ -11,20 +12,18 @@ const MAX_PREFIX_LENGTH = 58;
 export const TOKEN_TYPE = 'kubernetes.io/service-account-token';
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
-export function valueAt(object: JsonObject, path: string): JsonValue | undefined {
-  let value: JsonValue | undefined = object;
-  for (const name of path.split('.')) value = objectOf(value)[name];
-  return value;
-}
+export const objectAt = (object: JsonObject, ...names: readonly string[]): JsonObject =>
+  objectOf(valueAt(object, ...names));
 
-export const objectAt = (object: JsonObject, path: string): JsonObject =>
-  objectOf(valueAt(object, path));
+export const objectsAt = (object: JsonObject, ...names: readonly string[]): JsonObject[] =>
+  objectsOf(valueAt(object, ...names));
 
-export const objectsAt = (object: JsonObject, path: string): JsonObject[] =>
-  objectsOf(valueAt(object, path));
-
-export const textOf = (value: JsonValue | undefined): string =>
-  typeof value === 'string' ? value : '';
+/** The volumes of a Pod, of a CronJob, or of any other workload. */
+export const podVolumes = (workload: JsonObject): JsonObject[] => [
+  ...objectsAt(workload, 'spec', 'volumes'),
+  ...objectsAt(workload, 'spec', 'jobTemplate', 'spec', 'template', 'spec', 'volumes'),
+  ...objectsAt(workload, 'spec', 'template', 'spec', 'volumes'),
+];
 
 export const without = (object: JsonObject, names: readonly string[]): JsonObject =>
   Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));
@@ -33,15 +32,11 @@ export function remove(path: string, names: readonly string[]): Conversion {
   return (object) => edit(object, path, (parent) => without(parent, names));
 }
 
-export function isGeneratedName(name: JsonValue | undefined, prefix: string): boolean {
+export function isGeneratedName(name: string, prefix: string): boolean {
   const start = prefix.slice(0, MAX_PREFIX_LENGTH);
-  return textOf(name).startsWith(start) && RANDOM_END.test(textOf(name).slice(start.length));
+  return name.startsWith(start) && RANDOM_END.test(name.slice(start.length));
 }
 
 /** Until 1.24, Kubernetes made such a Secret for each ServiceAccount. */
-export function isGeneratedToken(
-  name: JsonValue | undefined,
-  account: JsonValue | undefined,
-): boolean {
-  return isGeneratedName(name, `${textOf(account)}-token-`);
-}
+export const isGeneratedToken = (name: string, account: string): boolean =>
+  isGeneratedName(name, `${account}-token-`);

@@ -3,15 +3,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { defined, edit, objectsOf, unlessEmpty } from '../../kube/convert/edit';
 import type { Conversion } from '../../kube/convert/edit';
 import type { JsonObject } from '../../kube/decode/jsonValue';
+import { textAt, valueAt } from '../../lists/targets/jsonFields';
 import {
   isGeneratedName,
   isGeneratedToken,
   LAST_APPLIED,
   objectAt,
-  objectsAt,
+  podVolumes,
   remove,
   TOKEN_TYPE,
-  valueAt,
   without,
 } from './fields';
 import type { Change } from './model';
@@ -103,10 +103,10 @@ export function makeSafe(
     object = edited;
   }
   const metadata = defined({
-    name: valueAt(object, 'metadata.name'),
-    namespace: valueAt(object, 'metadata.namespace'),
-    labels: unlessEmpty(objectAt(object, 'metadata.labels')),
-    annotations: unlessEmpty(objectAt(object, 'metadata.annotations')),
+    name: valueAt(object, 'metadata', 'name'),
+    namespace: valueAt(object, 'metadata', 'namespace'),
+    labels: unlessEmpty(objectAt(object, 'metadata', 'labels')),
+    annotations: unlessEmpty(objectAt(object, 'metadata', 'annotations')),
   });
   return { manifest: { ...without(object, ['status']), metadata }, changes: [...changes] };
 }
@@ -116,7 +116,7 @@ function setInSpec(members: JsonObject): Conversion {
 }
 
 function removeJobSelector(job: JsonObject): JsonObject {
-  if (valueAt(job, 'spec.manualSelector') === true) return job;
+  if (valueAt(job, 'spec', 'manualSelector') === true) return job;
   const unlabelled = remove('metadata.labels', JOB_LABELS)(job);
   return remove('spec', ['selector'])(
     remove('spec.template.metadata.labels', JOB_LABELS)(unlabelled),
@@ -124,7 +124,7 @@ function removeJobSelector(job: JsonObject): JsonObject {
 }
 
 function removeClusterIp(service: JsonObject): JsonObject {
-  if (valueAt(service, 'spec.clusterIP') === 'None') return service;
+  if (valueAt(service, 'spec', 'clusterIP') === 'None') return service;
   return remove('spec', ['clusterIP', 'clusterIPs'])(service);
 }
 
@@ -136,18 +136,18 @@ function removeToken(secret: JsonObject): JsonObject {
 }
 
 function removeTokenReferences(account: JsonObject): JsonObject {
-  const accountName = valueAt(account, 'metadata.name');
-  return removeItems(account, 'secrets', ({ name }) => isGeneratedToken(name, accountName));
+  const owner = textAt(account, 'metadata', 'name');
+  return removeItems(account, 'secrets', (each) => isGeneratedToken(textAt(each, 'name'), owner));
 }
 
 /** Admission adds this volume again. In an old Pod it names a Secret that no longer exists. */
 function removeTokenVolumes(pod: JsonObject): JsonObject {
-  const account = valueAt(pod, 'spec.serviceAccountName');
-  const names = objectsAt(pod, 'spec.volumes')
+  const account = textAt(pod, 'spec', 'serviceAccountName');
+  const names = podVolumes(pod)
     .filter(
       (volume) =>
-        isGeneratedName(volume['name'], 'kube-api-access-') ||
-        isGeneratedToken(valueAt(volume, 'secret.secretName'), account),
+        isGeneratedName(textAt(volume, 'name'), 'kube-api-access-') ||
+        isGeneratedToken(textAt(volume, 'secret', 'secretName'), account),
     )
     .map(({ name }) => name);
   const isToken = ({ name }: JsonObject): boolean => names.includes(name);

@@ -41,8 +41,6 @@ export type Change =
   | 'unscheduled';
 
 export interface PlanEntry extends ObjectName {
-  readonly kind: string;
-  readonly outcome: 'printed' | 'leftOut';
   readonly changes: readonly Change[];
   /** Only if it is left out. */
   readonly why?: Reason;
@@ -59,7 +57,10 @@ export interface RecoveryPlan {
     readonly storageClasses: readonly string[];
   };
   /** The printed objects that start Pods at once. */
-  readonly workloads: readonly PlanEntry[];
+  readonly workloads: readonly ObjectName[];
+  /** The printed claims of generic ephemeral volumes. */
+  readonly podClaims: readonly ObjectName[];
+  readonly isWholeNamespace: boolean;
   /** The printed volumes, each with its former reclaim policy. `Delete` and `Recycle` erase a disk. */
   readonly volumes: readonly { readonly name: string; readonly policy: string }[];
   /** The objects that belong in the output, but are masked or unreadable. */

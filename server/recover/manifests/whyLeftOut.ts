@@ -1,16 +1,8 @@
 import { annotationsOf } from '../../kube/convert/edit';
 import type { JsonObject } from '../../kube/decode/jsonValue';
+import { textAt } from '../../lists/targets/jsonFields';
 import type { FoundObject } from '../found';
-import {
-  isGeneratedToken,
-  LAST_APPLIED,
-  objectAt,
-  objectsAt,
-  textOf,
-  TOKEN_TYPE,
-  valueAt,
-  without,
-} from './fields';
+import { isGeneratedToken, LAST_APPLIED, objectAt, objectsAt, TOKEN_TYPE, without } from './fields';
 import type { Reason } from './model';
 
 /** These record the state of a running cluster. */
@@ -50,13 +42,13 @@ type Services = ReadonlyMap<string, JsonObject | undefined>;
  * Why the object is not printed, even if it can be read and shown. An object that the user named is
  * printed although Kubernetes would make it again, unless it is a Pod.
  */
-export function whyLeftOut(found: FoundObject, services: Services): Reason | undefined {
+export function whyLeftOut(found: FoundObject, services?: Services): Reason | undefined {
   const { kind, reason, value = {} } = found;
   const isNamed = reason === 'object';
   if (found.isCustom) return isNamed || reason === 'resource' ? undefined : 'customNotNamed';
   if (isFinished(kind, value)) return 'finished';
   if (kind === 'Pod') {
-    if (hasMaker(kind, value)) return 'madeAgain';
+    if (hasBuiltInOwner(value, MAKERS.get(kind))) return 'madeAgain';
     return isNamed ? undefined : 'podNotNamed';
   }
   if (isNamed) return undefined;
@@ -67,28 +59,26 @@ export function whyLeftOut(found: FoundObject, services: Services): Reason | und
 }
 
 function isFinished(kind: string, value: JsonObject): boolean {
-  if (kind === 'Pod')
-    return ['Succeeded', 'Failed'].includes(textOf(valueAt(value, 'status.phase')));
+  if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textAt(value, 'status', 'phase'));
   if (kind !== 'Job') return false;
-  return objectsAt(value, 'status.conditions').some(
-    ({ type, status }) => status === 'True' && JOB_ENDS.includes(textOf(type)),
+  return objectsAt(value, 'status', 'conditions').some(
+    ({ type, status }) => status === 'True' && JOB_ENDS.includes(textAt(type)),
   );
 }
 
-function hasMaker(kind: string, value: JsonObject): boolean {
-  const makers = MAKERS.get(kind) ?? [];
-  return objectsAt(value, 'metadata.ownerReferences').some(
+export function hasBuiltInOwner(value: JsonObject, kinds: readonly string[] = []): boolean {
+  return objectsAt(value, 'metadata', 'ownerReferences').some(
     (owner) =>
-      BUILT_IN_OWNER.test(textOf(owner['apiVersion'])) && makers.includes(textOf(owner['kind'])),
+      BUILT_IN_OWNER.test(textAt(owner, 'apiVersion')) && kinds.includes(textAt(owner, 'kind')),
   );
 }
 
 function hasOwnSettings(account: JsonObject): boolean {
   const settings = [
-    objectAt(account, 'metadata.labels'),
+    objectAt(account, 'metadata', 'labels'),
     without(annotationsOf(account), [LAST_APPLIED]),
     objectsAt(account, 'imagePullSecrets'),
-    objectsAt(account, 'secrets').filter(({ name }) => !isGeneratedToken(name, 'default')),
+    objectsAt(account, 'secrets').filter(({ name }) => !isGeneratedToken(textAt(name), 'default')),
   ];
   const hasAny = settings.some((setting) => Object.keys(setting).length > 0);
   return hasAny || account['automountServiceAccountToken'] === false;
@@ -96,9 +86,9 @@ function hasOwnSettings(account: JsonObject): boolean {
 
 function isMadeAgain(
   { kind, namespace, name, value = {} }: FoundObject,
-  services: Services,
+  services: Services | undefined,
 ): boolean {
-  const labels = objectAt(value, 'metadata.labels');
+  const labels = objectAt(value, 'metadata', 'labels');
   const annotations = annotationsOf(value);
   const isApiServer = namespace === 'default' && name === 'kubernetes';
   switch (kind) {
@@ -107,27 +97,27 @@ function isMadeAgain(
     case 'Secret':
       return (
         value['type'] === TOKEN_TYPE &&
-        isGeneratedToken(name, annotations['kubernetes.io/service-account.name'])
+        isGeneratedToken(name, textAt(annotations, 'kubernetes.io/service-account.name'))
       );
     case 'Service':
       return isApiServer;
     case 'EndpointSlice':
       return (
         isApiServer ||
-        SLICE_CONTROLLERS.includes(textOf(labels['endpointslice.kubernetes.io/managed-by']))
+        SLICE_CONTROLLERS.includes(textAt(labels, 'endpointslice.kubernetes.io/managed-by'))
       );
     case 'Endpoints':
-      return isApiServer || isOfSelector(value, services.get(`${namespace}/${name}`));
+      return isApiServer || isOfSelector(value, services?.get(`${namespace}/${name}`));
     default:
-      return TRANSIENT_KINDS.includes(kind) || hasMaker(kind, value);
+      return TRANSIENT_KINDS.includes(kind) || hasBuiltInOwner(value, MAKERS.get(kind));
   }
 }
 
 /** The Service decides, since the controller's marks stay when a selector is removed. */
 function isOfSelector(endpoints: JsonObject, service: JsonObject | undefined): boolean {
-  if (service !== undefined) return Object.keys(objectAt(service, 'spec.selector')).length > 0;
+  if (service !== undefined) return Object.keys(objectAt(service, 'spec', 'selector')).length > 0;
   return (
-    objectAt(endpoints, 'metadata.labels')['endpoints.kubernetes.io/managed-by'] ===
+    objectAt(endpoints, 'metadata', 'labels')['endpoints.kubernetes.io/managed-by'] ===
       'endpoint-controller' ||
     'endpoints.kubernetes.io/last-change-trigger-time' in annotationsOf(endpoints)
   );

@@ -4,44 +4,42 @@ import type { JsonObject } from '../../kube/decode/jsonValue';
 import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
 import type { RawKey } from '../../sources/history/keyPlaces';
 import type { FoundObject } from '../found';
+import { podVolumes } from '../manifests/fields';
 import type { State, StateFinder } from './stateFinder';
-import { rawKey } from './timeline';
+import { rawKey, type Deletions } from './timeline';
 
 export const CLAIMS = 'persistentvolumeclaims';
 export const VOLUMES = 'persistentvolumes';
 
-/** In a Pod, in a CronJob, and in all other workloads. */
-const POD_SPECS = [
-  ['spec'],
-  ['spec', 'jobTemplate', 'spec', 'template', 'spec'],
-  ['spec', 'template', 'spec'],
-];
-
 export const keyOf = (finder: StateFinder, ...path: string[]): RawKey =>
   finder.root + rawKey({ key: utf8(path.join('/')) });
 
-/** Each claim as it is at `latest`. If it is deleted by then, as the workload last saw it. */
+/**
+ * Each claim as it is at `latest`. If it is deleted by then, as the workload last saw it.
+ * Workloads that pass the same `path` share one search for the deletions of their claims.
+ */
 export async function findClaims(
   finder: StateFinder,
-  { value, namespace, revision }: FoundObject,
+  { value = {}, namespace, revision }: FoundObject,
   latest: number,
-): Promise<State[]> {
-  if (value === undefined) return [];
-  const prefix = keyOf(finder, CLAIMS, namespace, '');
-  const keys = new Set(usedClaims(value).map((name) => keyOf(finder, CLAIMS, namespace, name)));
+  path: RawKey,
+): Promise<Deletions & { claims: State[] }> {
+  const claimKey = (name: string): RawKey => keyOf(finder, CLAIMS, namespace, name);
+  const keys = new Set(usedClaims(value).map(claimKey));
   // A StatefulSet that was scaled down keeps the claims of its former Pods.
-  const stems = claimStems(value).map((stem) => keyOf(finder, CLAIMS, namespace, stem));
-  for (const kv of stems.length > 0 ? await finder.timeline.list(prefix, revision) : []) {
-    const key = rawKey(kv);
-    if (stems.includes(key.replace(/\d+$/, ''))) keys.add(key);
-  }
+  const stems = claimStems(value).map(claimKey);
+  if (keys.size + stems.length === 0) return { claims: [], writes: [] };
+  const isOwn = (key: RawKey): boolean => keys.has(key) || stems.includes(key.replace(/\d+$/, ''));
+  const stored = stems.length > 0 ? await finder.timeline.list(claimKey(''), revision) : [];
   const claims: State[] = [];
-  for (const key of keys) {
-    const state = await finder.find(key, revision, prefix);
-    if (state === undefined) finder.noteMissing(key, true);
-    else claims.push((await finder.survivor(state, latest)) ?? state);
+  for (const key of new Set([...keys, ...stored.map(rawKey).filter(isOwn)])) {
+    const state = await finder.find(key, revision, path);
+    if (state === undefined) continue;
+    const later = await finder.existing(key, latest);
+    claims.push(later?.kv.createRevision === state.kv.createRevision ? later : state);
   }
-  return claims;
+  const { writes, unsearched } = await finder.timeline.deletions(path, latest);
+  return { claims, writes: writes.filter(({ key }) => isOwn(key)), unsearched };
 }
 
 /** The volume as it was while the claim held it. */
@@ -51,16 +49,13 @@ export async function findVolume(
 ): Promise<State | undefined> {
   const name = textAt(value, 'spec', 'volumeName');
   if (name === '') return undefined;
-  const key = keyOf(finder, VOLUMES, name);
-  const state = await finder.find(key, revision);
-  if (state === undefined) finder.noteMissing(key, true);
-  return state;
+  return finder.find(keyOf(finder, VOLUMES, name), revision, keyOf(finder, VOLUMES, ''));
 }
 
 /** The claims that the workload's Pods mount. */
 function usedClaims(workload: JsonObject): string[] {
   const templates = templateNames(workload);
-  const named = POD_SPECS.flatMap((path) => listAt(workload, ...path, 'volumes'))
+  const named = podVolumes(workload)
     // A template replaces the volume of its name.
     .filter((volume) => !templates.includes(textAt(volume, 'name')))
     .map((volume) => textAt(volume, 'persistentVolumeClaim', 'claimName'))

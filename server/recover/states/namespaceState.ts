@@ -30,6 +30,18 @@ export async function findNamespace(
   return (await finder.findDeleted(key, Number(kv.createRevision))) ?? state;
 }
 
+/** The Namespace of an object, if the object cannot be created without it. */
+export async function findDeletedNamespace(
+  finder: StateFinder,
+  name: string,
+  revision: number,
+): Promise<State | undefined> {
+  const key = keyOf(finder, 'namespaces', name);
+  if (await finder.existing(key, finder.window.latest)) return undefined;
+  const kv = await finder.timeline.get(key, revision);
+  return kv && finder.beforeDeletion(kv, revision);
+}
+
 export async function* readNamespace(
   finder: StateFinder,
   name: string,

@@ -7,12 +7,7 @@ import { decodeObject } from '../../kube/decode/object';
 import { readByKey, type EncryptedStorage } from '../../kube/encryption/encryption';
 import { metadataFields } from '../../kube/fields/selectableFields';
 import { UNDECODED } from '../../kube/kinds/draft';
-import {
-  isMasked,
-  toPrintable,
-  UNDECODED_WARNING,
-  UNKNOWN_FIELDS_WARNING,
-} from '../../kube/print/printable';
+import { isMasked, toPrintable } from '../../kube/print/printable';
 import { isSecret } from '../../kube/print/secrets';
 import { itemTypeOf, type Resource } from '../../kube/resources/resources';
 import { listAt, textAt } from '../../lists/targets/jsonFields';
@@ -29,14 +24,13 @@ export function readValue(
 ): Content {
   try {
     const stored = convert(decodeObject(readByKey(storage, bytes, key), metadataFields(true)));
-    const { value, warning, damage } = toPrintable(stored, { key, modRevision, reveal: true });
+    const { value, undecoded, damage } = toPrintable(stored, { key, modRevision, reveal: true });
     const known = { kind: stored.kind, isSecret: isSecret(stored) || isMasked(stored, key) };
     if (damage !== undefined) return { ...known, value: undefined, unreadable: 'damaged' };
-    if (warning === UNDECODED_WARNING || warning === UNKNOWN_FIELDS_WARNING)
-      return { ...known, value: undefined, unreadable: 'undecoded' };
+    if (undecoded === 'unknown') return { ...known, value: undefined, unreadable: 'undecoded' };
     if (resource?.custom === false && !isServed(textAt(value, 'apiVersion'), resource))
       return { ...known, value: undefined, unreadable: 'unconverted' };
-    return { ...known, value: warning ? (withoutRemovedFields(value) as JsonObject) : value };
+    return { ...known, value: undecoded ? (withoutRemovedFields(value) as JsonObject) : value };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;
     const isEncrypted = error instanceof TransformError && !error.isCompression;

@@ -60,15 +60,19 @@ export class StateFinder {
     return { ...readValue(kv, resource, this.etcd, this.target?.convert), isCustom };
   }
 
-  noteMissing(key: RawKey, isBrought: boolean): void {
-    const gap: Gap = { kind: 'notFound', isBrought, ...this.nameOf(key) };
+  noteGap(kind: 'notFound' | 'compacted', key: RawKey): void {
+    const gap: Gap = { kind, ...this.nameOf(key) };
     if (!this.gaps.some((each) => isDeepStrictEqual(each, gap))) this.gaps.push(gap);
   }
 
-  /** The object at a revision, or else the last one that was deleted up to then. */
+  /** The object at a revision, or else the last one deleted up to then. Otherwise notes a gap. */
   async find(key: RawKey, revision: number, path = key): Promise<State | undefined> {
     const kv = await this.timeline.get(key, revision);
-    return kv ? this.beforeDeletion(kv, revision) : this.findDeleted(key, revision, path);
+    const state = await (kv
+      ? this.beforeDeletion(kv, revision)
+      : this.findDeleted(key, revision, path));
+    if (state === undefined) this.noteGap('notFound', key);
+    return state;
   }
 
   /** Keys that pass the same `path` share one search. */
@@ -103,11 +107,10 @@ export class StateFinder {
     return state;
   }
 
-  /** The same object at a later revision, unless it is deleted or being deleted by then. */
-  async survivor({ kv }: State, revision: number): Promise<State | undefined> {
-    const later = await this.timeline.get(rawKey(kv), revision);
-    if (later?.createRevision !== kv.createRevision || this.isBeingDeleted(later)) return undefined;
-    return { kv: later, revision };
+  /** Undefined if the object is deleted or being deleted at that revision. */
+  async existing(key: RawKey, revision: number): Promise<State | undefined> {
+    const kv = await this.timeline.get(key, revision);
+    return kv && !this.isBeingDeleted(kv) ? { kv, revision } : undefined;
   }
 
   private isBeingDeleted(kv: KeyValue): boolean {

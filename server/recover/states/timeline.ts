@@ -16,7 +16,7 @@ import { searchSnapshot } from '../../sources/history/searchSnapshot';
 import type { EtcdAccess } from '../../sources/source';
 import { readValuePages } from '../../store/readPages';
 
-type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
+export type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
 
 export class Timeline {
   readonly cost: HistoryCost = { requests: 0, bytes: 0, replayedRevisions: 0 };
@@ -88,6 +88,15 @@ export class Timeline {
 
   /** The deletions of a key, or below one that ends in a slash, up to a revision. Newest first. */
   async deletions(path: RawKey, upTo: number): Promise<Deletions> {
+    // Each watch replays to the latest revision, so one search of a prefix serves every `upTo`.
+    const end = path.endsWith('/') ? Infinity : upTo;
+    const id = `${end} ${path}`;
+    const found = this.searched.get(id) ?? (await this.searchDeletions(path, end));
+    this.searched.set(id, found);
+    return { ...found, writes: found.writes.filter(({ revision }) => revision <= upTo) };
+  }
+
+  private async searchDeletions(path: RawKey, upTo: number): Promise<Deletions> {
     const isPrefix = path.endsWith('/');
     const selects = (write: Write): boolean =>
       write.isDeletion &&
@@ -99,16 +108,10 @@ export class Timeline {
       return { writes: writes.sort((a, b) => b.revision - a.revision) };
     }
     const key = keyBytes(path);
+    const keys = isPrefix ? { key, rangeEnd: prefixEnd(key) } : { key };
     // The search for one key ends at its last deletion.
-    const scope = isPrefix
-      ? { keys: { key, rangeEnd: prefixEnd(key) } }
-      : { keys: { key }, limit: 0 };
-    const id = `${upTo} ${path}`;
-    const found =
-      this.searched.get(id) ??
-      (await searchLive(this.etcd.reader, { ...this.search, ...scope, selects }));
-    this.searched.set(id, found);
-    return found;
+    const limit = isPrefix ? Infinity : 0;
+    return searchLive(this.etcd.reader, { ...this.search, keys, limit, selects });
   }
 
   private async storedWrites(): Promise<Map<RawKey, Write[]>> {

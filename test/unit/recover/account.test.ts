@@ -94,7 +94,7 @@ it.each<[string, FoundObject[], Gap[]]>([
   ['Encrypted objects are left out. KEY.', unreadable('encrypted'), []],
   ['Unreadable objects are left out.', unreadable('undecoded'), []],
   ['is compacted: persistentvolumeclaim/data', [], [{ kind: 'compacted', ...claim }]],
-  ['history: persistentvolumeclaim/data', [], [{ kind: 'notFound', isBrought: true, ...claim }]],
+  ['history: persistentvolumeclaim/data', [], [{ kind: 'notFound', ...claim }]],
   ['of all keys. MORE.', [], [{ kind: 'unsearched', unsearched }]],
   ['The snapshot is damaged', [], [{ kind: 'damagedFile' }]],
 ])('ends with "%s" instead of the command', (reason, objects, gaps) => {
@@ -108,6 +108,28 @@ it.each<[string, FoundObject[], Gap[]]>([
 
 it('warns that a recycled volume may have lost its data', () => {
   expect(text([volume('a', 'Recycle')])).toContain('The data may already be gone');
+});
+
+it('says that a whole namespace lacks cluster-wide objects', () => {
+  expect(text([found('Namespace', 'shop'), web])).toContain('ClusterRoles');
+  const brought = found('Namespace', 'shop', {}, { reason: 'brought' });
+  expect(text([brought, web])).not.toContain('ClusterRoles');
+});
+
+it('warns of a claim that a Pod owned', () => {
+  const owned = (name: string, apiVersion: string, kind: string): FoundObject =>
+    found('PersistentVolumeClaim', name, { metadata: { ownerReferences: [{ apiVersion, kind }] } });
+  const claims = [owned('db-0-tmp', 'v1', 'Pod'), owned('data-db-0', 'apps/v1', 'StatefulSet')];
+  expect(text(claims)).toContain('a new Pod of the same name: persistentvolumeclaim/db-0-tmp\n');
+});
+
+it.each([
+  ['ServiceAccount', 'default', 'apply'],
+  ['ServiceAccount', 'clerk', 'create'],
+  ['ConfigMap', 'default', 'create'],
+])('ends the account of the %s %s with kubectl %s', (kind, name, verb) => {
+  const named = found(kind, name, {}, { reason: 'object' });
+  expect(lines([named]).at(-1)).toBe(`  kubectl --context CONTEXT ${verb} -f FILE`);
 });
 
 it('says if earlier deletions are unknown', () => {

@@ -64,6 +64,45 @@ it('asks once for several long searches, and reports progress', async () => {
   expect(onProgress).toHaveBeenCalled();
 });
 
+it('replays once for all missing volumes, and once for all deleted claims', async () => {
+  const replayed = async (names: string[]) => {
+    const { find, put, remove } = await startBusyCluster();
+    for (const name of names) {
+      const volumes = [{ persistentVolumeClaim: { claimName: name } }];
+      await put(
+        `persistentvolumeclaims/${name}/${name}`,
+        'good',
+        {},
+        { spec: { volumeName: name } },
+      );
+      await remove(`persistentvolumeclaims/${name}/${name}`);
+      await put(
+        `deployments/${name}/web`,
+        'good',
+        {},
+        { spec: { template: { spec: { volumes } } } },
+      );
+      await remove(`deployments/${name}/web`);
+    }
+    const { gaps, cost } = await find({ resource: 'deploy', namespace: '' }, { confirmed: true });
+    expect(gaps).toHaveLength(names.length);
+    return cost.replayedRevisions;
+  };
+  // Another long replay would add 6,000.
+  expect((await replayed(['a', 'b', 'c'])) - (await replayed(['a']))).toBeLessThan(100);
+});
+
+it('says that the deletions of claims are unknown, only for a workload with claims', async () => {
+  const { find, put } = await startBusyCluster();
+  const spec = { volumeClaimTemplates: [{ metadata: { name: 'data' } }] };
+  await put('statefulsets/shop/db', 'good', {}, { spec });
+  await put('statefulsets/shop/cache');
+  const unsearched = async (name: string) =>
+    (await find({ resource: 'sts', name })).unsearchedEarlier;
+  expect(await unsearched('db')).toMatchObject({ reason: 'notConfirmed' });
+  expect(await unsearched('cache')).toBeUndefined();
+});
+
 it('stops when it is cancelled', async () => {
   const { find } = await startBusyCluster();
   const abort = new AbortController();
@@ -129,6 +168,6 @@ it('converts a named custom resource, also at a revision before its definition w
   const revision = BigInt(await put('example.com/widgets/shop/w'));
   await remove('example.com/widgets/shop/w', path);
   expect((await find({ resource: 'widgets', revision })).objects).toMatchObject([
-    { isCustom: true, isDeleted: true, value: { apiVersion: 'example.com/v2' } },
+    { isCustom: true, value: { apiVersion: 'example.com/v2' } },
   ]);
 });

@@ -13,7 +13,6 @@ export function found(
     rest.namespace ?? (['Namespace', 'PersistentVolume'].includes(kind) ? '' : 'shop');
   const metadata = { name, ...(namespace && { namespace }), ...objectOf(body['metadata']) };
   return {
-    key: new Uint8Array(),
     group: '',
     resource: `${kind.toLowerCase()}s`,
     kind,
@@ -24,7 +23,6 @@ export function found(
     value: { kind, ...body, metadata },
     isSecret: kind === 'Secret',
     revision: 7,
-    isDeleted: true,
     ...rest,
   };
 }

@@ -116,7 +116,7 @@ describe('which objects are printed', () => {
     ],
     ["a namespace's custom resource", found('Restore', 'a', {}, CUSTOM), 'customNotNamed'],
   ])('leaves out %s', (_, object, why) => {
-    expect(plan(object)).toMatchObject({ manifests: [], entries: [{ outcome: 'leftOut', why }] });
+    expect(plan(object)).toMatchObject({ manifests: [], entries: [{ why }] });
   });
 
   it.each<[string, FoundObject]>([
@@ -295,8 +295,10 @@ describe('the whole plan', () => {
       ...kinds.toReversed().map((kind) => found(kind, 'a')),
     );
     expect(manifests.map(({ kind }) => kind)).toEqual(kinds);
-    expect(entries.map(({ kind }) => kind)).toEqual(kinds);
-    expect(workloads).toMatchObject([{ kind: 'Deployment' }]);
+    expect(entries.map(({ resource }) => resource)).toEqual(
+      kinds.map((kind) => found(kind, 'a').resource),
+    );
+    expect(workloads).toMatchObject([{ resource: 'deployments' }]);
   });
 
   it('names each storage class once, and the former policy of each volume', () => {

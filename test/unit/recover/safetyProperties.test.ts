@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../server/kube/decode/jsonValue';
 import type { FoundObject } from '../../../server/recover/found';
-import { objectAt, valueAt } from '../../../server/recover/manifests/fields';
+import { valueAt } from '../../../server/lists/targets/jsonFields';
+import { objectAt } from '../../../server/recover/manifests/fields';
 import { planRecovery } from '../../../server/recover/planRecovery';
 import { found } from './foundObjects';
 
@@ -120,7 +121,7 @@ function forEachPrinted(
   fc.assert(
     fc.property(anyObjects(kinds), fc.boolean(), (objects, showSecrets) => {
       for (const manifest of planRecovery({ objects }, { showSecrets }).manifests) {
-        const source = objects.find(({ name }) => name === valueAt(manifest, 'metadata.name'))!;
+        const source = objects.find(({ name }) => name === valueAt(manifest, 'metadata', 'name'))!;
         check({ source, stored: source.value ?? {}, manifest }, showSecrets);
         checked++;
       }
@@ -132,7 +133,7 @@ function forEachPrinted(
 describe('any plan', () => {
   it("retains each volume, and reserves it for its claim's name", () => {
     forEachPrinted(['PersistentVolume'], ({ stored, manifest }) => {
-      const claimRef = valueAt(stored, 'spec.claimRef') && { namespace: 'shop', name: 'data' };
+      const claimRef = valueAt(stored, 'spec', 'claimRef') && { namespace: 'shop', name: 'data' };
       expect(manifest['spec']).toEqual({ persistentVolumeReclaimPolicy: 'Retain', claimRef });
     });
   });
@@ -140,7 +141,7 @@ describe('any plan', () => {
   it("keeps a claim's volume, without the marks of its old binding", () => {
     forEachPrinted(['PersistentVolumeClaim'], ({ stored, manifest }) => {
       expect(manifest['spec']).toEqual(stored['spec']);
-      expect(valueAt(manifest, 'metadata.annotations')).toBeUndefined();
+      expect(valueAt(manifest, 'metadata', 'annotations')).toBeUndefined();
     });
   });
 
@@ -156,7 +157,7 @@ describe('any plan', () => {
 
   it('has only suspended Jobs and CronJobs that did not finish', () => {
     forEachPrinted(['Job', 'CronJob'], ({ stored, manifest }) => {
-      expect(valueAt(manifest, 'spec.suspend')).toBe(true);
+      expect(valueAt(manifest, 'spec', 'suspend')).toBe(true);
       expect(JSON.stringify(stored)).not.toMatch(/Complete|Failed/);
     });
   });
@@ -194,7 +195,8 @@ describe('any plan', () => {
         const names = (all: readonly { name: string }[]) => all.map(({ name }) => name).toSorted();
         expect(names(plan.entries)).toEqual(names(objects));
         const lost = plan.entries.filter(
-          ({ kind, outcome }) => DATA.includes(kind) && outcome === 'leftOut',
+          ({ resource, why }) =>
+            DATA.some((kind) => found(kind, '').resource === resource) && why !== undefined,
         );
         expect(plan.missing).toEqual(expect.arrayContaining(lost));
         expect(JSON.stringify(plan)).not.toContain(PASSWORD);
