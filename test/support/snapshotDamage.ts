@@ -1,11 +1,12 @@
 /** Fills an etcd with known writes, damages its snapshots, and judges what the reader makes of them. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { latin1, prefixEnd, utf8 } from '../../server/common/bytes';
 import { systemClock } from '../../server/common/clock';
 import type { KeyValue } from '../../server/etcd/interfaces';
 import type { LostRevisions } from '../../server/protocol/snapshotHealth';
+import { BoltFile } from '../../server/sources/snapshot/boltFile';
 import { SnapshotFileError } from '../../server/sources/snapshot/errors';
 import { openSnapshot } from '../../server/sources/snapshot/openSnapshot';
 import type { SnapshotReader } from '../../server/sources/snapshot/snapshotReader';
@@ -63,6 +64,8 @@ export interface Damaged {
   readonly bytes: Buffer;
   /** The page that holds the middle of a long value has no header, so only a hash can check it. */
   readonly mayAlterValue: boolean;
+  /** For a torn copy: the file as it was when the copy began. */
+  readonly before?: Buffer;
 }
 
 function damage(
@@ -87,7 +90,7 @@ function damage(
   }
   const later = snapshots[index + 1 + (places[1]! % (snapshots.length - 1 - index))]!;
   const torn = Buffer.concat([bytes.subarray(0, a), withoutHash(later).subarray(a)]);
-  return { kind, bytes: torn, mayAlterValue };
+  return { kind, bytes: torn, mayAlterValue, before: bytes };
 }
 
 export const damagedCopies = (snapshots: readonly Buffer[]): fc.Arbitrary<() => Damaged> =>
@@ -128,6 +131,7 @@ function checkWrite({ key, value, modRevision }: KeyValue, mayAlterValue: boolea
 export async function checkContent(
   reader: SnapshotReader,
   mayAlterValue = false,
+  mayLoseMore = false,
 ): Promise<boolean> {
   const { revision: latest, compactedRevision = 0n } = await reader.status('');
   const lost = reader.health.damage?.lost ?? [];
@@ -135,6 +139,7 @@ export async function checkContent(
   for (const revision of [latest, (latest + compactedRevision) / 2n]) {
     const { kvs } = await reader.range({ ...ALL_KEYS, revision });
     for (const kv of kvs) isAltered = checkWrite(kv, mayAlterValue) || isAltered;
+    if (mayLoseMore) continue;
     const found = new Map(kvs.map((kv) => [latin1(kv.key), Number(kv.modRevision)]));
     const truth = stateAt(Number(revision));
     if (lost.length === 0) expect(found.size).toBe(truth.size);
@@ -149,7 +154,18 @@ export async function checkContent(
 
 export type Outcome = 'whole' | 'warned' | 'refused' | 'silently altered' | 'silently partial';
 
-export async function judge(file: string, { bytes, mayAlterValue }: Damaged): Promise<Outcome> {
+/** Whether etcd reused the root page of the keys during the copy. */
+function hasOtherRoot(file: string, { bytes, before }: Damaged): boolean {
+  if (before === undefined) return false;
+  const fd = openSync(file, 'r');
+  const root = new BoltFile(fd, bytes.length).buckets().get('key');
+  closeSync(fd);
+  const pageOf = (all: Buffer) => all.subarray(Number(root) * PAGE).subarray(0, PAGE);
+  return !pageOf(bytes).equals(pageOf(before));
+}
+
+export async function judge(file: string, damaged: Damaged): Promise<Outcome> {
+  const { bytes, mayAlterValue } = damaged;
   const refusal = (error: unknown): SnapshotFileError => {
     if (error instanceof SnapshotFileError) return error;
     throw error;
@@ -169,7 +185,9 @@ export async function judge(file: string, { bytes, mayAlterValue }: Damaged): Pr
     const { revision, compactedRevision } = await reader.status('');
     const mayLookWhole = revision === compactedRevision && !bytes.includes('storageVersion');
     if (!isWarned && mayLookWhole) return 'silently partial';
-    const isAltered = await checkContent(reader, mayAlterValue);
+    // Beside lost pages, a branch in the root's place cannot show what lay outside it.
+    const mayLoseMore = isWarned && hasOtherRoot(file, damaged);
+    const isAltered = await checkContent(reader, mayAlterValue, mayLoseMore);
     if (isWarned) return 'warned';
     expect(revision).toBeGreaterThanOrEqual(800n);
     return isAltered ? 'silently altered' : 'whole';

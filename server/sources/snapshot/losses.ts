@@ -80,6 +80,7 @@ export class Losses {
   expectCompactedWrite(): void {
     if (this.last.main >= this.compacted) return;
     this.why ??= 'its newest revisions are missing';
+    this.hasWrongRoot ||= this.ranges.every(({ to }) => to !== undefined && to < this.compacted);
     this.ranges.push({ from: this.last.main + 1n, to: undefined });
   }
 

@@ -194,6 +194,7 @@ describe('a file is read with a warning', () => {
     const reader = await open(file, bytes);
     reader.close();
     expect(reader.health.damage?.why).toContain('its newest revisions are missing');
+    expect(reader.health.damage?.lost).toEqual([{ from: '2' }]);
   });
 
   it('if the newest branch has taken the place of the root', async () => {
