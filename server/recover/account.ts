@@ -6,7 +6,7 @@ import { asSentence } from '../common/text/sentences';
 import { wrapText } from '../common/text/wrapText';
 import { BUILT_IN } from '../kube/resources/resources';
 import { mayReplay, unsearchedText, type Unsearched } from '../protocol/history';
-import type { Gap, ObjectName } from './found';
+import type { EarlierDeletion, Gap, ObjectName } from './found';
 import type { Change, PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';
 
@@ -67,13 +67,21 @@ export function accountLines(recovery: Recovery, options: AccountOptions): strin
   const changed = groups(CHANGES, ({ changes }, change) => changes.includes(change));
   const leftOut = groups(REASONS, ({ why }, reason) => why === reason);
   const hint = options.verbose || all.length <= MAX_NAMED ? undefined : options.nameAll;
+  const goBack = adviseRevision(recovery.search.deletedEarlier);
   const lines = [
     ...(entries.length > 0 ? [title(recovery) + (hint ? ` ${hint}` : '')] : []),
+    ...earlierNamespace(recovery),
     ...section('Printed, without status, uid and finalizers:', [list(printed)]),
     ...section('Changed:', changed),
     ...section('Left out:', leftOut),
-    ...section('Deleted earlier, and not included:', earlierDeletions(recovery, options, list)),
-    ...section('Before you create them:', warnings(recovery, list)),
+    ...section('Deleted earlier, and not included:', [
+      goBack,
+      ...earlierDeletions(recovery, options, list),
+    ]),
+    ...section('Before you create them:', [
+      ...warnings(recovery, list),
+      goBack && `Objects are missing. ${goBack}`,
+    ]),
   ];
   const verb = printed.some(isDefaultAccount) ? 'apply' : 'create';
   if (recovery.isComplete)
@@ -92,6 +100,11 @@ function title({ plan, search: { revision }, isComplete }: Recovery): string {
   const count = `${thousands(plan.manifests.length)} of ${counted(plan.entries.length, 'object')}`;
   const state = revision === undefined ? '' : `, as of revision ${revision}`;
   return `${isComplete ? 'Printed' : 'Incomplete: printed'} ${count}${state}.`;
+}
+
+function earlierNamespace({ search: { replacedAt } }: Recovery): string[] {
+  if (replacedAt === undefined) return [];
+  return [`This is an earlier namespace: an empty one replaced it at revision ${replacedAt}.`];
 }
 
 function section(heading: string, items: readonly string[]): string[] {
@@ -127,19 +140,43 @@ function earlierDeletions(
   options: AccountOptions,
   list: ListObjects,
 ): string[] {
-  const { deletedEarlier, unsearchedEarlier } = search;
-  const named = options.verbose ? deletedEarlier : deletedEarlier.slice(0, MAX_NAMED);
-  const lines = named.map((each) => `--revision=${each.revision} includes ${list([each])}`);
-  const rest = deletedEarlier.slice(named.length);
-  const oldest = rest.at(-1)?.revision;
-  if (oldest !== undefined)
-    lines.push(`--revision=${oldest} goes back before ${counted(rest.length, 'more deletion')}`);
-  if (unsearchedEarlier) lines.push(`Unknown: ${describeUnsearched(unsearchedEarlier, options)}`);
+  const { deletedEarlier, unsearchedEarlier, gaps } = search;
+  const isNamed = ({ resource, isReplaced }: EarlierDeletion, index: number): boolean =>
+    options.verbose || index < MAX_NAMED || (resource === 'namespaces' && isReplaced);
+  const lines = deletedEarlier.filter(isNamed).map((each) => {
+    const note = each.isReplaced ? ' (an earlier object of that name)' : '';
+    return `--revision=${each.revision} includes ${list([each])}${note}`;
+  });
+  const rest = deletedEarlier.filter((each, index) => !isNamed(each, index));
+  const gone = list(rest.filter(({ isReplaced }) => !isReplaced));
+  const replaced = list(rest.filter(({ isReplaced }) => isReplaced));
+  if (gone) lines.push(`Also: ${gone}`);
+  if (replaced) lines.push(`Also earlier objects of the same name: ${replaced}`);
+  // The obstacles name a search that is a gap.
+  if (unsearchedEarlier && !gaps.some(({ kind }) => kind === 'unsearched'))
+    lines.push(`Unknown: ${describeUnsearched(unsearchedEarlier, options)}`);
   return lines;
 }
 
+/** Names the revision at which most of this namespace's deleted objects existed. Empty if it has none. */
+function adviseRevision(deletedEarlier: readonly EarlierDeletion[]): string {
+  const deletions = deletedEarlier.filter((each) => !each.isOfEarlierNamespace);
+  const creations = deletions.map((each) => each.createRevision).sort((a, b) => b - a);
+  let best = { revision: 0, count: 0 };
+  let madeLater = 0;
+  for (const [index, { revision }] of deletions.entries()) {
+    while ((creations[madeLater] ?? 0) > revision) madeLater++;
+    const count = index + 1 - madeLater;
+    if (count > best.count) best = { revision, count };
+  }
+  if (best.count === 0) return '';
+  const total = counted(deletedEarlier.length, 'deleted object');
+  const share = best.count < deletedEarlier.length ? `${thousands(best.count)} of the` : 'the';
+  return `To include ${share} ${total}, add --revision=${best.revision}. That state lacks objects made later.`;
+}
+
 function warnings({ plan }: Recovery, list: ListObjects): string[] {
-  const { workloads, volumes, podClaims, needs } = plan;
+  const { workloads, volumes, podClaims, helmJobs, needs } = plan;
   const erased = volumes
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => ({ group: '', resource: 'persistentvolumes', namespace: '', name }));
@@ -159,6 +196,8 @@ function warnings({ plan }: Recovery, list: ListObjects): string[] {
       'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks, are not included.',
     );
   if (workloads.length > 0) lines.push(`Workloads start at once: ${list(workloads)}`);
+  if (helmJobs.length > 0)
+    lines.push(`helm upgrade creates and runs these finished Jobs again: ${list(helmJobs)}`);
   if (needs.definitions.length > 0) {
     lines.push(
       'An operator may repeat finished work, such as a restore that overwrites your data.',

@@ -25,6 +25,8 @@ interface Scope {
   /** Empty for all namespaces, or a resource that has none. */
   readonly namespace: string;
   readonly name?: string | undefined;
+  /** The user chose the revision. */
+  readonly isChosen: boolean;
 }
 
 interface Selection {
@@ -32,6 +34,8 @@ interface Selection {
   readonly reason: FoundObject['reason'];
   /** Set if all states are of one revision. */
   readonly revision?: number;
+  /** The Namespace of the states, unless one object was named. */
+  readonly own?: State | undefined;
   /** Where to look for objects that were deleted before these states. */
   readonly earlierPath?: RawKey | undefined;
 }
@@ -45,12 +49,12 @@ export async function findObjects(
   const { etcd, cannot } = source;
   if (etcd === undefined) throw new NoHistoryError(cannot.history);
   const past = query.revision ? sourceAtRevision(etcd, query.revision, cannot) : source;
-  const scope = await resolveScope(past, query, options);
+  const scope = { ...(await resolveScope(past, query, options)), isChosen: !!query.revision };
   const timeline = new Timeline(etcd, (key) => mayBelong(key, scope.namespace), options);
   const finder = new StateFinder(etcd, timeline, await timeline.window(), scope.target);
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
-  const { states, reason, revision, earlierPath } = await select(finder, scope, latest);
+  const { states, reason, revision, own, earlierPath } = await select(finder, scope, latest);
   const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
@@ -84,13 +88,14 @@ export async function findObjects(
     }
   }
   for (const [name, seenAt] of namespaces) add(await findDeletedNamespace(finder, name, seenAt));
-  const earlier = await findEarlierDeletions(finder, searches, found);
+  const earlier = await findEarlierDeletions(finder, searches, found, own);
   const { gaps, window } = finder;
   if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
   const objects = [...found.values()];
   return {
     objects,
     revision,
+    replacedAt: own?.replacedAt,
     ...earlier,
     gaps,
     oldestRevision: window.oldest,
@@ -102,7 +107,7 @@ async function resolveScope(
   source: Source,
   { resource, name, namespace }: RecoveryQuery,
   { signal, notice = () => undefined }: FindOptions,
-): Promise<Scope> {
+): Promise<Omit<Scope, 'isChosen'>> {
   for (const word of [namespace, name ?? '']) {
     const [reason] = pathSegmentNameErrors(word);
     if (reason !== undefined) throw new RequestError({ kind: 'invalidName', name: word, reason });
@@ -127,10 +132,10 @@ function mayBelong(key: RawKey, namespace: string): boolean {
 
 async function select(finder: StateFinder, scope: Scope, latest: number): Promise<Selection> {
   const { target, namespace, name } = scope;
-  if (target === undefined) return selectNamespace(finder, namespace, latest);
+  if (target === undefined) return selectNamespace(finder, scope, latest);
   const path = [target.path.slice(1), namespace].filter((part) => part !== '');
   const key = keyOf(finder, ...path, name ?? '');
-  if (!name) return selectResource(finder, key, namespace, latest);
+  if (!name) return selectResource(finder, key, scope, latest);
   const state = await finder.find(key, latest);
   // A StatefulSet replaces a deleted claim with an empty one.
   const earlierPath = target.name === CLAIMS ? key : undefined;
@@ -139,33 +144,34 @@ async function select(finder: StateFinder, scope: Scope, latest: number): Promis
 
 async function selectNamespace(
   finder: StateFinder,
-  name: string,
+  { namespace: name, isChosen }: Scope,
   latest: number,
 ): Promise<Selection> {
-  const own = await findNamespace(finder, name, latest);
+  const own = await findNamespace(finder, name, latest, isChosen);
   if (own === undefined) finder.noteGap('notFound', keyOf(finder, 'namespaces', name));
   const revision = own?.revision ?? latest;
   const states = own ? [own] : [];
   for await (const kv of readNamespace(finder, name, revision))
     states.push(await finder.beforeDeletion(kv, revision));
-  return { states, reason: 'namespace', revision, earlierPath: finder.root };
+  return { states, reason: 'namespace', revision, own, earlierPath: finder.root };
 }
 
 /** In a deleted namespace or at a given revision, one state. Otherwise all that the history has. */
 async function selectResource(
   finder: StateFinder,
   prefix: RawKey,
-  namespace: string,
+  { namespace, isChosen }: Scope,
   latest: number,
 ): Promise<Selection> {
-  const own = namespace === '' ? undefined : await findNamespace(finder, namespace, latest);
+  const own =
+    namespace === '' ? undefined : await findNamespace(finder, namespace, latest, isChosen);
   if (own?.isCompacted) finder.noteGap('compacted', rawKey(own.kv));
   const revision = own?.revision ?? latest;
   const states: State[] = [];
   for (const kv of await finder.timeline.list(prefix, revision))
     states.push(await finder.beforeDeletion(kv, revision));
   if (revision < finder.window.latest)
-    return { states, reason: 'resource', revision, earlierPath: prefix };
+    return { states, reason: 'resource', revision, own, earlierPath: prefix };
   const keys = new Set(states.map(({ kv }) => rawKey(kv)));
   const { writes, unsearched } = await finder.timeline.deletions(prefix, latest);
   finder.noteUnsearched(unsearched);
@@ -174,5 +180,5 @@ async function selectResource(
     if (state) states.push(state);
     keys.add(deletion.key);
   }
-  return { states, reason: 'resource', earlierPath: prefix };
+  return { states, reason: 'resource', own, earlierPath: prefix };
 }

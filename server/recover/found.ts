@@ -37,6 +37,11 @@ export interface FoundObject extends ObjectName {
 export interface EarlierDeletion extends ObjectName {
   /** The last revision before its deletion began. */
   readonly revision: number;
+  readonly createRevision: number;
+  /** One of the found objects has the same name. */
+  readonly isReplaced: boolean;
+  /** It was deleted before the recovered namespace was made. */
+  readonly isOfEarlierNamespace: boolean;
 }
 
 /** Why the objects may not be all that was asked for. */
@@ -52,6 +57,8 @@ export interface FoundObjects {
   readonly objects: readonly FoundObject[];
   /** The revision of a namespace's one state. */
   readonly revision?: number | undefined;
+  /** Set if the objects are those of an earlier namespace: when an empty one replaced it. */
+  readonly replacedAt?: number | undefined;
   /** Not among the objects, newest first. Without what a recovery would leave out. */
   readonly deletedEarlier: readonly EarlierDeletion[];
   /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */

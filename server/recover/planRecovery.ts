@@ -74,10 +74,11 @@ export function planRecovery(
     entries: [...printed.map(({ entry }) => entry), ...missing, ...unwanted],
     needs: {
       definitions: distinct(custom.map(({ resource, group }) => `${resource}.${group}`)),
-      storageClasses: distinct(builtIn.flatMap(({ value = {} }) => findStorageClasses(value))),
+      storageClasses: distinct(builtIn.flatMap(findStorageClasses)),
     },
     workloads: builtIn.filter(({ kind }) => WORKLOADS.includes(kind)).map(nameOf),
     podClaims: claims.filter(({ value = {} }) => hasBuiltInOwner(value, ['Pod'])).map(nameOf),
+    helmJobs: objects.filter(isFinishedHelmJob).map(nameOf),
     isWholeNamespace: builtIn.some(
       ({ kind, reason }) => kind === 'Namespace' && reason === 'namespace',
     ),
@@ -112,8 +113,15 @@ function distinct(names: readonly string[]): string[] {
   return [...new Set(names)].filter((name) => name !== '').toSorted();
 }
 
-/** The classes of a volume, a claim, or a workload's templates for claims. */
-function findStorageClasses(object: JsonObject): string[] {
+function isFinishedHelmJob(found: FoundObject): boolean {
+  const isOfRelease = 'meta.helm.sh/release-name' in annotationsOf(found.value ?? {});
+  return isOfRelease && found.kind === 'Job' && whyLeftOut(found) === 'finished';
+}
+
+/** The classes of a claim, or of a workload's templates for claims. */
+function findStorageClasses({ kind, value: object = {} }: FoundObject): string[] {
+  // A volume and the claim that names it bind although their class does not exist.
+  if (kind === 'PersistentVolume' || textAt(object, 'spec', 'volumeName') !== '') return [];
   const ephemeral = podVolumes(object).map((each) =>
     objectAt(each, 'ephemeral', 'volumeClaimTemplate'),
   );

@@ -138,6 +138,31 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect(earlier(used)).toContainEqual(['shop', revision]);
   });
 
+  test('goes back to an earlier namespace only if the new one has never held anything', async (c) => {
+    await c.put(NAMESPACE);
+    const first = await c.put('configmaps/shop/a');
+    await c.mark(NAMESPACE);
+    await c.remove('configmaps/shop/a', NAMESPACE);
+    const made = await c.put(NAMESPACE, 'new');
+    for (const path of ['events/shop/e', VOLUME]) await c.put(path);
+    await c.remove('events/shop/e', VOLUME);
+    for (const query of [{}, { resource: 'cm' }]) {
+      expect(await c.find(query)).toMatchObject({ revision: first, replacedAt: made });
+      const chosen = await c.find({ ...query, revision: BigInt(made) });
+      expect(chosen).toMatchObject({ revision: made, replacedAt: undefined });
+    }
+    const createRevision = await c.put('configmaps/shop/b');
+    const revision = await c.put('configmaps/shop/b');
+    await c.remove('configmaps/shop/b');
+    const emptied = await c.find();
+    expect([states(emptied), emptied.replacedAt]).toEqual([['shop new'], undefined]);
+    expect(emptied.deletedEarlier).toMatchObject([
+      { name: 'b', revision, createRevision, isReplaced: false, isOfEarlierNamespace: false },
+      { name: 'a', isReplaced: false, isOfEarlierNamespace: true },
+      { name: 'shop', revision: first, isReplaced: true, isOfEarlierNamespace: true },
+    ]);
+  });
+
   test('names what Helm uninstalled, with a revision that includes the release', async (c) => {
     const labels = { owner: 'helm', status: 'uninstalling' };
     const paths = ['events/shop/e', 'pods/shop/p', 'deployments/shop/web', 'secrets/shop/release'];

@@ -60,6 +60,8 @@ export interface RecoveryPlan {
   readonly workloads: readonly ObjectName[];
   /** The printed claims of generic ephemeral volumes. */
   readonly podClaims: readonly ObjectName[];
+  /** The finished Jobs of Helm releases, which are left out. */
+  readonly helmJobs: readonly ObjectName[];
   readonly isWholeNamespace: boolean;
   /** The printed volumes, each with its former reclaim policy. `Delete` and `Recycle` erase a disk. */
   readonly volumes: readonly { readonly name: string; readonly policy: string }[];

@@ -3,7 +3,7 @@ import type { RawKey } from '../../sources/history/keyPlaces';
 import type { EarlierDeletion, FoundObject, FoundObjects } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
 import { CLAIMS, VOLUMES } from './claims';
-import type { StateFinder } from './stateFinder';
+import type { State, StateFinder } from './stateFinder';
 import type { Deletions } from './timeline';
 
 /** A new object of the same name does not have the old one's data. */
@@ -15,6 +15,7 @@ export async function findEarlierDeletions(
   finder: StateFinder,
   searches: readonly Deletions[],
   found: ReadonlyMap<RawKey, FoundObject>,
+  namespace: State | undefined,
 ): Promise<Pick<FoundObjects, 'deletedEarlier' | 'unsearchedEarlier'>> {
   const earlier = new Map<RawKey, EarlierDeletion>();
   for (const write of searches.flatMap(({ writes }) => writes)) {
@@ -29,7 +30,13 @@ export async function findEarlierDeletions(
     if (whyLeftOut({ ...name, ...finder.read(kv), reason: 'resource', revision: write.revision }))
       continue;
     const { revision } = await finder.beforeDeletion(kv, write.revision - 1);
-    earlier.set(key, { ...name, revision });
+    earlier.set(key, {
+      ...name,
+      revision,
+      createRevision: Number(kv.createRevision),
+      isReplaced: namesake !== undefined,
+      isOfEarlierNamespace: write.revision < (namespace?.kv.createRevision ?? 0),
+    });
   }
   const deletedEarlier = [...earlier.values()].sort((a, b) => b.revision - a.revision);
   return {

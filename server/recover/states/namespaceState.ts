@@ -2,7 +2,7 @@
 import { concatBytes, latin1, utf8 } from '../../common/bytes';
 import type { KeyValue } from '../../etcd/interfaces';
 import { discoverPrefixes } from '../../lists/targets/discover';
-import { keyBytes } from '../../sources/history/keyPlaces';
+import { keyBytes, type RawKey } from '../../sources/history/keyPlaces';
 import { keyOf } from './claims';
 import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';
@@ -11,23 +11,33 @@ import { rawKey } from './timeline';
 const AUTOMATIC =
   /^(events\/.*|serviceaccounts\/default|configmaps\/kube-root-ca\.crt|secrets\/default-token-\w+)$/;
 
-/** The Namespace before its deletion, also if an empty one has replaced it. Else the one that exists. */
+/**
+ * The Namespace that exists, or else the last one before its deletion. A new one that has never
+ * held anything gives way to the one that it replaced, unless the user chose the revision.
+ */
 export async function findNamespace(
   finder: StateFinder,
   name: string,
   latest: number,
+  isChosen: boolean,
 ): Promise<State | undefined> {
   const key = keyOf(finder, 'namespaces', name);
   const kv = await finder.timeline.get(key, latest);
   if (kv === undefined) return finder.findDeleted(key, latest);
   const state = await finder.beforeDeletion(kv, latest);
+  const created = Number(kv.createRevision);
   // An earlier Namespace would have been deleted before the history begins.
-  if (kv.createRevision <= finder.window.oldest) return state;
-  for await (const each of readNamespace(finder, name, state.revision)) {
-    const object = finder.nameOf(rawKey(each));
-    if (!AUTOMATIC.test(`${object.resource}/${object.name}`)) return state;
-  }
-  return (await finder.findDeleted(key, Number(kv.createRevision))) ?? state;
+  if (isChosen || created <= finder.window.oldest) return state;
+  const isContent = (each: RawKey): boolean => {
+    const object = finder.nameOf(each);
+    return object.namespace === name && !AUTOMATIC.test(`${object.resource}/${object.name}`);
+  };
+  for await (const each of readNamespace(finder, name, state.revision))
+    if (isContent(rawKey(each))) return state;
+  const { writes } = await finder.timeline.deletions(finder.root, state.revision);
+  if (writes.some((write) => write.revision > created && isContent(write.key))) return state;
+  const earlier = await finder.findDeleted(key, created, finder.root);
+  return earlier ? { ...earlier, replacedAt: created } : state;
 }
 
 /** The Namespace of an object, if the object cannot be created without it. */

@@ -24,6 +24,8 @@ export interface State {
   readonly revision: number;
   /** The deletion began before the history does. */
   readonly isCompacted?: boolean;
+  /** The revision at which an empty Namespace replaced this one. */
+  readonly replacedAt?: number;
 }
 
 export class StateFinder {

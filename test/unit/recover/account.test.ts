@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { accountLines } from '../../../server/recover/account';
-import type { FoundObject, Gap } from '../../../server/recover/found';
+import type { EarlierDeletion, FoundObject, Gap } from '../../../server/recover/found';
 import { planRecovery } from '../../../server/recover/planRecovery';
 import type { Recovery } from '../../../server/recover/recover';
 import { found } from './foundObjects';
@@ -26,6 +26,19 @@ const volume = (name: string, policy: string): FoundObject =>
 const maps = (length: number): FoundObject[] =>
   Array.from({ length }, (_, i) => found('ConfigMap', `map-${i}`));
 const web = found('Deployment', 'web', {}, { group: 'apps' });
+const deleted = (
+  kind: string,
+  name: string,
+  revision: number,
+  more: Partial<EarlierDeletion> = {},
+): EarlierDeletion => ({
+  ...found(kind, name),
+  revision,
+  createRevision: 10,
+  isReplaced: false,
+  isOfEarlierNamespace: false,
+  ...more,
+});
 
 it('accounts for every object, warns, and ends with the command', () => {
   const job = found('Job', 'migrate', {}, { group: 'batch' });
@@ -44,26 +57,86 @@ it('accounts for every object, warns, and ends with the command', () => {
     '  etcd does not hold the files of a volume. Two clusters must never use the same disk.',
     expect.stringContaining('If a volume still exists'),
     '  Workloads start at once: deployment/web',
-    '  The cluster needs these storage classes: fast',
     'To create them:',
     '  kubectl --context CONTEXT create -f FILE',
   ]);
 });
 
 it('fits a screen, and names every object and deletion only if verbose', () => {
-  const deletedEarlier = maps(50).map((each, i) => ({
-    ...each,
-    name: `old-${i}`,
-    revision: 90 - i,
-  }));
+  const deletedEarlier = maps(50).map((_, i) => deleted('ConfigMap', `old-${i}`, 90 - i));
   const short = lines(maps(2000), { deletedEarlier });
-  expect(short).toHaveLength(10);
+  expect(short).toHaveLength(14);
   expect(short).toContain('  2,000 configmaps');
   expect(short).toContain('  --revision=90 includes configmap/old-0');
-  expect(short).toContain('  --revision=41 goes back before 47 more deletions');
+  expect(short).toContain('  Also: 47 configmaps');
   const long = text(maps(2000), { deletedEarlier }, true);
   expect(long.match(/configmap\/(?:map|old)-/g)).toHaveLength(2050);
   expect(long).not.toContain('ALL.');
+});
+
+it('leads with the revision that includes all deletions, and repeats it before the command', () => {
+  const deletedEarlier = [deleted('Service', 'a', 30), deleted('Secret', 'b', 20)];
+  const advice =
+    'To include the 2 deleted objects, add --revision=20. That state lacks objects made later.';
+  const account = text([web], { deletedEarlier });
+  expect(account).toContain(`Deleted earlier, and not included:\n  ${advice}\n`);
+  expect(account).toContain(`Objects are missing. ${advice}\nTo create them:`);
+});
+
+it('advises the revision with the most deleted objects, if none has them all', () => {
+  const deletedEarlier = [
+    deleted('Secret', 'late', 50, { createRevision: 45 }),
+    deleted('Secret', 'a', 40, { createRevision: 30 }),
+    deleted('Secret', 'b', 30, { createRevision: 25 }),
+    deleted('Secret', 'early', 20),
+  ];
+  expect(text([web], { deletedEarlier })).toContain(
+    '2 of the 4 deleted objects, add --revision=30.',
+  );
+});
+
+it('keeps the deletions of an earlier namespace apart, and marks earlier objects of a name', () => {
+  const old = { isOfEarlierNamespace: true };
+  const former = [
+    ...['a', 'b', 'c'].map((name) => deleted('Secret', name, 25, old)),
+    deleted('PersistentVolumeClaim', 'data', 22, { ...old, isReplaced: true }),
+    deleted('Namespace', 'shop', 20, { ...old, isReplaced: true }),
+  ];
+  const deletedEarlier = [deleted('Service', 'web', 50, { createRevision: 40 }), ...former];
+  const account = text([web], { deletedEarlier });
+  expect(account).toContain('1 of the 6 deleted objects, add --revision=50.');
+  expect(account).toContain(
+    [
+      '  --revision=25 includes secret/b',
+      '  --revision=20 includes namespace/shop (an earlier object of that name)',
+      '  Also: secret/c',
+      '  Also earlier objects of the same name: persistentvolumeclaim/data',
+    ].join('\n'),
+  );
+  expect(text([web], { deletedEarlier: former })).not.toMatch(/To include|missing/);
+});
+
+it('says that it went back to an earlier namespace', () => {
+  expect(lines([web], { replacedAt: 9 })[1]).toBe(
+    'This is an earlier namespace: an empty one replaced it at revision 9.',
+  );
+});
+
+it('warns that Helm runs the finished Jobs of a release again', () => {
+  const metadata = { annotations: { 'meta.helm.sh/release-name': 'till' } };
+  const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+  const objects = [
+    found('Job', 'migrate', { metadata, status }, { group: 'batch' }),
+    found('Job', 'running', { metadata }, { group: 'batch' }),
+    found('Job', 'manual', { status }, { group: 'batch' }),
+    found('Pod', 'probe', { metadata, status: { phase: 'Succeeded' } }),
+  ];
+  expect(text(objects)).toContain('runs these finished Jobs again: job/migrate\n');
+});
+
+it('names the storage class of a claim that has no volume', () => {
+  const pending = found('PersistentVolumeClaim', 'a', { spec: { storageClassName: 'fast' } });
+  expect(text([pending])).toContain('The cluster needs these storage classes: fast');
 });
 
 it('names the namespaces if there are several, and escapes names', () => {
@@ -134,6 +207,13 @@ it.each([
 
 it('says if earlier deletions are unknown', () => {
   expect(text([web], { unsearchedEarlier: unsearched })).toContain('Unknown: Revisions up to 9');
+});
+
+it('names the revisions that were not searched only once', () => {
+  const gaps: Gap[] = [{ kind: 'unsearched', unsearched }];
+  expect(text([web], { gaps, unsearchedEarlier: unsearched }).match(/not searched/g)).toHaveLength(
+    1,
+  );
 });
 
 it('says why there is nothing to create', () => {

@@ -301,15 +301,19 @@ describe('the whole plan', () => {
     expect(workloads).toMatchObject([{ resource: 'deployments' }]);
   });
 
-  it('names each storage class once, and the former policy of each volume', () => {
+  it('names each storage class that must make a volume, and the former policy of each volume', () => {
     const claim = (storageClassName: string) => ({ spec: { storageClassName } });
     const volumes = [{ ephemeral: { volumeClaimTemplate: claim('scratch') } }];
     const result = plan(
       found('PersistentVolume', 'disk', {
-        spec: { storageClassName: 'fast', persistentVolumeReclaimPolicy: 'Delete' },
+        spec: { storageClassName: 'manual', persistentVolumeReclaimPolicy: 'Delete' },
       }),
       found('PersistentVolumeClaim', 'a', claim('fast')),
       found('PersistentVolumeClaim', 'b', claim('')),
+      found('PersistentVolumeClaim', 'twin', claim('fast')),
+      found('PersistentVolumeClaim', 'bound', {
+        spec: { storageClassName: 'manual', volumeName: 'disk' },
+      }),
       found('PersistentVolumeClaim', 'c', {
         metadata: { annotations: { 'volume.beta.kubernetes.io/storage-class': 'old' } },
       }),
