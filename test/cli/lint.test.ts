@@ -291,7 +291,7 @@ describe('hostile files', () => {
     expectCalm(result);
     const [unread, summary] = result.stderr.split('\n');
     expect(unread).toBe('error: o.yaml cannot be read: it is larger than 64 MiB');
-    expect(summary).toMatch(/^14 files, .*, 1 file not read\. \d+ of \d+ selectors /);
+    expect(summary).toMatch(/^14 files, .*, 1 file not read\. [\d,]+ of [\d,]+ selectors /);
     expect(result.code).toBe(1);
   });
 

@@ -182,6 +182,7 @@ it('the extension shows messages only through the notices module', () => {
     'connections/importPrompts.ts',
     'metrics/choice.ts',
     'objects/clusterProblems.ts',
+    'objects/showRecovery.ts',
     'terminal/kubectlTerminal.ts',
   ]);
 });
