@@ -158,7 +158,7 @@ it('names the resource of a custom object, and warns of its operator once it is 
 
 const claim = { group: '', resource: 'persistentvolumeclaims', namespace: 'shop', name: 'data' };
 const unsearched = { upTo: '9', revisions: 6000, reason: 'notConfirmed' } as const;
-const unreadable = (why: FoundObject['unreadable']): FoundObject[] => [
+const unreadable = (why: NonNullable<FoundObject['unreadable']>): FoundObject[] => [
   found('ConfigMap', 'c', {}, { value: undefined, unreadable: why }),
 ];
 
