@@ -77,7 +77,7 @@ async function follow(text: string, edit = (line: string) => line): Promise<stri
 const create = (file: string): Promise<string[]> =>
   follow(`create -f ${file}`).then(
     () => [],
-    (error: { stderr: string }) => error.stderr.trim().split('\n'),
+    (error: unknown) => (error as { stderr: string }).stderr.trim().split('\n'),
   );
 
 const alreadyExists = (name: string): unknown =>

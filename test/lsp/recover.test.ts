@@ -12,7 +12,7 @@ const keyOf = (kind: string, name: string): string =>
   kind === 'Namespace' ? NAMESPACE : `/registry/${kind.toLowerCase()}s/shop/${name}`;
 
 const manifestsIn = (text: string): unknown[] =>
-  parseAllDocuments(text).map((document): unknown => document.errors[0] ?? document.toJS());
+  parseAllDocuments(text).map((document) => document.errors[0] ?? (document.toJS() as unknown));
 
 /** An etcd with the namespace `shop`. */
 async function start() {

@@ -62,7 +62,8 @@ function usedClaims(workload: JsonObject): string[] {
     .filter((name) => name !== '');
   const first = Number(valueAt(workload, 'spec', 'ordinals', 'start') ?? 0);
   const length = Number(valueAt(workload, 'status', 'replicas') ?? 0);
-  const numbered = (stem: string): string[] => Array.from({ length }, (_, i) => stem + (first + i));
+  const numbered = (stem: string): string[] =>
+    Array.from({ length }, (_, i) => `${stem}${first + i}`);
   return [...named, ...claimStems(workload).flatMap(numbered)];
 }
 

@@ -30,7 +30,7 @@ async function start() {
 }
 
 const documents = (yaml: string): unknown[] =>
-  parseAllDocuments(yaml, { version: '1.1' }).map((each): unknown => each.toJS());
+  parseAllDocuments(yaml, { version: '1.1' }).map((each) => each.toJS() as unknown);
 
 it.each(['cm settings', 'cm/settings', 'cm'])('recover %s prints only YAML', async (words) => {
   const { code, stdout, stderr } = await (await start())(`recover ${words} -n shop`);
