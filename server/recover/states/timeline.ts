@@ -1,6 +1,6 @@
 /**
  * Reads keys at any revision, and finds their deletions. A live etcd reads old states with Range.
- * A snapshot would index each revision anew, so one pass collects its writes instead.
+ * A snapshot would index each revision again, so one pass collects its writes instead.
  */
 import { latin1, prefixEnd } from '../../common/bytes';
 import { systemClock } from '../../common/clock';
