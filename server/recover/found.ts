@@ -20,7 +20,7 @@ export interface ObjectName {
 }
 
 export interface FoundObject extends ObjectName {
-  /** The resource stands in for the kind of an unreadable custom resource. */
+  /** For an unreadable custom resource, `kind` is the name of its resource. */
   readonly kind: string;
   readonly isCustom: boolean;
   /** The user named the object, its resource or its namespace, or another object needs it. */
