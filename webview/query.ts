@@ -6,6 +6,7 @@ import type { ConnectionStatus } from '../server/protocol/status';
 
 export const emptyQuery: ListQuery = {
   ...defaultQuery,
+  contains: undefined,
   serveFrom: undefined,
   named: undefined,
 };

@@ -54,6 +54,8 @@ export const queryMembers = {
   namespace: text(MAX_NAME_LENGTH),
   labelSelector: text(),
   fieldSelector: text(),
+  /** Keeps the objects that have this text. Absent or empty for all. */
+  contains: v.optional(text()),
   /** Digits; empty or 0 for no limit. */
   limit: text(1000),
   resourceVersion: text(1000),
