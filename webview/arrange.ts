@@ -51,6 +51,7 @@ const compares: Readonly<Record<string, Compare>> = {
   version: (a, b) => byDigits(a.version, b.version),
   'stored-as': (a, b) => byText(a.storage?.[0] ?? '', b.storage?.[0] ?? ''),
   encryption: (a, b) => byText(a.storage?.[1] ?? '', b.storage?.[1] ?? ''),
+  'found-in': (a, b) => byText(a.foundIn ?? '', b.foundIn ?? ''),
   size: (a, b) => a.size - b.size,
   value: (a, b) => byCell(a.value ?? '', b.value ?? ''),
 };
@@ -62,9 +63,11 @@ export function compareOf({ column, cell }: GridSort): Compare {
 
 /** Whether the row has each word of the filter, and no `!word`, without regard to case. */
 export function matchesFilter(row: ListRow, lowerCaseText: string, withValues: boolean): boolean {
-  const { namespace, name, cells = [] } = row;
+  const { namespace, name, cells = [], foundIn } = row;
   const value = withValues ? row.value : '';
-  const text = [namespace, name, ...cells, firstLabels(row), value].join(' ').toLowerCase();
+  const text = [namespace, name, ...cells, firstLabels(row), foundIn, value]
+    .join(' ')
+    .toLowerCase();
   return lowerCaseText.split(/\s+/).every((word) => {
     // The word after it is not typed yet.
     if (word === '!') return true;

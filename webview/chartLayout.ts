@@ -27,7 +27,7 @@ export interface Scale {
   readonly isLinear: boolean;
 }
 
-export const BARS_HEIGHT = 84;
+export const BARS_HEIGHT = 64;
 /** High enough to show matches and dropped keys in the smallest page. */
 const SMALLEST_PAGE_HEIGHT = 8;
 const MIN_BAR_HEIGHT = 4;

@@ -4,6 +4,7 @@ import { bytesText } from '../server/common/text/numbers';
 import { labelsText } from '../server/common/text/rows';
 import { age } from '../server/common/text/time';
 import type { ColumnChoice, ListColumns, ListRow } from '../server/protocol/model';
+import { cellState, type CellState } from './cellStates';
 
 export interface GridColumn {
   /** The key under which its visibility and width are saved. */
@@ -16,6 +17,9 @@ export interface GridColumn {
   readonly copy: (row: ListRow) => string;
   /** The text to display; defaults to the copied value. */
   readonly text?: (row: ListRow, now: number) => string;
+  /** kubectl shows this column of the resource only with `-o wide`. */
+  readonly isWide?: boolean;
+  readonly state?: (row: ListRow) => CellState | undefined;
 }
 
 /** The class of a column that every object has is its name. */
@@ -65,7 +69,14 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
     // A definition may give two columns one name.
     const isAgain = headers.indexOf(header) < cell;
     const id = isAgain ? `=${header} ${cell}` : `=${header}`;
-    return { id, title: cellText(header), cell, copy: ({ cells = [] }) => cells[cell] ?? '' };
+    return {
+      id,
+      title: cellText(header),
+      cell,
+      isWide: list?.wide?.includes(header) ?? false,
+      copy: ({ cells = [] }) => cells[cell] ?? '',
+      state: ({ cells = [] }) => cellState(header, (name) => cells[headers.indexOf(name)] ?? ''),
+    };
   });
   const rest = after.map((column) =>
     isJson && column.id === 'size' ? { ...column, title: 'JSON SIZE' } : column,
@@ -78,20 +89,41 @@ const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = 
 export const withValueColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, valueColumn);
 
+const foundInColumn: GridColumn = {
+  id: 'found-in',
+  title: 'FOUND IN',
+  copy: ({ foundIn = '' }) => foundIn,
+};
+
+export const withFoundInColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, foundInColumn);
+
+/** The columns that the user has asked for in another way than by the Columns menu. */
+export const askedColumns: readonly string[] = [valueColumn.id, foundInColumn.id];
+
 export const isPlainValue = ({ value }: ListRow): boolean => value !== undefined;
 
 /** Columns that show an object's status, best first. */
 const states = ['=STATUS', '=PHASE', '=READY'];
 
-/** The columns shown at any width: name, status, and the first of namespace and age that is wanted. */
-function essentialColumns(
-  columns: readonly GridColumn[],
-  wanted: readonly string[],
-): readonly string[] {
-  const has = (id: string): boolean => columns.some((column) => column.id === id);
-  const state = states.find(has) ?? columns.find(({ cell }) => cell !== undefined)?.id;
-  const last = ['namespace', 'age'].find((id) => wanted.includes(id));
-  return ['name', 'value', state, last].filter((id) => id !== undefined).filter(has);
+/** An Event's name says nothing, so kubectl shows its object instead. */
+const eventColumns = ['=OBJECT', '=REASON', '=MESSAGE'];
+
+const areEvents = (ids: readonly string[]): boolean => eventColumns.every((id) => ids.includes(id));
+
+/** Below this width, in pixels, a row has no room for READY beside STATUS. */
+const TWO_STATES_WIDTH = 400;
+
+/** The columns shown at any width: name, status, and a search's field or else namespace or age. */
+function essentialColumns(wanted: readonly string[], width: number): readonly string[] {
+  const asked = askedColumns.filter((id) => wanted.includes(id));
+  if (areEvents(wanted)) return [...eventColumns, ...asked];
+  const isSearch = asked.includes(foundInColumn.id);
+  const isWanted = (id: string): boolean => wanted.includes(id);
+  const known = states.filter(isWanted).slice(0, isSearch || width < TWO_STATES_WIDTH ? 1 : 2);
+  const status = known.length > 0 ? known : [wanted.find((id) => id.startsWith('='))];
+  const last = isSearch ? undefined : ['namespace', 'age'].find(isWanted);
+  return ['name', ...asked, ...status, last].filter((id) => id !== undefined);
 }
 
 const hasValue = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
@@ -105,14 +137,20 @@ export function wantedColumns(
   const saying = ({ copy }: GridColumn): boolean =>
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
   const usual = columns.filter((column) => !storageColumns.includes(column));
-  const all = usual.filter(saying).map(({ id }) => id);
+  const filled = usual.filter((column) => column.id === 'name' || saying(column));
+  const all = filled.map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
-  const first = ['age', '=NODE', 'size'].filter((id) => ids.includes(id));
-  return [...new Set([...essentialColumns(columns, ids), ...first, ...ids])];
+  const own = filled.filter(({ cell }) => cell !== undefined);
+  const defaults = own.filter(({ isWide }) => !isWide).map(({ id }) => id);
+  // An Event's message needs all the room that is left.
+  const order = areEvents(ids)
+    ? [...askedColumns, 'namespace', ...defaults]
+    : ['name', ...askedColumns, 'namespace', ...defaults, 'age', '=NODE', ...ids];
+  return [...new Set(order)].filter((id) => ids.includes(id));
 }
 
 /** Pixels that a column takes at most before the others have their room. */
-const most: Readonly<Record<string, number>> = { name: 420, labels: 170 };
+const most: Readonly<Record<string, number>> = { name: 420, labels: 170, '=MESSAGE': 340 };
 const MAX_CELL_WIDTH = 260;
 const least = 44;
 const MIN_NAME_WIDTH = 120;
@@ -159,6 +197,7 @@ export function layoutColumns(
   return spread(
     sized.filter(({ column }) => ids.has(column.id)),
     room,
+    room.isNarrow || !choice?.shown,
   );
 }
 
@@ -168,52 +207,57 @@ function shownIds(
   choice: ColumnChoice | undefined,
   room: Room,
 ): ReadonlySet<string> {
-  const always = essentialColumns(
-    sized.map(({ column }) => column),
-    wanted,
-  );
+  const always = essentialColumns(wanted, room.width);
   if (room.isNarrow) return new Set(always);
-  if (choice?.shown) return new Set([...choice.shown, 'value']);
+  if (choice?.shown) return new Set([...choice.shown, ...askedColumns]);
   let left = room.width;
   const shown = new Set<string>();
-  for (const id of wanted) {
-    const width = sized.find(({ column }) => column.id === id)?.width ?? 0;
-    if (width > left && !always.includes(id)) continue;
+  for (const id of new Set([...always, ...wanted])) {
+    left -= sized.find(({ column }) => column.id === id)?.width ?? 0;
+    // A less important column never takes the room that a more important one lacks.
+    if (left < 0 && !always.includes(id)) break;
     shown.add(id);
-    left -= width;
   }
   return shown;
 }
 
 /**
- * The name shrinks when room is short, then a narrow grid's status or value. Free width goes to the
- * name, since later rows may have longer names than those measured, unless values are shown.
+ * The name shrinks when room is short, then the widest status, message or value, unless the user
+ * chose the columns. Free width goes to a value, message or found field, or else to the name, since later rows may
+ * have longer names than those measured.
  */
-function spread(shown: readonly Sized[], { width, isNarrow, needs }: Room): ColumnsLayout {
+function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean): ColumnsLayout {
   const taken = shown.reduce((sum, each) => sum + each.width, 0);
   const left = width - taken;
-  const name = shown.find(({ column, isFixed }) => column.id === 'name' && !isFixed);
-  const lacking = Math.max(0, -left - (name ? name.width - MIN_NAME_WIDTH : 0));
+  const flexible = shown.filter(({ isFixed }) => !isFixed);
+  const firstOf = (...ids: string[]): Sized | undefined =>
+    ids.flatMap((id) => flexible.filter(({ column }) => column.id === id))[0];
+  const name = firstOf('name', '=OBJECT');
+  const [widest] = flexible
+    .filter(
+      (each) =>
+        each !== name && (each.column.cell !== undefined || askedColumns.includes(each.column.id)),
+    )
+    .sort((a, b) => b.width - a.width);
+  const growing = firstOf('value', '=MESSAGE', 'found-in', 'name');
+  const lacking = Math.max(0, -left - (name ? Math.max(0, name.width - MIN_NAME_WIDTH) : 0));
   const spare = Math.max(0, left - (name ? needs(name.column) - name.width : 0));
-  const widths = shown.map(({ column, isFixed, width: own }) => {
+  const widths = shown.map((each) => {
+    const { column, isFixed, width: own } = each;
     if (isFixed) return own;
-    const mayShrink = column.cell !== undefined || column === valueColumn;
-    if (mayShrink && isNarrow) return Math.max(least, own - lacking);
+    if (each === widest && mayCut) return Math.max(least, own - lacking);
     if (column.id === 'labels') return Math.min(own + Math.floor(spare / 2), needs(column));
-    if (column.id !== 'name') return own;
-    return left < 0
-      ? Math.max(MIN_NAME_WIDTH, own + left)
-      : Math.min(own + left, Math.max(own, needs(column)));
+    if (each !== name) return own;
+    if (left < 0) return Math.max(Math.min(own, MIN_NAME_WIDTH), own + left);
+    return column.id === 'name' ? Math.min(own + left, Math.max(own, needs(column))) : own;
   });
-  const flexible = shown.map(({ column, isFixed }) => (isFixed ? '' : column.id));
-  const grows = flexible.indexOf(flexible.includes('value') ? 'value' : 'name');
   const tracks = widths.map((each, index) =>
-    index === grows ? `minmax(${each}px, 1fr)` : `${each}px`,
+    shown[index] === growing ? `minmax(${each}px, 1fr)` : `${each}px`,
   );
   return {
     columns: shown.map(({ column }) => column),
     // An empty last track takes the remaining width.
-    tracks: [...tracks, ...(grows < 0 ? ['minmax(0, 1fr)'] : [])].join(' '),
+    tracks: [...tracks, ...(growing ? [] : ['minmax(0, 1fr)'])].join(' '),
     width: widths.reduce((sum, each) => sum + each, 0),
   };
 }

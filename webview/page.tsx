@@ -13,6 +13,7 @@ import { Banners, focusBanner } from './views/banner';
 import { Chart } from './views/chart';
 import { Empty } from './views/empty';
 import { ExplainTab } from './views/explainTab';
+import { goToFilter } from './views/filterKeys';
 import { Footer } from './views/footer';
 import { Grid } from './views/grid';
 import { Announcer } from './views/live';
@@ -131,6 +132,7 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
     },
     { signal },
   );
+  document.addEventListener('keydown', (event) => goToFilter(event, store), { signal });
   // On a busy machine, the next key may arrive before the next frame and meet the old page.
   for (const type of ['click', 'keydown']) root.addEventListener(type, () => store.showChanges());
   const focus = new FocusKeeper(focusStops());

@@ -156,6 +156,8 @@ export interface ListRow {
   readonly value?: string;
   /** The stored version and the encryption. Sent with `ListParams.cells`, but not by a context. */
   readonly storage?: readonly string[];
+  /** For a search: the first field that has the text. */
+  readonly foundIn?: string;
 }
 
 /** What to call one object and several: `Pod`, `Pods`. */
@@ -167,6 +169,8 @@ export interface ListColumns {
   /** Name with its group: `pods`, `deployments.apps`. */
   readonly resource: string;
   readonly headers: readonly string[];
+  /** The headers that kubectl shows only with `-o wide`. */
+  readonly wide?: readonly string[];
   /** Absent if the kind is unknown. */
   readonly kind?: KindNames;
 }

@@ -55,7 +55,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(matched.slice(0, -1)).toEqual([1, 2, 4, 8, 16, 32]);
     const chart = panel.frame.getByRole('img', { name: /^Chart of 7 requests: 12,700 keys/ });
     await chart.waitFor();
-    for (const title of ['STATUS', 'READY', 'NODE'])
+    for (const title of ['STATUS', 'READY', 'RESTARTS'])
       await panel.grid.getByRole('columnheader', { name: title, exact: true }).waitFor();
     await workbench().screenshot('one percent');
   });

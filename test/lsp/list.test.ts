@@ -126,11 +126,24 @@ describe('a list', () => {
           ...['READY', 'STATUS', 'RESTARTS', 'IP', 'NODE'],
           ...['NOMINATED NODE', 'READINESS GATES'],
         ],
+        wide: ['IP', 'NODE', 'NOMINATED NODE', 'READINESS GATES'],
       },
     ]);
     const [row] = rowsOf('cells');
     expect(row?.cells?.[0]).toMatch(/^\d\/\d$/);
     expect(row?.cells).toHaveLength(7);
+  });
+
+  it('offers the storage root for `all`, and gives its rows their kind', async () => {
+    const asked = query({ resource: 'all', namespace: 'web' });
+    const { problems } = await client.request('etcdList/check', asked);
+    expect(problems).toMatchObject([
+      { severity: 'error', fixes: [{ title: 'Select everything in web' }] },
+    ]);
+    const resource = problems[0]!.fixes![0]!.text;
+    const params = { listId: 'kinds', follow: false, confirmed: true, cells: true };
+    await client.request('etcdList/list', { ...params, query: query({ resource }) });
+    expect(rowsOf('kinds').map(({ cells }) => cells)).toContainEqual(['Pod']);
   });
 
   /** Opens the gate once the progress is shown: a short list has none. */

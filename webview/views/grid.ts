@@ -33,6 +33,8 @@ export class Grid {
   readonly keys: GridKeys;
   readonly columns: GridColumns;
   filter = '';
+  /** The text in the Filter field, which becomes the filter after a pause. */
+  typedFilter = '';
   sort: GridSort | null = null;
   /** The rows of the watch that the model has. */
   watchedRows: WatchState['rows'];
@@ -196,11 +198,16 @@ export class Grid {
   }
 
   setFilter(text: string): void {
+    this.typedFilter = text;
     clearTimeout(this.filterTimer);
-    this.filterTimer = setTimeout(() => {
-      this.filter = text.trim();
-      this.arrange();
-    }, filterDelayMs);
+    this.filterTimer = setTimeout(() => this.applyFilter(), filterDelayMs);
+  }
+
+  applyFilter(): void {
+    const filter = this.typedFilter.trim();
+    if (filter === this.filter) return;
+    this.filter = filter;
+    this.arrange();
   }
 
   toggleValues(): void {

@@ -2,9 +2,11 @@
 import type { ColumnChoice, ListColumns, ListRow } from '../../server/protocol/model';
 import {
   allColumns,
+  askedColumns,
   columnText,
   layoutColumns,
   wantedColumns,
+  withFoundInColumn,
   withValueColumn,
   type ColumnsLayout,
   type GridColumn,
@@ -22,6 +24,8 @@ const narrowPx = 500;
 /** Padding of a cell, and the arrow that a head has when it sorts. */
 const paddingPx = 18;
 const arrowPx = 14;
+/** The mark before a failing, waiting or unready state. */
+const markPx = 16;
 
 const noChoice: ColumnChoice = { widths: [] };
 
@@ -67,13 +71,10 @@ export class GridColumns {
 
   /** Widens the columns for rows that a watch brought. They never shrink, so that they keep still. */
   fit(changed: readonly ListRow[]): void {
-    const now = Date.now();
     const rows = changed.slice(0, sampleSize);
     if (this.sample.length === 0) this.sample = this.watched = rows;
     const needs = this.all.map((column): [string, number] => {
-      const texts = rows.map((row) => columnText(column, row, now));
-      const longest = texts.sort((a, b) => b.length - a.length).slice(0, 1);
-      return [column.id, Math.max(this.needOf(column), this.textWidth.of(longest) + paddingPx)];
+      return [column.id, Math.max(this.needOf(column), this.cellsWidth(column, rows) + paddingPx)];
     });
     this.needs = new Map(needs);
     this.layOut();
@@ -125,7 +126,7 @@ export class GridColumns {
   }
 
   entries(): readonly MenuEntry[] {
-    const shown = this.columns.map(({ id }) => id).filter((id) => id !== 'value');
+    const shown = this.columns.map(({ id }) => id).filter((id) => !askedColumns.includes(id));
     const reset: MenuEntry = {
       text: 'Reset columns',
       act: () => this.choose(noChoice),
@@ -151,7 +152,8 @@ export class GridColumns {
     const { clientWidth } = this.grid;
     if (clientWidth === 0) return;
     const { sample, run, choice } = this;
-    const all = this.showsValues ? withValueColumn(this.all) : this.all;
+    const listed = run?.query.contains ? withFoundInColumn(this.all) : this.all;
+    const all = this.showsValues ? withValueColumn(listed) : listed;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
     const room = {
       width: clientWidth,
@@ -178,12 +180,17 @@ export class GridColumns {
   private needOf(column: GridColumn): number {
     const known = this.needs.get(column.id);
     if (known !== undefined) return known;
-    const now = Date.now();
-    const texts = this.sample.map((row) => columnText(column, row, now));
     const head = this.textWidth.of([column.title], true) + arrowPx;
-    const need = Math.max(head, this.textWidth.of(texts)) + paddingPx;
+    const need = Math.max(head, this.cellsWidth(column, this.sample)) + paddingPx;
     this.needs = new Map([...this.needs, [column.id, need]]);
     return need;
+  }
+
+  private cellsWidth(column: GridColumn, rows: readonly ListRow[]): number {
+    const now = Date.now();
+    const hasMark = rows.some((row) => column.state?.(row) !== undefined);
+    const texts = rows.map((row) => columnText(column, row, now));
+    return this.textWidth.of(texts) + (hasMark ? markPx : 0);
   }
 }
 

@@ -22,7 +22,7 @@ type Modifiers = Pick<MouseEvent, 'shiftKey' | 'ctrlKey' | 'metaKey'>;
 const isToggling = ({ ctrlKey, metaKey }: Modifiers): boolean => ctrlKey || metaKey;
 
 /** The letter of a shortcut, also with Caps Lock on or a non-Latin keyboard layout. */
-const letterOf = ({ key, code }: KeyboardEvent): string =>
+export const letterOf = ({ key, code }: KeyboardEvent): string =>
   (/^\p{ASCII}/u.test(key) ? key : code.replace('Key', '')).toLowerCase();
 
 export class GridKeys {

@@ -95,7 +95,9 @@ export class GridRow implements VirtualRow<GridItem> {
   private fillRow({ row, later, revision }: RowItem, now: number): void {
     this.columns.forEach((column, index) => {
       const cell = this.cells[index];
-      if (cell) setText(cell, columnText(column, row, now));
+      if (!cell) return;
+      setText(cell, columnText(column, row, now));
+      setAttribute(cell, 'data-state', column.state?.(row));
     });
     this.element.classList.toggle('later', later);
     const { change } = row;

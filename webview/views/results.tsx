@@ -2,17 +2,19 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { counted, thousands } from '../../server/common/text/numbers';
-import { isRunning, type Run } from '../run';
+import type { Controller } from '../controller';
+import { isElsewhere, isRunning, type Run } from '../run';
 import { TextField } from '../toolkit';
-import { Actions, rootAction } from './failure';
+import { Actions, rootAction, type Action } from './failure';
 import { FilterExtras } from './filterExtras';
+import { focusFilter, goToRows } from './filterKeys';
 import type { Grid, Point } from './grid';
 import { laterText } from './gridRow';
 import { Menu } from './menu';
 import { hasLeft, MenuList, type MenuEntry } from './menuList';
 import { rowMenuEntries } from './rowMenu';
 import type { ViewProps } from './view';
-import { WatchLine, WatchSwitch } from './watch';
+import { WatchLine, watchProblem, WatchSwitch } from './watch';
 
 export function Results({ state, controller, grid }: ViewProps & { readonly grid: Grid }): VNode {
   const { run } = state;
@@ -32,14 +34,17 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
   useLayoutEffect(() => grid.update(state), [state]);
   const revisions = run?.snapshots.map(({ revision }) => revision) ?? [];
   const none = run && model.rowCount === 0 ? emptyText(run, model.rows.length, filter !== '') : '';
+  const isOutdated = run && (isElsewhere(run, state.status) || watchProblem(state) !== undefined);
   return (
-    <div class="grid-box" hidden={run === null}>
+    <div class={isOutdated ? 'grid-box outdated' : 'grid-box'} hidden={run === null}>
       <div class="grid-tools">
         <TextField
           class="field filter"
           label="Filter"
           placeholder="words, or !word to exclude"
+          value={grid.typedFilter}
           onInput={(text) => grid.setFilter(text)}
+          onKeyDown={(event) => goToRows(event, grid)}
         />
         <span class="quiet count">
           {filter !== '' && `${thousands(model.rowCount)} of ${counted(model.rows.length, 'row')}`}
@@ -54,7 +59,12 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
         <p class="later-caption">{`Marked rows were ${laterText(revisions)}`}</p>
       )}
       <div class="holder" ref={holder} />
-      {none !== '' && <p class="quiet hint none">{none}</p>}
+      {run && none !== '' && (
+        <div class="none">
+          <p class="quiet">{none}</p>
+          <Actions actions={searchActions(run, grid, controller)} />
+        </div>
+      )}
       <Actions
         actions={run?.otherRoots.map((root) => rootAction(controller, root)) ?? []}
         hasPrimary
@@ -72,6 +82,24 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
       )}
     </div>
   );
+}
+
+/** Filter sees only the columns, so a text that it misses may still be inside the objects. */
+function searchActions(run: Run, grid: Grid, controller: Controller): readonly Action[] {
+  const { filter: contains } = grid;
+  const canSearch = !run.served && !isElsewhere(run, controller.store.state.status);
+  const excludes = /(?:^|\s)!/.test(contains);
+  const isNew = contains !== '' && contains !== run.query.contains;
+  if (!canSearch || excludes || !isNew || grid.model.rows.length === 0) return [];
+  const act = (): void => {
+    // The filter would hide the rows that the search finds.
+    grid.setFilter('');
+    grid.applyFilter();
+    focusFilter();
+    controller.startAgain({ contains, continueToken: '' });
+  };
+  const tooltip = 'List again, and keep the objects that contain this exact text';
+  return [{ text: 'Search inside objects', tooltip, act }];
 }
 
 function emptyText(run: Run, total: number, isFiltered: boolean): string {

@@ -42,7 +42,10 @@ export function WatchSwitch({ state, controller: { watcher, store } }: ViewProps
 }
 
 /** Why the watch does not keep the rows current; undefined if it does, or is off. */
-function watchProblem({ watch: { status }, status: connection }: PanelState): string | undefined {
+export function watchProblem({
+  watch: { status },
+  status: connection,
+}: PanelState): string | undefined {
   if (status.kind === 'failed') return `The watch ended. ${status.reason}`;
   if (status.kind === 'listing') return 'Listing again…';
   if (status.kind === 'expired') {

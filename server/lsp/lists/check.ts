@@ -17,6 +17,7 @@ import { StoreError } from '../../store/errors';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import { checkSelectorInput } from '../language/selectorInputs';
+import { offerAllResources } from './allResources';
 import { parseLimit, toListRequest } from './query';
 import type { Router } from '../router';
 import type { WatchCacheManager } from '../watchCaches/watchCacheManager';
@@ -28,7 +29,7 @@ export function registerCheck(
 ): void {
   router.handle('etcdList/check', (query) => {
     const known = knownTarget(query.resource.trim(), holder.current);
-    const result = checkQuery(query, known);
+    const result = offerAllResources(checkQuery(query, known), query, holder.current);
     return query.serveFrom === undefined ? result : { ...result, ...fromCache(query, known) };
   });
 

@@ -22,7 +22,7 @@ import type { ListTarget } from '../../lists/targets/target';
 import { engineGates } from '../engineGates';
 import { cancelled, failureOf, isEtcdFailure, badRequest } from '../failures';
 import type { Services } from '../services';
-import { kindNames, createCellReader, toRow } from './rows';
+import { kindNames, createCellReader, gridColumns, toRow, wideHeaders } from './rows';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
@@ -231,9 +231,15 @@ function sendColumns(
   events: ListEventSender,
 ): TableColumns | undefined {
   if (!cells) return undefined;
-  const { name, columns } = target;
+  const columns = gridColumns(target);
+  const headers = columns?.headers ?? [];
   const kind = kindNames(target);
-  events.columns({ resource: name, headers: columns?.headers ?? [], ...(kind && { kind }) });
+  events.columns({
+    resource: target.name,
+    headers,
+    wide: wideHeaders(target),
+    ...(kind && { kind }),
+  });
   return columns;
 }
 

@@ -5,6 +5,8 @@ import { detectEncoding } from '../../kube/decode/encoding';
 import { keyText } from '../../kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '../../kube/print/printable';
 import { mayBeSecret } from '../../kube/print/secrets';
+import { findColumns } from '../../kube/columns/builtInColumns';
+import { parseLayout } from '../../kube/columns/resourceColumns';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import type { ListRow, KindNames } from '../../protocol/model';
 import type { ListItem } from '../../store/interfaces';
@@ -19,6 +21,19 @@ export type CellReader = (object: StoredObject) => readonly string[];
 
 /** Longer cells would not fit on a screen. */
 export const MAX_CELL_LENGTH = 1000;
+
+const kindColumn: TableColumns = { headers: ['KIND'], cells: ({ kind }) => [kind] };
+
+/** The resource's columns, or KIND for a prefix, which may hold several kinds. */
+export const gridColumns = ({ kind, columns }: ListTarget): TableColumns | undefined =>
+  kind === 'values' ? kindColumn : columns;
+
+/** The headers that kubectl shows only with `-o wide`. */
+export function wideHeaders({ printerColumns, groupResource }: ListTarget): string[] {
+  const builtIn = findColumns(groupResource);
+  const columns = printerColumns ?? (builtIn ? parseLayout(builtIn.layout) : []);
+  return columns.filter(({ priority = 0 }) => priority > 0).map(({ name }) => name.toUpperCase());
+}
 
 export function createCellReader({ cells }: TableColumns, now: number): CellReader {
   const shorten = (text: string): string => truncate(text, MAX_CELL_LENGTH);

@@ -14,7 +14,7 @@ import type { Router } from '../router';
 import type { ListDeps } from './list';
 import { MAX_BATCH_ROWS } from './listEventSender';
 import { toListRequest } from './query';
-import { createCellReader, toRow } from './rows';
+import { createCellReader, gridColumns, toRow } from './rows';
 
 type WatchDeps = Pick<ListDeps, 'holder' | 'settings' | 'clock' | 'log' | 'metrics'>;
 
@@ -78,7 +78,7 @@ async function follow(
   // The list has shown the notices already.
   const options = { signal, notice: () => undefined, needsColumns: true };
   const list = await connection.source.prepare(toListRequest(query, true), options);
-  const { columns } = list.target;
+  const columns = gridColumns(list.target);
   const withStorage = connection.source.cannot.keys === undefined;
   const makeRow = (item: ListItem<StoredValue>): ListRow =>
     toRow(item, columns && createCellReader(columns, clock.now()), withStorage);

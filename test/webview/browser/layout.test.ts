@@ -92,8 +92,8 @@ describe.skipIf(noBrowser)('the layout', () => {
 
   it.each([
     [320, ['NAMESPACE', 'NAME', 'STATUS']],
-    [480, ['NAMESPACE', 'NAME', 'STATUS']],
-    [640, ['NAMESPACE', 'NAME', 'STATUS', 'AGE']],
+    [480, ['NAMESPACE', 'NAME', 'READY', 'STATUS']],
+    [640, ['NAMESPACE', 'NAME', 'READY', 'STATUS']],
   ] as const)('shows only the columns that fit at %d', async (width, titles) => {
     await show(width);
     const heads = panel.page.getByRole('columnheader');
@@ -103,7 +103,7 @@ describe.skipIf(noBrowser)('the layout', () => {
       expect((await box(header)).right, title).toBeLessThanOrEqual(width);
       expect(await isWider(header.locator('.head-title')), title).toBe(false);
     }
-    expect(await isCut(width < 640 ? 'namespace' : 'age')).toBe(false);
+    expect(await isCut('namespace')).toBe(false);
   });
 
   it.each([860, 922, 1280])(

@@ -22,7 +22,7 @@ describe('the chart', () => {
   it('is linear where the first page stays visible', () => {
     const pages = doubling(100, 3);
     expect(scaleFor(pages).isLinear).toBe(true);
-    expect(layout(pages).bars.map(({ keysHeight }) => keysHeight)).toEqual([21, 42, 84]);
+    expect(layout(pages).bars.map(({ keysHeight }) => keysHeight)).toEqual([16, 32, 64]);
   });
 
   it.each([

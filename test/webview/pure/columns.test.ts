@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { compareOf } from '../../../webview/arrange';
-import { allColumns, layoutColumns, wantedColumns } from '../../../webview/columns';
+import {
+  allColumns,
+  layoutColumns,
+  wantedColumns,
+  withFoundInColumn,
+  type GridColumn,
+} from '../../../webview/columns';
 import { copiedTable } from '../../../webview/tableText';
 import * as data from '../support/data';
 
-const pods = allColumns({ resource: 'pods', headers: data.headers });
+const pods = allColumns({ resource: 'pods', headers: data.headers, wide: data.wide });
 const needs = () => 100;
 const titles = ({ columns }: ReturnType<typeof layoutColumns>) => columns.map(({ title }) => title);
 
@@ -15,8 +21,10 @@ describe('the columns of a list', () => {
       titles(layoutColumns(pods, wanted, undefined, { width, isNarrow, needs }));
     expect(at(300, true)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
     expect(at(300)).toEqual(['NAMESPACE', 'NAME', 'STATUS']);
-    expect(at(400)).toEqual(['NAMESPACE', 'NAME', 'STATUS', 'AGE']);
-    expect(at(620)).toEqual(['NAMESPACE', 'NAME', 'STATUS', 'NODE', 'AGE', 'SIZE']);
+    expect(at(440, true)).toEqual(['NAMESPACE', 'NAME', 'READY', 'STATUS']);
+    expect(at(620)).toEqual(['NAMESPACE', 'NAME', 'READY', 'STATUS', 'RESTARTS', 'AGE']);
+    expect(at(720).slice(4)).toEqual(['RESTARTS', 'NODE', 'AGE']);
+    expect(at(820).slice(4)).toEqual(['RESTARTS', 'IP', 'NODE', 'AGE']);
     expect(at(2000)).not.toContain('NOMINATED NODE');
     expect(at(2000)).toHaveLength(11);
     expect(wantedColumns(pods, data.rows(0, 3), true)).not.toContain('namespace');
@@ -33,11 +41,46 @@ describe('the columns of a list', () => {
 
   it('falls back to READY or TYPE in a narrow grid when there is no STATUS', () => {
     const narrow = { width: 300, isNarrow: true, needs };
-    const of = (headers: readonly string[]) =>
-      titles(layoutColumns(allColumns({ resource: 'x', headers }), ['age'], undefined, narrow));
+    const of = (headers: readonly string[]) => {
+      const all = allColumns({ resource: 'x', headers });
+      return titles(layoutColumns(all, wantedColumns(all, [], true), undefined, narrow));
+    };
     expect(of(['UP-TO-DATE', 'READY'])).toEqual(['NAME', 'READY', 'AGE']);
     expect(of(['TYPE', 'DATA'])).toEqual(['NAME', 'TYPE', 'AGE']);
     expect(of([])).toEqual(['NAME', 'AGE']);
+  });
+
+  it('gives SIZE no room that a default column lacks', () => {
+    const wanted = wantedColumns(pods, data.rows(0, 3), false);
+    const room = {
+      width: 620,
+      isNarrow: false,
+      needs: ({ id }: GridColumn) => (id === '=RESTARTS' ? 250 : 100),
+    };
+    expect(titles(layoutColumns(pods, wanted, undefined, room))).toEqual([
+      'NAMESPACE',
+      'NAME',
+      'READY',
+      'STATUS',
+    ]);
+  });
+
+  it("keeps a search's field in a narrow grid, and beside the user's choice", () => {
+    const all = withFoundInColumn(pods);
+    const wanted = wantedColumns(all, [data.row(0, { foundIn: 'spec.nodeName' })], false);
+    const room = { width: 440, isNarrow: true, needs };
+    expect(titles(layoutColumns(all, wanted, undefined, room))).toEqual([
+      'NAME',
+      'FOUND IN',
+      'STATUS',
+    ]);
+    const chosen = layoutColumns(
+      all,
+      wanted,
+      { shown: ['name'], widths: [] },
+      { ...room, isNarrow: false },
+    );
+    expect(titles(chosen)).toEqual(['NAME', 'FOUND IN']);
   });
 
   it('uses the columns and widths that the user chose', () => {

@@ -120,6 +120,13 @@ export const headers: readonly string[] = [
   ...['NOMINATED NODE', 'READINESS GATES'],
 ];
 
+export const wide: readonly string[] = headers.slice(3);
+
+export const eventColumns = {
+  headers: ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'SUBOBJECT', 'SOURCE', 'MESSAGE', 'COUNT'],
+  wide: ['SUBOBJECT', 'SOURCE', 'COUNT'],
+};
+
 const cellsOf = (number: number): readonly string[] => [
   ...['1/1', number % 7 === 3 ? 'Completed' : 'Running', String(number % 3)],
   ...[`10.244.${number % 5}.${number % 250}`, `node-eu-1${'abc'[number % 3] ?? ''}`],

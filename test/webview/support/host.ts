@@ -132,8 +132,9 @@ export class ScriptedHost {
   }
 
   private columnsOf({ query: { resource } }: ListParams): ListColumns {
+    if (resource === 'events') return { resource, ...data.eventColumns };
     if (resource !== 'pods') return { resource, headers: [] };
-    return { resource, headers: data.headers, kind: { one: 'Pod', many: 'Pods' } };
+    return { resource, headers: data.headers, wide: data.wide, kind: { one: 'Pod', many: 'Pods' } };
   }
 
   private runList(params: ListParams, token: CancellationToken): Promise<ListDone> {

@@ -1,0 +1,71 @@
+/** Finds the cells that show trouble. A state that is not listed here gets no mark. */
+
+export type CellState = 'failing' | 'waiting' | 'unready';
+
+/** The row's text in the column with this header; empty if there is no such column. */
+type CellByHeader = (header: string) => string;
+
+const FAILING: ReadonlySet<string> = new Set([
+  'ContainerCannotRun',
+  'CrashLoopBackOff',
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'DeadlineExceeded',
+  'ErrImageNeverPull',
+  'ErrImagePull',
+  'Error',
+  'Evicted',
+  'Failed',
+  'FailureTarget',
+  'ImageInspectError',
+  'ImagePullBackOff',
+  'InvalidImageName',
+  'Lost',
+  'OOMKilled',
+  'PostStartHookError',
+  'RunContainerError',
+  'StartError',
+  'UnexpectedAdmissionError',
+]);
+
+const WAITING: ReadonlySet<string> = new Set([
+  'ContainerCreating',
+  'Pending',
+  'PodInitializing',
+  'SchedulingGated',
+  'Terminating',
+]);
+
+function statusState(text: string): CellState | undefined {
+  if (/^Init:\d+\/\d+$/.test(text)) return 'waiting';
+  // A Node's status may go on: `NotReady,SchedulingDisabled`.
+  const [status = ''] = text.replace(/^Init:/, '').split(',');
+  if (FAILING.has(status) || /^(?:ExitCode:|Signal:|OutOf)(?!0$)/.test(status)) return 'failing';
+  if (WAITING.has(status)) return 'waiting';
+  return status === 'NotReady' ? 'unready' : undefined;
+}
+
+function isUnready(text: string, cell: CellByHeader): boolean {
+  // A Pod that has finished its work has no ready containers.
+  if (['Completed', 'Succeeded'].includes(cell('STATUS'))) return false;
+  if (/^False\b/.test(text)) return true;
+  // ReplicaSets and DaemonSets have the second number in a column of its own.
+  const [, ready, desired = cell('DESIRED')] = /^(\d+)(?:\/(\d+))?$/.exec(text) ?? [];
+  return Number(ready) < Number(desired);
+}
+
+export function cellState(header: string, cell: CellByHeader): CellState | undefined {
+  switch (header) {
+    case 'STATUS':
+    case 'PHASE':
+      return statusState(cell(header));
+    case 'READY':
+    case 'AVAILABLE':
+      return isUnready(cell(header), cell) ? 'unready' : undefined;
+    // An Event's mark is on its reason, because a narrow grid hides the type.
+    case 'REASON':
+      return cell('TYPE') === 'Warning' ? 'failing' : undefined;
+    default:
+      return undefined;
+  }
+}
