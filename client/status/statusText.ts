@@ -164,7 +164,7 @@ function stateSentences(status: Connected): readonly string[] {
   if (unreachable) return [outageSentence(unreachable)];
   return [
     answerSentences(status),
-    'If a list has no limit, RangeStream sends it in chunks instead of one huge reply.',
+    'Unless a list has both a limit and a selector, RangeStream sends it in chunks instead of one reply.',
     probeCause ? `Last checked at ${timeOfDay(probedAt)}, ${PROBE_CAUSES[probeCause]}.` : '',
     replaced ? `${replaced.sentence} Noticed at ${timeOfDay(replaced.at)}.` : '',
   ];

@@ -98,7 +98,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
         `new, root ${running().new.root}`,
         expect.stringMatching(new RegExp(String.raw`^${proxy.endpoint}: etcd 3\.7\.\d+$`)),
         'RangeStream is supported.',
-        expect.stringMatching(/^If a list has no limit, RangeStream/),
+        expect.stringMatching(/^Unless a list has both a limit and a selector, RangeStream/),
         expect.stringMatching(/^Last checked at \d\d:\d\d, when you connected\.$/),
         'Click for actions.',
       ]);

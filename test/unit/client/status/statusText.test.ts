@@ -40,7 +40,7 @@ describe('statusView', () => {
       '**prod** (kubeconfig context), cluster/prod, Kubernetes v1.37.0',
       '- 10.0.0.1&#58;2379',
       'RangeStream support is unknown. No metrics.',
-      expect.stringMatching(/^If a list has no limit, RangeStream/),
+      expect.stringMatching(/^Unless a list has both a limit and a selector, RangeStream/),
       expect.stringMatching(/^Last checked at .*, when you connected/),
       'Click for actions.',
     ]);
