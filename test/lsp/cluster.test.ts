@@ -285,7 +285,7 @@ describe('hovers and counts', () => {
     await open('service.yaml', service('orders', { app: 'orders' }));
     await eventually(async () =>
       expect(withoutLinks(await hover('service.yaml', 'app:')).split('\n\n')).toEqual([
-        '**In prod now**',
+        '**In prod**',
         'Selects all 5 Pods in shop by:',
         '- label **app** is **orders**',
         'Matches: 3 of Deployment orders, 2 of Job orders-migrate.',
@@ -300,6 +300,24 @@ describe('hovers and counts', () => {
     ]);
   });
 
+  it('gives the age of old counts and matches', async () => {
+    const { open, hover } = await editor(SHOP);
+    await open('service.yaml', service('orders', { app: 'orders' }));
+    await eventually(async () =>
+      expect(await hover('service.yaml', 'app:')).toMatch(/all 5 Pods[^]*Matches: /),
+    );
+    const later = systemClock.monotonic() + 2 * 3_600_000;
+    const clock = vi.spyOn(systemClock, 'monotonic').mockReturnValue(later);
+    server.after(() => clock.mockRestore());
+    expect(await hover('service.yaml', 'app:')).toMatch(
+      /Counted 2 h ago\.\n\nMatches: .*\n\nThese matches were read 2 h ago\./,
+    );
+    // That hover started a new count.
+    await eventually(async () =>
+      expect(await hover('service.yaml', 'app:')).not.toContain('Counted'),
+    );
+  });
+
   it('explains a count above a mark that says that nothing is selected', async () => {
     const files = { 'orders.yaml': orders({ tier: 'apis' }) };
     const { open, shows, hover } = await editor(SHOP, { files });
@@ -307,7 +325,7 @@ describe('hovers and counts', () => {
     await shows('api.yaml', 'selects-no-pod');
     await eventually(async () =>
       expect(await hover('api.yaml', 'tier:')).toMatch(
-        /In prod now[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
+        /In prod[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
       ),
     );
   });

@@ -47,6 +47,8 @@ export interface StoredLabels {
     signal: AbortSignal,
     withinMs: number,
   ): Promise<LabelIndex | undefined>;
+  /** How long ago the cached index was read. */
+  ageMs(resource: string, namespace: string | undefined): number | undefined;
   /** Call it when a document is closed. */
   forget(uri: string): void;
   state(resource: string, namespace: string | undefined): StoredLabelsState;

@@ -32,8 +32,12 @@ export class IndexCache {
 
   /** Whether the index was read less than `maxAgeMs` ago, even if it was dropped since. */
   wasReadWithin(id: string, maxAgeMs: number): boolean {
+    return (this.ageMs(id) ?? Infinity) < maxAgeMs;
+  }
+
+  ageMs(id: string): number | undefined {
     const at = this.readAt.get(id);
-    return at !== undefined && this.clock.monotonic() - at < maxAgeMs;
+    return at === undefined ? undefined : this.clock.monotonic() - at;
   }
 
   /** Drops others until all together count at most `most` objects; the new one stays. */

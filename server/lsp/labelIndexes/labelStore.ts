@@ -65,6 +65,11 @@ export class LabelStore implements StoredLabels {
     return target === undefined ? undefined : held.cache.get(target.id);
   }
 
+  ageMs(resource: string, namespace: string | undefined): number | undefined {
+    const { held, target } = this.find(resource, namespace);
+    return target === undefined ? undefined : held.cache.ageMs(target.id);
+  }
+
   forget(uri: string): void {
     this.held?.requested.forget(uri);
   }

@@ -3,6 +3,7 @@ import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-langu
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
 import type { Span } from '../../common/sourceText/span';
+import { duration } from '../../common/text/time';
 import { findSelected } from '../../language/across/checkAcross';
 import { isKustomization } from '../../language/manifest/kubeObject';
 import { isTarget } from '../../language/manifest/summary';
@@ -63,6 +64,8 @@ export async function hoverSelector(
     resource === undefined
       ? undefined
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
+  // Take the age at once: a read in the background may soon replace this index.
+  const counted = index && ageText('Counted', stored.ageMs(resource ?? '', namespace));
   const named = await inWorkspace;
   if (document.version !== version) return null;
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
@@ -71,10 +74,10 @@ export async function hoverSelector(
   const words = isEnough ? undefined : selectorHover(selector, index);
   // The selector of a query or a command is about the cluster alone.
   const connection = selector.form === 'text' ? undefined : analyses.cluster?.store.connection;
-  const objects = connection?.objectsRead?.stored;
-  const owners = objects && ownersText(selector, objects);
+  const objects = connection?.objectsRead;
+  const owners = objects && ownersText(selector, objects.stored);
   if (connection === undefined || (index ?? owners) === undefined) {
-    const paragraphs = [rendered?.value, words, named?.text, failure];
+    const paragraphs = [rendered?.value, words, counted, named?.text, failure];
     return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
   }
   const result = await analyses.get(document);
@@ -83,9 +86,11 @@ export async function hoverSelector(
   const mark = isMatch && isMissExplained(selector, diagnostics) ? MARK_IS_ABOUT_FILES : undefined;
   const inFiles = [rendered?.value, named?.text, mark].filter(Boolean);
   const paragraphs = [
-    `**In ${escapeMarkdown(connection.name)} now**`,
+    `**In ${escapeMarkdown(connection.name)}**`,
     words,
+    counted,
     owners,
+    owners && ageText('These matches were read', connection.clock.monotonic() - objects.readAt),
     isUnmonitored(selector, result) && `This has no effect: ${UNMONITORED}.`,
     failure,
     inFiles.length > 0 && '**In the files**',
@@ -93,6 +98,12 @@ export async function hoverSelector(
   ];
   return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
 }
+
+/** A hover gives the age of anything that was read longer ago. */
+const RECENT_MS = 15_000;
+
+const ageText = (start: string, ageMs = 0): string | undefined =>
+  ageMs < RECENT_MS ? undefined : `${start} ${duration(ageMs)} ago.`;
 
 const MARK_IS_ABOUT_FILES =
   'The mark on this selector is about the objects as the files describe them, not as they are stored now.';

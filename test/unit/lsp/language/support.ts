@@ -121,6 +121,7 @@ export const nothingStored: StoredLabels = {
   whenReady: () => Promise.resolve(undefined),
   state: () => ({ state: 'idle' }),
   requestIndex: () => undefined,
+  ageMs: () => undefined,
   forget: () => undefined,
   whenNamespaces: () => Promise.resolve(undefined),
   customResources: [],
