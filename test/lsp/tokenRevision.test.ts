@@ -93,7 +93,7 @@ describe('the hover', () => {
     const { client, store } = await staging();
     store.compact(5n);
     expect(await hover(client, allPods, tokenOf(4n, 'shop/cart'))).toContain(
-      '4. Expired on staging (410 Gone). If the token is from another cluster, it may still be valid there.',
+      '4. Expired on staging (410 Gone). etcd has compacted its revision. If the token is from another cluster, it may still be valid there.',
     );
   });
 

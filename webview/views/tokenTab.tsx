@@ -1,6 +1,6 @@
 /** The run's token, and the inspector: paste anything, see what it says and whether the API server would take it. */
 import type { VNode } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { TokenVerdict } from '../../server/common/text/tokenVerdict';
 import type { RevisionCheck, TokenFacts } from '../../server/protocol/token';
 import { checkTitle, type CheckedToken, type TokenForm } from '../tokenState';
@@ -118,20 +118,28 @@ export function TokenTab(view: ViewProps): VNode {
   const facts = failure ? null : token.facts;
   const hasRunToken = run !== null && run.tokens.length > 0;
   const fold = useRef<HTMLDetailsElement>(null);
+  // A token that the user asked to inspect comes before the run's.
+  const [isFirst, setIsFirst] = useState(false);
   // The inspector folds away below the run's token, unless it is in use.
   useLayoutEffect(() => {
-    if (fold.current) fold.current.open = !hasRunToken || fold.current.matches(':focus-within');
+    if (!fold.current) return;
+    const isInUse = fold.current.matches(':focus-within');
+    fold.current.open = !hasRunToken || isInUse;
+    if (!isInUse) setIsFirst(false);
   }, [hasRunToken]);
   useLayoutEffect(() => {
     if (!ready || !fold.current || !controller.inspector.takeFocusRequest()) return;
     fold.current.open = true;
+    setIsFirst(true);
     focusById('token-paste');
   });
   return (
     <div class="token-tab">
-      <RunToken {...view} />
+      {!isFirst && <RunToken {...view} />}
       <details class="token-fold" ref={fold}>
-        <summary hidden={!hasRunToken}>Inspect another token</summary>
+        <summary hidden={!hasRunToken}>
+          {isFirst ? 'Inspected token' : 'Inspect another token'}
+        </summary>
         <div class="token-result">
           <TextField
             id="token-paste"
@@ -162,6 +170,8 @@ export function TokenTab(view: ViewProps): VNode {
           )}
         </div>
       </details>
+      {isFirst && hasRunToken && <p class="quiet">The last run has its own token:</p>}
+      {isFirst && <RunToken {...view} />}
     </div>
   );
 }

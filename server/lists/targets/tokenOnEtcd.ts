@@ -169,7 +169,8 @@ export function describeTokenOnEtcd(result: TokenOnEtcd, name: string): TokenOnE
     case 'compacted':
       return {
         title: `Expired on ${name} (410 Gone)`,
-        detail: 'If the token is from another cluster, it may still be valid there.',
+        detail:
+          'etcd has compacted its revision. If the token is from another cluster, it may still be valid there.',
       };
     case 'future':
       return {

@@ -236,6 +236,16 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await says('starts after web/pod-1');
   });
 
+  it('shows the token of a hover above that of the run, until the next run', async () => {
+    await open();
+    await runAndShow();
+    const text = () => panel.page.locator('.token-tab').innerText();
+    panel.host.notify('inspectToken', { text: tokenAfter(3) });
+    await expect.poll(text).toMatch(/^Inspected token[^]*web\/pod-3[^]*last run[^]*ends here/);
+    await runAndShow();
+    await expect.poll(text).toMatch(/^Page \d+ ends here[^]*Inspect another token\s*$/);
+  });
+
   it('keeps the resource of a hover until another token is pasted', async () => {
     await open();
     await runAndShow();
