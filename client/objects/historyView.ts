@@ -1,6 +1,7 @@
 /** The view below the editors that lists an object's revisions, or a resource's deleted objects. */
 import { CancellationTokenSource, commands as vscodeCommands, EventEmitter } from 'vscode';
-import { ThemeIcon, TreeItem, window, type TreeDataProvider, type TreeView } from 'vscode';
+import { ThemeIcon, TreeItem, TreeItemCollapsibleState, window } from 'vscode';
+import type { TreeDataProvider, TreeView } from 'vscode';
 import { cellText, plainText } from '../../server/common/text/escape';
 import { asSentence } from '../../server/common/text/sentences';
 import {
@@ -30,6 +31,8 @@ interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' 
   readonly open?: () => Promise<void>;
   /** What `showRecovery` reads. */
   readonly deleted?: RecoverySubject;
+  /** The revisions that this row folds. */
+  readonly children?: HistoryRow[];
 }
 
 interface Cluster {
@@ -52,8 +55,8 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     private readonly objects: Pick<ObjectDocuments, 'showChange'>,
   ) {}
 
-  getChildren(): HistoryRow[] {
-    return this.rows;
+  getChildren(parent?: HistoryRow): HistoryRow[] {
+    return parent ? (parent.children ?? []) : this.rows;
   }
 
   getTreeItem(row: HistoryRow): TreeItem {
@@ -61,13 +64,14 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     return Object.assign(
       new TreeItem(''),
       row,
-      { command },
+      row.children ? { collapsibleState: TreeItemCollapsibleState.Collapsed } : { command },
       row.deleted && { contextValue: 'deleted' },
     );
   }
 
   async open(row: unknown): Promise<void> {
-    await this.rows.find((each) => each === row)?.open?.();
+    const rows = this.rows.flatMap((each) => each.children ?? each);
+    await rows.find((each) => each === row)?.open?.();
   }
 
   async show(asked: HistorySubject): Promise<void> {
@@ -89,7 +93,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const history = await this.lsp.request('etcdList/history', params, token);
     if (token.isCancellationRequested) return;
     const { subject } = params;
-    this.rows = history.changes.map((change) => ({
+    this.rows = foldedRows(history, (change) => ({
       ...changeItem(change, subject),
       ...(history.hasKubernetes && deletedObject(change, subject)),
       open: () => this.objects.showChange(change, subject),
@@ -114,6 +118,29 @@ function heading({ changes }: History, { key, resource, namespace }: HistorySubj
     return changes[0] ? `Revisions of ${changes[0].key}` : 'Found no revisions of this object';
   const objects = plainText(namespace ? `${resource} in ${namespace}` : resource || 'keys');
   return `${changes.length > 0 ? 'Deleted' : 'Found no deleted'} ${objects}`;
+}
+
+const changesOnlyStatus = ({ fields = [] }: Change): boolean =>
+  fields.length > 0 && fields.every((field) => /^status(?:$|[.[])/.test(field));
+
+/** Folds neighbours that change only `status`: controllers write many of them after each edit. */
+function foldedRows(history: History, toRow: (change: Change) => HistoryRow): HistoryRow[] {
+  const groups: Change[][] = [];
+  for (const change of history.changes) {
+    const last = groups.at(-1);
+    if (last?.every(changesOnlyStatus) && changesOnlyStatus(change)) last.push(change);
+    else groups.push([change]);
+  }
+  return groups.flatMap((group) => {
+    const children = group.map(toRow);
+    if (group.length === 1) return children;
+    return {
+      label: `${group.length} revisions changed only status`,
+      description: `${group.at(-1)?.revision} to ${group[0]?.revision}`,
+      iconPath: new ThemeIcon('pulse'),
+      children,
+    };
+  });
 }
 
 function changeItem(change: Change, { key }: HistorySubject): HistoryRow {

@@ -27,6 +27,7 @@ import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
+import { firstChangedLine } from './firstChangedLine';
 import { objectName, objectPath, objectText } from './objectText';
 
 const reveal = 'Reveal values';
@@ -79,11 +80,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const address = addressIn(uri.query);
     if (address !== undefined) return this.namedText(uri, address);
     const shown = this.shown.get(uri.toString());
-    if (shown !== undefined) {
-      const { object, params, isWhole } = shown;
-      const text = isWhole ? (object.wholeText ?? object.text) : object.text;
-      return objectText({ ...object, text }, params.reveal);
-    }
+    if (shown !== undefined) return shownText(shown);
     return '# This object was read in an earlier session. Open it again from the list.\n';
   }
 
@@ -226,7 +223,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const name = objectName(objectPath(sides[0]?.object.title ?? '').slice(1));
     const title = `${name} (revision ${sides.map(({ params }) => params.revision).join(' ↔ ')})`;
     const [left, right] = sides.map(({ uri }) => uri);
-    if (right) await vscodeCommands.executeCommand('vscode.diff', left, right, title, options);
+    const [before = '', after = ''] = sides.map(shownText);
+    const line = firstChangedLine(before, after);
+    const atChange =
+      line === undefined ? options : { ...options, selection: new Range(line, 0, line, 0) };
+    if (right) await vscodeCommands.executeCommand('vscode.diff', left, right, title, atChange);
     else await vscodeCommands.executeCommand('vscode.open', left, options, title);
     if (sides.some(({ object }) => object.masked)) void this.offerToReveal(name, sides);
   }
@@ -277,6 +278,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     this.changed.fire(uri);
     this.lensesChanged.fire();
   }
+}
+
+function shownText({ object, params, isWhole }: Shown): string {
+  const text = isWhole ? (object.wholeText ?? object.text) : object.text;
+  return objectText({ ...object, text }, params.reveal);
 }
 
 /** The URI that a lens passes, or else that of the active editor. */

@@ -10,6 +10,7 @@ vi.mock('vscode', async () => ({
   EventEmitter: (await import('vscode-languageserver/node')).Emitter,
   ThemeIcon: Object,
   TreeItem: Object,
+  TreeItemCollapsibleState: { Collapsed: 1 },
   commands: { executeCommand: vi.fn() },
   window: { createTreeView: () => vscode.view, showWarningMessage: vscode.ask },
 }));
@@ -80,4 +81,36 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
   ]);
   request.mockResolvedValue({ ...history, changes, hasKubernetes: false });
   expect(await offered()).toEqual([]);
+});
+
+it('folds neighbouring revisions that change only status, and opens each of them', async () => {
+  const changes = [
+    ['status.replicas', 'status.conditions[].reason'],
+    ['status'],
+    ['spec.image', 'status.replicas'],
+    ['status.replicas'],
+    ['statusPage'],
+    [],
+    [],
+  ].map((fields, index) => ({ revision: String(9 - index), type: 'changed', key: '/a', fields }));
+  const request = vi.fn().mockResolvedValue({ ...history, changes });
+  const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
+  const showChange = vi.fn();
+  const view = new HistoryView({ request }, { status }, { showChange });
+  await view.show({ resource: 'pods', key: '2f61' });
+  const rows = view.getChildren();
+  expect(rows.map(({ label }) => label)).toEqual([
+    '2 revisions changed only status',
+    'Revision 7 changed spec.image, status.replicas',
+    'Revision 6 changed status.replicas',
+    'Revision 5 changed statusPage',
+    'Revision 4 changed (same content)',
+    'Revision 3 changed (same content)',
+    'Refresh',
+  ]);
+  const fold = view.getTreeItem(rows[0]!);
+  expect([fold.description, fold.collapsibleState, fold.command]).toEqual(['8 to 9', 1, undefined]);
+  expect(view.getChildren(rows[1])).toEqual([]);
+  await view.open(view.getChildren(rows[0])[1]);
+  expect(showChange.mock.lastCall?.[0]).toBe(changes[1]);
 });

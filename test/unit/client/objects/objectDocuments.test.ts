@@ -25,7 +25,9 @@ vi.mock('vscode', () => ({
       readonly command: unknown,
     ) {}
   },
-  Range: Object,
+  Range: class {
+    constructor(readonly line: number) {}
+  },
   EventEmitter: class {
     readonly event = () => undefined;
     readonly dispose = () => undefined;
@@ -227,6 +229,22 @@ describe('comparing two revisions', () => {
       text: `tick: ${revision}`,
     }));
     expect([title, ...texts()]).toEqual(['web/a (revision 8 ↔ 9)', 'tick: 8', 'tick: 9']);
+  });
+
+  it.each([
+    ['a changed value', 'spec:\n  image: a\n', 'spec:\n  image: b\n', { line: 6 }],
+    ['a removed last line', 'spec:\n  a: 1\n  b: 2', 'spec:\n  a: 1', { line: 6 }],
+    ['a template', 'spec:\n  metadata: a\n', 'spec:\n  metadata: b\n', { line: 6 }],
+    ['no such change', 'spec: {}\n', 'spec: {}\n', undefined],
+  ])('opens at the first change outside metadata: %s', async (_, before, after, selection) => {
+    const older = { text: `kind: Pod\nmetadata:\n  generation: 1\n${before}` };
+    const newer = {
+      text: `kind: Pod\nmetadata:\n  generation: 2\n  labels: {}\n${after}`,
+      warning: 'It has changed.',
+    };
+    await compare(({ revision }) => ({ ...object, ...(revision === '8' ? older : newer) }));
+    const options = vscode.executeCommand.mock.lastCall?.at(4);
+    expect(options).toEqual({ viewColumn: -2, preview: true, selection });
   });
 
   it('shows managedFields if nothing else differs', async () => {
