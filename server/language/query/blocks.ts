@@ -54,6 +54,22 @@ export function readBlocks(text: string, most: number): Blocks {
   return { blocks, skippedFrom: undefined };
 }
 
+/** Cuts a block that lacks a separator at the line that begins at `at`, after its first request. */
+export function cutBlock(text: string, block: Block, at: number): [Block, Block] {
+  const { span, request = at } = block;
+  const rest = { ...newBlock(at, block.line), span: { start: at, end: span.end } };
+  let number = block.line;
+  for (const line of linesBetween(text, request, span.end)) {
+    const start = skipBlanks(text, line.start, line.end);
+    if (start >= at && start < line.end)
+      addLine(rest, text, { start, end: trimEnd(text, start, line.end) }, number);
+    if (rest.request !== undefined) break;
+    number++;
+  }
+  const names = block.names.filter((name) => name.span.start < at);
+  return [{ ...block, span: { start: span.start, end: at }, names }, rest];
+}
+
 function newBlock(start: number, line: number): Block {
   const span = { start, end: start };
   return { span, separator: undefined, title: '', names: [], request: undefined, line };

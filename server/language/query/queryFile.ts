@@ -16,7 +16,7 @@ import {
   trimSpanEnd,
   lineAt,
 } from '../../common/sourceText/lines';
-import { readBlocks, type Block } from './blocks';
+import { cutBlock, readBlocks, type Block } from './blocks';
 import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
 import { START_CHOICES } from './choices';
 import { completionContext } from './completion';
@@ -28,11 +28,17 @@ import { parseListCommand } from './listRequest';
 import type { SemanticToken, Query, QueryDocument, QuerySymbol } from './model';
 import { MAX_FILE_LENGTH, MAX_REQUEST_LENGTH, MAX_BLOCKS, type QueryFileOptions } from './options';
 import { asDelete, type ParsedRequestAndEnd } from './parsedRequest';
-import { BEFORE_KUBECTL } from './requestStart';
+import { BEFORE_KUBECTL, startsAddress, startsCommand } from './requestStart';
 import { commentTokens, sortTokens } from './semanticTokens';
 
+interface ParsedBlock extends Block {
+  readonly query?: ParsedQuery;
+}
+
 export class QueryFile extends CheckedQueryFile implements QueryDocument {
-  private readonly blocks: readonly Block[] = [];
+  /** The blocks as the separators divide them. */
+  private readonly written: readonly Block[] = [];
+  private parsed: readonly ParsedBlock[] | undefined;
 
   constructor(text: string, options?: QueryFileOptions) {
     super(text, options);
@@ -42,20 +48,28 @@ export class QueryFile extends CheckedQueryFile implements QueryDocument {
       return;
     }
     const { blocks, skippedFrom } = readBlocks(text, MAX_BLOCKS);
-    this.blocks = blocks;
+    this.written = blocks;
     if (skippedFrom === undefined) return;
     const message = `Only the first ${thousands(MAX_BLOCKS)} blocks are checked.`;
     this.addLimit(message, { start: skippedFrom, end: skippedFrom + 3 });
   }
 
+  private get blocks(): readonly ParsedBlock[] {
+    return (this.parsed ??= parseBlocks(this.text, this.written));
+  }
+
   completionContextAt(offset: number): CompletionContext | undefined {
-    const block = this.blocks.find(({ span }) => contains(span, offset));
+    const block = this.blocks.findLast(({ span }) => contains(span, offset));
     if (this.text.length > MAX_FILE_LENGTH) return undefined;
     const start = block?.request;
     if (start === undefined || offset < start) return this.startContext(offset);
     const place = this.checked.wordAt(offset);
     if (place !== undefined) return completionContext(place.place, offset, place);
-    return offset <= this.wordEnd(start) ? this.startContext(offset) : undefined;
+    const context = this.startContext(offset);
+    // A later line may begin a request that lacks its separator.
+    const isBegun =
+      context?.typed && START_CHOICES.some(({ text }) => text.startsWith(context.typed));
+    return isBegun || offset <= this.wordEnd(start) ? context : undefined;
   }
 
   symbols(): readonly QuerySymbol[] {
@@ -85,9 +99,7 @@ export class QueryFile extends CheckedQueryFile implements QueryDocument {
   }
 
   protected parseQueries(): ParsedQuery[] {
-    return this.blocks.flatMap((block) =>
-      block.request === undefined ? [] : [parseBlock(this.text, block, block.request)],
-    );
+    return this.blocks.flatMap(({ query }) => query ?? []);
   }
 
   private wordEnd(start: number): number {
@@ -133,18 +145,43 @@ function choiceContext(
   };
 }
 
-function parseBlock(text: string, block: Block, start: number): ParsedQuery {
-  const { end } = block.span;
-  const { span, line, names, title } = block;
-  const base = { span, line, names, title };
+/** A request that lacks its separator gets a block of its own, so that it is checked too. */
+function parseBlocks(text: string, written: readonly Block[]): ParsedBlock[] {
+  const blocks: ParsedBlock[] = [];
+  let cutsLeft = MAX_BLOCKS - written.length;
+  for (const whole of written) {
+    if (whole.request === undefined) blocks.push(whole);
+    let rest: Block | undefined = whole;
+    while (rest?.request !== undefined) {
+      const { next, ...read } = readRequest(text, rest.request, rest.span.end, cutsLeft > 0);
+      const missing = rest === whole ? [] : [missingSeparator(text, rest.request, rest.span.start)];
+      const [block, after]: [Block, Block?] =
+        next === undefined ? [rest] : cutBlock(text, rest, next);
+      const { span, line, names, title } = block;
+      const diagnostics = [...missing, ...read.diagnostics];
+      blocks.push({ ...block, query: { ...read, span, line, names, title, diagnostics } });
+      if (after) cutsLeft--;
+      rest = after;
+    }
+  }
+  return blocks;
+}
+
+interface ReadRequest extends Unparsed {
+  /** Where the next request's block begins, if its separator is missing. */
+  readonly next?: number | undefined;
+}
+
+function readRequest(text: string, start: number, end: number, mayCut: boolean): ReadRequest {
   const limit = Math.min(end, start + MAX_REQUEST_LENGTH);
   const lineEnd = lineAt(text, start, limit).end;
   const read = parseRequest(text, start, lineEnd, limit);
-  if (read === undefined) return { ...base, ...unknownStart(text, start, lineEnd) };
-  if (limit < end && read.end >= limit) return { ...base, ...tooLong(start) };
+  if (read === undefined) return unknownStart(text, start, lineEnd);
+  if (limit < end && read.end >= limit) return tooLong(start);
   const { request } = read;
-  const diagnostics = textAfterRequest(text, read.end, end);
-  return { ...base, anchor: request.anchor, request, diagnostics };
+  const next = mayCut ? findNextRequest(text, read.end, end) : undefined;
+  const diagnostics = textAfterRequest(text, read.end, next ?? end);
+  return { anchor: request.anchor, request, diagnostics, next };
 }
 
 function tooLong(start: number): Unparsed {
@@ -232,6 +269,28 @@ function shellPrompt(text: string, prompt: Span, lineEnd: number): Diagnostic {
 /** A log line, as kubectl prints with `-v=6` and above. */
 const LOG_LINE = /^[IWEF]\d{4} \d{2}:\d{2}:/;
 
+/** The start of the next line that begins a request, or of the comments above it. */
+function findNextRequest(text: string, from: number, end: number): number | undefined {
+  let comments: number | undefined;
+  for (const line of linesBetween(text, from, end)) {
+    const start = skipBlanks(text, line.start, line.end);
+    if (line.start === from || start >= line.end) continue;
+    const begin = text.slice(start, Math.min(line.end, start + 200));
+    if (LOG_LINE.test(begin)) return undefined;
+    if (startsCommand(begin) || startsAddress(begin)) return comments ?? line.start;
+    comments = begin.startsWith('#') ? (comments ?? line.start) : undefined;
+  }
+  return undefined;
+}
+
+/** Marks the line from `start`. The fix adds the separator at `at`. */
+function missingSeparator(text: string, start: number, at: number | undefined): Diagnostic {
+  const span = { start, end: trimEnd(text, start, lineAt(text, start, text.length).end) };
+  const title = 'Add ### to start a new query';
+  const fixes = at === undefined ? [] : [spanFix(title, { start: at, end: at }, '###\n\n')];
+  return diagnostic('query', 'Only one request per query: separate queries with ###.', span, fixes);
+}
+
 /** A block holds one request; blank lines and comments may follow it. */
 function textAfterRequest(text: string, target: number, end: number): Diagnostic[] {
   for (const line of linesBetween(text, target, end)) {
@@ -241,10 +300,7 @@ function textAfterRequest(text: string, target: number, end: number): Diagnostic
     if (LOG_LINE.test(text.slice(start, start + 30))) {
       return [diagnostic('no-effect', 'The output of the command has no effect.', span)];
     }
-    const before = { start: line.start, end: line.start };
-    const fix = spanFix('Add ### to start a new query', before, '###\n\n');
-    const message = 'Only one request per query: separate queries with ###.';
-    return [diagnostic('query', message, span, line.start === target ? [] : [fix])];
+    return [missingSeparator(text, start, line.start === target ? undefined : line.start)];
   }
   return [];
 }

@@ -172,6 +172,12 @@ describe('a file of many blocks', () => {
     ]);
   });
 
+  it('is checked in linear time, and up to the block limit, when it has no separators', () => {
+    const textOf = (count: number): string => 'list pods\n'.repeat(count);
+    expect(stepsFor(textOf(400))).toBeLessThan(2.5 * stepsFor(textOf(200)));
+    expect(open(textOf(MAX_BLOCKS + 5)).queries()).toHaveLength(MAX_BLOCKS);
+  });
+
   it('is checked when every block has a misspelled reference', () => {
     const block = (i: number) => `# @name na${i}\nlist po --continue {{nb${i}.continue}}\n###\n`;
     const text = Array.from({ length: blocks }, (_, i) => block(100_000 + i)).join('');

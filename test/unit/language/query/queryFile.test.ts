@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { found, fixed, open } from './support';
+import { brief, faults, found, fixed, open, spot } from './support';
 
 const text = `\ufeff# what this is about
 
@@ -176,8 +176,8 @@ describe('a query file', () => {
 
   it.each([
     [
-      'list pods\nlist nodes',
-      'list nodes',
+      'list pods\n-l app=web',
+      '-l app=web',
       'Only one request per query: separate queries with ###.',
     ],
     ['foo bar', 'foo', '"foo" is not a request: start with kubectl get, GET or list.'],
@@ -212,5 +212,57 @@ describe('a query file', () => {
           .map(({ line }) => line),
       ).toEqual([4, 8, 14]);
     }
+  });
+});
+
+describe('after a missing ###', () => {
+  const joined = `# @name a
+list pods --limit 5
+
+# @name b
+list nodes --limit 5
+GET /api/v1/podz
+###
+list nodes --limit 5 --continue {{b.continue}}`;
+
+  it('checks each request, and runs none that lacks its separator', () => {
+    expect(brief(faults(joined)).map(([, at]) => at)).toEqual([
+      'list nodes --limit 5',
+      'GET /api/v1/podz',
+      'podz',
+    ]);
+    const queries = open(joined).queries();
+    expect(queries.map(({ name, line }) => [name, line])).toEqual([
+      ['a', 1],
+      ['b', 4],
+      [undefined, 5],
+      [undefined, 7],
+    ]);
+    expect(queries.slice(0, 3).map(({ request }) => request?.resource)).toEqual([
+      'pods',
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it('adds the separator above the name', () => {
+    expect(fixed(joined, 'Add ### to start a new query')).toContain('5\n\n###\n\n# @name b\n');
+  });
+
+  it('completes the next request, from its first word', () => {
+    expect(spot('list pods\nkub|')?.choices).toEqual(spot('kub|')?.choices);
+    expect(spot('list pods\n|list nodes')).toMatchObject({ replaced: 'list' });
+    expect(spot('list pods\n|')).toBeUndefined();
+    expect(spot('list pods\nkubectl get nodes -l zo|')).toMatchObject({
+      typed: 'zo',
+      target: { resource: 'nodes' },
+    });
+  });
+
+  it.each([
+    'kubectl get --raw \\\n  /api/v1/pods',
+    'kubectl get pods -v=6\nI0102 10:11:12.000000 1 loader.go:1] Loaded\nGET /api/v1/pods',
+  ])('finds no second request in %j', (query) => {
+    expect(open(query).queries()).toHaveLength(1);
   });
 });
