@@ -2,6 +2,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import type { CheckResult } from '../server/protocol/check';
 import { checkThenList, type Clearance } from '../server/protocol/checkThenList';
+import type { LinkName } from '../server/protocol/links';
 import type {
   ColumnChoice,
   HistoryEntry,
@@ -37,6 +38,7 @@ import { emptyQuery, sameSelection } from './query';
 import type { Store } from './store';
 import { connectionChanged, whyNoRun } from './texts';
 import type { PanelState } from './panelState';
+import { Trail } from './trail';
 import { Watcher } from './watcher';
 import type { WatchedRow } from './watchState';
 
@@ -53,6 +55,7 @@ export class Controller {
   readonly names: NameSuggestions;
   readonly outputs: Outputs;
   readonly selectors: SelectorHelp;
+  readonly trail: Trail;
   readonly watcher: Watcher;
   private readonly checks: Latest<ListQuery, CheckResult>;
   private listNumber = 0;
@@ -76,6 +79,7 @@ export class Controller {
     this.names = new NameSuggestions(store, rpc);
     this.selectors = new SelectorHelp(store, rpc);
     this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
+    this.trail = new Trail(store, rpc, (query, follow) => this.runGiven(query, follow));
     this.outputs = new Outputs(store, rpc);
     this.inspector = new TokenInspector(store, rpc, debounceMs);
     this.explainer = new Explainer(store, rpc, debounceMs);
@@ -400,9 +404,20 @@ export class Controller {
   }
 
   open(row: WatchedRow): void {
+    const object = this.listedObject(row);
+    if (object) this.send('openObject', object);
+  }
+
+  async followLink(name: LinkName, row: WatchedRow): Promise<void> {
+    const object = this.listedObject(row);
+    if (object) await this.trail.follow(name, object);
+  }
+
+  /** Shows an error and returns undefined if the row came from another connection. */
+  private listedObject(row: WatchedRow): PanelRequests['openObject']['params'] | undefined {
     const { run, watch } = this.store.state;
-    if (!run || reportOtherConnection(this.store)) return;
-    const params = {
+    if (!run || reportOtherConnection(this.store)) return undefined;
+    return {
       row,
       revision: row.change
         ? row.version
@@ -410,7 +425,6 @@ export class Controller {
       resource: run.query.resource,
       ...(run.connectionNumber !== null && { connectionNumber: run.connectionNumber }),
     };
-    this.send('openObject', params);
   }
 
   showHistory({ key }: WatchedRow): void {

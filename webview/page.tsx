@@ -9,6 +9,7 @@ import { isRunning } from './run';
 import { readSaved, savedParts, savedState } from './savedState';
 import { initialState } from './state';
 import { Store } from './store';
+import { connectTrail } from './views/back';
 import { Banners, focusBanner } from './views/banner';
 import { Chart } from './views/chart';
 import { Empty } from './views/empty';
@@ -42,7 +43,8 @@ function listeners(
     history: (history) => store.dispatch({ type: 'history', history }),
     inspectToken: (given) => controller().inspector.inspect(given),
     shown: () => controller().inspector.checkAgain(),
-    runQuery: ({ query, follow }) => controller().runGiven(query, follow),
+    runQuery: ({ query, follow, isLink }) =>
+      isLink ? controller().trail.goTo(query) : controller().runGiven(query, follow),
     showPast: (entry) => controller().showPast(entry),
     explainQuery: (given) => controller().explainGiven(given),
     explainText: ({ text }) => void explainText(controller(), rpc(), text),
@@ -123,6 +125,7 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
   const { signal } = closed;
   root.replaceChildren();
   show(store.state);
+  connectTrail(controller, parts.grid, signal);
   root.addEventListener('contextmenu', limitContextMenu);
   // A menu or a list of suggestions takes Escape first.
   document.addEventListener(

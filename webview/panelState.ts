@@ -12,6 +12,7 @@ import type { Run } from './run';
 import type { IntendedSource } from './sourceChoices';
 import type { ExplainState } from './explainState';
 import type { TokenState } from './tokenState';
+import type { TrailStep } from './trail';
 import type { WatchState } from './watchState';
 
 export interface PanelState {
@@ -37,6 +38,8 @@ export interface PanelState {
   readonly request: { readonly n: number } | null;
   readonly tab: PanelTab;
   readonly run: Run | null;
+  /** The lists that Back returns to, the latest last. */
+  readonly trail: readonly TrailStep[];
   readonly watch: WatchState;
   readonly pinned: PinnedFigures | null;
   readonly token: TokenState;

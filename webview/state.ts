@@ -46,6 +46,7 @@ export type Message =
   | { readonly type: 'more'; readonly open: boolean }
   | { readonly type: 'tab'; readonly tab: PanelTab }
   | { readonly type: 'request'; readonly n: number }
+  | { readonly type: 'trail'; readonly trail: PanelState['trail'] }
   | { readonly type: 'pin'; readonly isOn: boolean }
   | { readonly type: 'details'; readonly open: boolean }
   | ({ readonly type: 'run'; readonly at: number; readonly query: ListQuery } & Continuation)
@@ -90,6 +91,7 @@ export function initialState(saved?: SavedState): PanelState {
     request: null,
     tab: saved?.tab ?? 'rows',
     ...restoredRuns(saved),
+    trail: [],
     watch: noWatch,
     token: emptyToken(saved),
     explain: nothingExplained,
@@ -142,6 +144,8 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return { ...state, moreOpen: message.open };
     case 'tab':
       return { ...state, tab: message.tab };
+    case 'trail':
+      return { ...state, trail: message.trail, tab: 'rows' };
     case 'details':
       return { ...state, detailsOpen: message.open };
     case 'pin':
@@ -330,6 +334,7 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
     : {
         connectionNumber: state.connectionNumber + 1,
         ...queryOnConnection(state, status),
+        trail: [],
         unmatched: [],
         namespaces: [],
         resources: state.resources.map((resource) => ({ ...resource, stored: false })),

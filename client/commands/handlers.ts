@@ -55,6 +55,10 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.openStoredObject]: (argument) => objects.openNamed(argument),
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
+    [commands.followLink]: (document, name) => {
+      const query = objects.linkedQuery(document, name, status.status);
+      panel.runQuery({ query, follow: false, isLink: true, onEnd: () => undefined });
+    },
     [commands.showHistory]: (argument) => historyView.show(objects.historySubject(argument)),
     [commands.showRecovery]: (row) => showRecovery(lsp, row),
     [commands.openChange]: (row) => historyView.open(row),

@@ -35,7 +35,7 @@ export interface Services {
   readonly audits: AuditPages;
   readonly objects: Pick<
     ObjectDocuments,
-    'reveal' | 'toggleManagedFields' | 'openNamed' | 'historySubject'
+    'reveal' | 'toggleManagedFields' | 'openNamed' | 'historySubject' | 'linkedQuery'
   >;
   readonly historyView: Pick<HistoryView, 'show' | 'open'>;
   readonly clusterProblems: Pick<ClusterProblems, 'check'>;

@@ -14,9 +14,11 @@ import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider }
 import type { TextDocumentShowOptions } from 'vscode';
 import type { Change } from '../../server/protocol/history';
 import type { HistorySubject } from '../../server/protocol/historyParams';
-import type { OpenedObject, OpenObjectParams } from '../../server/protocol/model';
+import { linkTitles, type LinkName } from '../../server/protocol/links';
+import type { ListQuery, OpenedObject, OpenObjectParams } from '../../server/protocol/model';
 import { commands } from '../../server/protocol/names';
 import { fits } from '../../server/protocol/schema';
+import type { ConnectionStatus } from '../../server/protocol/status';
 import {
   addressIn,
   ObjectAddress,
@@ -55,6 +57,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private readonly shown = new Map<string, Shown>();
   /** By URI, for the documents that offer a history. */
   private readonly subjects = new Map<string, HistorySubject>();
+  /** By URI, also for the documents that were opened by name. */
+  private readonly linked = new Map<string, Pick<OpenedObject, 'links' | 'connectionNumber'>>();
   private readonly subscriptions;
 
   constructor(private readonly lsp: LspCaller) {
@@ -66,6 +70,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       workspace.onDidCloseTextDocument(({ uri }) => {
         this.shown.delete(uri.toString());
         this.subjects.delete(uri.toString());
+        this.linked.delete(uri.toString());
       }),
       window.onDidChangeActiveTextEditor(() => this.noteMasked()),
     ];
@@ -87,7 +92,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private namedText(uri: Uri, address: ObjectAddress): Promise<string> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openNamedObject', address)).then(
       (object) => {
-        this.offerHistory(uri, object, address.resource);
+        this.offerLenses(uri, object, address.resource);
         return objectText(object);
       },
       (error: unknown) =>
@@ -106,23 +111,47 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   provideCodeLenses({ uri }: { readonly uri: Uri }): CodeLens[] {
     const shown = this.shown.get(uri.toString());
-    const lens = (title: string, command: string): CodeLens =>
-      new CodeLens(new Range(0, 0, 0, 0), { title, command, arguments: [uri.toString()] });
+    const lens = (title: string, command: string, ...more: string[]): CodeLens =>
+      new CodeLens(new Range(0, 0, 0, 0), { title, command, arguments: [uri.toString(), ...more] });
     const history = this.subjects.has(uri.toString())
       ? [lens('Show history', commands.showHistory)]
       : [];
-    if (!shown) return history;
+    const links = this.queriesOf(uri.toString()).map(({ name }) =>
+      lens(linkTitles[name], commands.followLink, name),
+    );
+    if (!shown) return [...links, ...history];
     const { object, isWhole } = shown;
     const managed = isWhole ? 'Hide managedFields' : 'Show managedFields';
     return [
       ...(object.masked ? [lens(reveal, commands.revealValues)] : []),
+      ...links,
       ...(object.wholeText === undefined ? [] : [lens(managed, commands.toggleManagedFields)]),
       ...history,
     ];
   }
 
-  private offerHistory(uri: Uri, object: OpenedObject, resource: string): void {
-    const { historyKey: key, connectionNumber } = object;
+  private queriesOf(document: string): { name: LinkName; query: ListQuery }[] {
+    const links = this.linked.get(document)?.links;
+    return (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
+      const link = links?.[name];
+      return link && 'query' in link ? [{ name, query: link.query }] : [];
+    });
+  }
+
+  /** The query of a lens. Throws unless the connection that read the object is still open. */
+  linkedQuery(argument: unknown, name: unknown, status: ConnectionStatus): ListQuery {
+    const document = documentName(argument);
+    const link = this.queriesOf(document).find((each) => each.name === name);
+    if (!link) throw refused('Open an object from a list first.');
+    const readBy = this.linked.get(document)?.connectionNumber;
+    if (status.state !== 'connected' || status.connectionNumber !== readBy)
+      throw refused('The connection has changed since this object was read. Open it again.');
+    return link.query;
+  }
+
+  private offerLenses(uri: Uri, object: OpenedObject, resource: string): void {
+    const { historyKey: key, links, connectionNumber } = object;
+    if (links) this.linked.set(uri.toString(), { links, connectionNumber });
     if (key !== undefined) this.subjects.set(uri.toString(), { resource, key, connectionNumber });
   }
 
@@ -238,7 +267,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const uri = Uri.from({ scheme: objectScheme, path: objectPath(object.title), query });
     const shown = { uri, object, params, isWhole };
     this.shown.set(uri.toString(), shown);
-    this.offerHistory(uri, object, params.resource);
+    this.offerLenses(uri, object, params.resource);
     return shown;
   }
 

@@ -56,6 +56,8 @@ export interface Workbench {
 export interface GivenQuery {
   readonly query: ListQuery;
   readonly follow: boolean;
+  /** Back returns to the list that this one replaces. */
+  readonly isLink?: true;
   /** Called each time this query finishes, also when it is run again in the panel. */
   readonly onEnd: (ended: Partial<Pick<ListDone, 'total' | 'failure'>>) => void;
 }
@@ -149,9 +151,9 @@ export class Bridge {
   }
 
   runQuery(given: GivenQuery): void {
-    const { query, follow } = given;
+    const { query, follow, isLink } = given;
     this.given = given;
-    this.whenReady('runQuery', { query, follow });
+    this.whenReady('runQuery', { query, follow, ...(isLink && { isLink }) });
   }
 
   explainQuery(given: QueryToExplain): void {
@@ -221,6 +223,10 @@ export class Bridge {
       commands: ask('etcdList/commands'),
       showHistory: (subject) => workbench.showHistory(subject).then(nothing),
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),
+      links: async ({ row, ...params }, token) => {
+        const object = { ...params, key: row.key, reveal: false };
+        return (await lsp.request('etcdList/openObject', object, token)).links ?? {};
+      },
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),
       compare: (query) => workbench.compare(query).then(nothing),

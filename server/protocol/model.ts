@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot';
 import { Failure } from './failure';
+import type { LinkName } from './links';
 import {
   flag,
   listOf,
@@ -173,6 +174,8 @@ export interface ListColumns {
   readonly wide?: readonly string[];
   /** Absent if the kind is unknown. */
   readonly kind?: KindNames;
+  /** The objects select Pods, or are Nodes. */
+  readonly leadsToPods?: true;
 }
 
 /** The user's column choices for one resource. */
@@ -348,6 +351,12 @@ export const OpenObjectParams = record({
 });
 export type OpenObjectParams = TypeOf<typeof OpenObjectParams>;
 
+/** A query to run, or a sentence that says why there is nothing to list. */
+export type Link = { readonly query: ListQuery } | { readonly whyNot: string };
+
+/** Has only the links that fit the object's kind. */
+export type ObjectLinks = Readonly<Partial<Record<LinkName, Link>>>;
+
 export interface OpenedObject {
   readonly title: string;
   /** YAML, without `managedFields` as kubectl prints it. */
@@ -359,6 +368,8 @@ export interface OpenedObject {
   readonly masked: boolean;
   /** The object's key in hex; absent if the source has no history. */
   readonly historyKey?: string;
+  /** Absent for a value that is damaged or not an object. */
+  readonly links?: ObjectLinks;
   /** Identifies the connection that read the object. */
   readonly connectionNumber: number;
 }

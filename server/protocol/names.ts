@@ -29,6 +29,7 @@ export const commands = {
   openStoredObject: 'etcdList.openStoredObject',
   revealValues: 'etcdList.revealValues',
   toggleManagedFields: 'etcdList.toggleManagedFields',
+  followLink: 'etcdList.followLink',
   showHistory: 'etcdList.showHistory',
   showDeleted: 'etcdList.showDeleted',
   showRecovery: 'etcdList.showRecovery',

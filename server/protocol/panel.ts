@@ -15,6 +15,7 @@ import type {
   ListParams,
   ListQuery,
   Measure,
+  ObjectLinks,
   QueryCommands,
   ResourceEntry,
   Taken,
@@ -117,6 +118,8 @@ export interface PanelRequests {
     };
     result: null;
   };
+  /** Reads the object of a row, and returns the queries that it leads to. */
+  links: { params: PanelRequests['openObject']['params']; result: ObjectLinks };
   showHistory: { params: HistorySubject; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };
   encodeToken: { params: EncodeTokenParams; result: TokenFacts };
@@ -169,7 +172,12 @@ export interface PanelNotifications {
   /** Explains the errors, the request or the token in this text. Runs nothing. */
   explainText: { readonly text: string };
   /** Puts this into the query bar and runs it, as the user's own Run would. */
-  runQuery: { readonly query: ListQuery; readonly follow: boolean };
+  runQuery: {
+    readonly query: ListQuery;
+    readonly follow: boolean;
+    /** Back returns to the list that this one replaces. */
+    readonly isLink?: true;
+  };
   /** Shows a run of the history, without reading anything. */
   showPast: HistoryEntry;
   /** Puts this into the query bar and opens the Explain tab. Runs nothing. */

@@ -80,6 +80,7 @@ describe('package.json', () => {
       commands.copySelector,
       commands.listSelected,
       commands.openStoredObject,
+      commands.followLink,
       commands.openRun,
       commands.openChange,
     ]);

@@ -2,7 +2,8 @@
 import { cellText } from '../../server/common/text/escape';
 import { isKeyPrefix } from '../../server/common/text/keyPrefix';
 import { counted } from '../../server/common/text/numbers';
-import type { ListQuery, ListRow } from '../../server/protocol/model';
+import { linkTitles, type LinkName } from '../../server/protocol/links';
+import type { ListColumns, ListQuery, ListRow } from '../../server/protocol/model';
 import { isPlainValue } from '../columns';
 import type { Controller } from '../controller';
 import { emptyQuery } from '../query';
@@ -39,11 +40,31 @@ export function rowMenuEntries(
       act: () => controller.open(row),
     },
     { text: 'Show history', act: () => controller.showHistory(row) },
+    ...linksFor(row, controller),
     null,
     ...copies,
     ...commandsFor(row, controller),
     ...filtersFor(row, controller),
   ];
+}
+
+function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
+  const columns = controller.store.state.run?.columns;
+  const isObject = row.value === undefined;
+  if (!columns || !isObject) return [];
+  const items = linkNames(row, columns).map((name) => ({
+    text: linkTitles[name],
+    act: () => void controller.followLink(name, row),
+  }));
+  return [null, ...items];
+}
+
+function linkNames({ cells }: ListRow, columns: ListColumns): readonly LinkName[] {
+  const kind = columns.kind?.one ?? cells?.[columns.headers.indexOf('KIND')];
+  if (kind === 'Event') return ['object'];
+  if (kind === 'Deployment') return ['pods', 'replicaSets', 'events', 'owner'];
+  // In a list of several kinds, any object may select Pods.
+  return columns.leadsToPods || !columns.kind ? ['pods', 'events', 'owner'] : ['events', 'owner'];
 }
 
 /** Rows of a raw prefix, and undecoded rows, have no kubectl command. */

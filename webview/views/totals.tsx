@@ -13,6 +13,7 @@ import { useRunningSeconds } from '../runningSeconds';
 import { hidesRun } from '../state';
 import { ProgressRing } from '../toolkit';
 import { costText, countingText, sentenceOf } from '../totalsText';
+import { Back } from './back';
 import { Buttons, FailureView, settingActions } from './failure';
 import { Pinned } from './pinned';
 import { ScanBars } from './scanBars';
@@ -37,6 +38,7 @@ export function TotalsView(view: ViewProps): VNode {
         </p>
       )}
       {run && !run.failure && <Figures {...view} run={run} />}
+      {run?.failure && <Back {...view} />}
       {run?.failure && (
         <FailureView
           controller={controller}
@@ -76,6 +78,7 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
   return (
     <>
       <div class="summary">
+        <Back state={state} controller={controller} />
         <Sentence run={run} />
         {(isRunning(run) || counting) && <ProgressRing />}
         <button type="button" class="menu-button why" hidden={tab === 'explain'} onClick={explain}>

@@ -20,7 +20,7 @@ export function convertEndpointSlice(slice: JsonObject): JsonObject {
 }
 
 /** No Pod has this label, so a selector can use it to match all Pods, or none. */
-const NO_LABEL = 'pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match';
+export const EMPTY_BUDGET_KEY = 'pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match';
 
 /** An empty selector matches no Pod in `v1beta1`, and all Pods in `v1`. */
 export function convertBudget(budget: JsonObject): JsonObject {
@@ -28,8 +28,8 @@ export function convertBudget(budget: JsonObject): JsonObject {
     const expressions = objectsOf(selector['matchExpressions']);
     const hasLabels = unlessEmpty(objectOf(selector['matchLabels'])) !== undefined;
     if (!hasLabels && expressions.length === 0)
-      return { matchExpressions: [{ key: NO_LABEL, operator: 'Exists' }] };
-    const own = expressions.filter(({ key }) => key !== NO_LABEL);
+      return { matchExpressions: [{ key: EMPTY_BUDGET_KEY, operator: 'Exists' }] };
+    const own = expressions.filter(({ key }) => key !== EMPTY_BUDGET_KEY);
     return defined({ ...selector, matchExpressions: unlessEmpty(own) });
   });
 }

@@ -28,6 +28,7 @@ import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { PausableClock } from './pausableClock';
 import type { Progress, StartProgress } from '../progress';
+import { leadsToPods } from './objectLinks';
 import { pageQuery, toListRequest } from './query';
 import { commandsFor } from './queryCommands';
 import { trackRequestDetails } from './requestDetails';
@@ -239,6 +240,7 @@ function sendColumns(
     headers,
     wide: wideHeaders(target),
     ...(kind && { kind }),
+    ...(kind && leadsToPods(target, kind.one) && { leadsToPods: true }),
   });
   return columns;
 }

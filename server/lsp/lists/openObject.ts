@@ -24,6 +24,7 @@ import { InvalidParamsError, badRequest } from '../failures';
 import { listedTarget } from '../knownTargets';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
+import { objectLinks } from './objectLinks';
 import { plainDocument } from './plainDocument';
 import type { Router } from '../router';
 import type { StoredObject } from '../../kube/decode/storedObject';
@@ -163,6 +164,8 @@ function renderObject(
       ...(shown !== value && { wholeText: yamlText(value, 'kubectl') }),
       warning: [connection.damage, joinWarnings(warning, damage)].filter(Boolean).join('\n'),
       masked,
+      // A part of a selector would select too many Pods.
+      ...(damage === undefined && { links: objectLinks(value) }),
     };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;

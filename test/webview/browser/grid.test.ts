@@ -193,6 +193,8 @@ describe.skipIf(noBrowser)('the grid', () => {
     expect(await items.allInnerTexts()).toEqual([
       'Open as YAML',
       'Show history',
+      'Show Events',
+      'Show owner',
       'Copy name',
       'Copy row with headers',
       'Copy as kubectl',

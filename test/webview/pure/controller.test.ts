@@ -57,6 +57,66 @@ async function started(
   return { controller, store, host, explain: (text: string) => explainText(controller, rpc, text) };
 }
 
+describe('links', () => {
+  const events = { ...emptyQuery, resource: 'events', fieldSelector: 'involvedObject.name=a' };
+  async function listed() {
+    const all = await started((host) => {
+      host.list = () => Promise.resolve(data.done());
+      host.handlers.links = () =>
+        Promise.resolve({ events: { query: events }, pods: { whyNot: 'It selects no Pods.' } });
+    });
+    all.controller.edit({ labelSelector: 'app=a', limit: '7' });
+    await all.controller.run(true);
+    const lists = async (count: number) => {
+      await waitFor(() => all.host.called('list').length === count, { what: 'the list' });
+      return all.host.called('list').at(-1);
+    };
+    return { ...all, lists };
+  }
+
+  it('goes back to the query that ran, with all its pages, and not to later edits', async () => {
+    const { controller, store, lists } = await listed();
+    const { query } = store.state;
+    controller.edit({ namespace: 'typed' });
+    await controller.followLink('events', data.row(1));
+    expect(await lists(2)).toMatchObject({ query: { labelSelector: '' }, follow: false });
+    expect(store.state.query).toEqual(events);
+    controller.trail.back();
+    expect(await lists(3)).toMatchObject({ follow: true });
+    expect(store.state).toMatchObject({ query, trail: [] });
+  });
+
+  it('says why there is nothing to list, and keeps the rows', async () => {
+    const { controller, store } = await listed();
+    const { run, query } = store.state;
+    await controller.followLink('pods', data.row(1));
+    expect(store.state.trouble?.sentence).toBe('It selects no Pods.');
+    expect(store.state).toMatchObject({ run, query, trail: [] });
+  });
+
+  it('drops a link whose answer comes after another list began', async () => {
+    const { controller, store, host } = await listed();
+    host.handlers.links = async () => {
+      controller.edit({ resource: 'nodes' });
+      await controller.run();
+      return { events: { query: events } };
+    };
+    await controller.followLink('events', data.row(1));
+    expect(store.state).toMatchObject({ query: { resource: 'nodes' }, trail: [] });
+  });
+
+  it('never goes back to a list of another connection', async () => {
+    const { controller, store, host, lists } = await listed();
+    controller.trail.goTo(events);
+    await lists(2);
+    expect(store.state.trail).toHaveLength(1);
+    await host.tell('status', data.connected('staging'));
+    await waitFor(() => store.state.trail.length === 0, { what: 'an empty trail' });
+    controller.trail.goTo(events);
+    expect(store.state.trail).toEqual([]);
+  });
+});
+
 describe('explaining a text', () => {
   const error = { summary: 'etcd is full.', meaning: 'It takes no writes.', advice: 'Free space.' };
   const finding =

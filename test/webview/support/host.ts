@@ -67,6 +67,7 @@ export class ScriptedHost {
       commands: () => Promise.resolve(data.commands),
       showHistory: nothing,
       openObject: nothing,
+      links: () => Promise.resolve({}),
       compare: nothing,
       decodeToken: ({ text }) => Promise.resolve(data.tokenFacts(text)),
       encodeToken: ({ start }) => Promise.resolve(data.tokenFacts(start)),

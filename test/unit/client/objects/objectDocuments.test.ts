@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { ObjectDocuments } from '../../../../client/objects/objectDocuments';
 import { FailureError } from '../../../../server/protocol/errors';
+import { defaultQuery } from '../../../../server/protocol/model';
 import { eventually } from '../../../support/eventually';
 import { FakeServer, FakeSource } from '../support';
 
@@ -95,6 +96,22 @@ describe('ObjectDocuments', () => {
     expect(String(first)).not.toBe(String(second));
     const restored = setup();
     expect(restored.documents.provideTextDocumentContent(first!)).toContain('earlier session');
+  });
+
+  it('offers the links that have a query, but only on the connection that read the object', async () => {
+    const query = { ...defaultQuery, resource: 'events' };
+    const links = { events: { query }, owner: { whyNot: 'Pod a has no owner.' } };
+    const { documents, open } = setup(() => ({ ...object, links }));
+    await open();
+    const uri = opened()[0]!;
+    expect(documents.provideCodeLenses({ uri }).map(({ command }) => command)).toEqual([
+      { title: 'Show Events', command: 'etcdList.followLink', arguments: [String(uri), 'events'] },
+    ]);
+    const follow = (name: string, connectionNumber: number) =>
+      documents.linkedQuery(String(uri), name, { state: 'connected', connectionNumber } as never);
+    expect(follow('events', 4)).toEqual(query);
+    expect(() => follow('events', 5)).toThrow('The connection has changed');
+    expect(() => follow('owner', 4)).toThrow('Open an object');
   });
 
   it('shows progress while it waits for etcd', async () => {

@@ -1,0 +1,107 @@
+/** Works out the queries that an object leads to: its Pods, its Events and its owner. */
+import { qualifiedName } from '../../common/groupResource';
+import { cellText } from '../../common/text/escape';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import { BUILT_IN } from '../../kube/resources/resources';
+import { escapeFieldValue } from '../../kube/selectors';
+import { apiGroup } from '../../language/manifest/selectorFields';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import type { ListTarget } from '../../lists/targets/target';
+import { defaultQuery, type Link, type ListQuery, type ObjectLinks } from '../../protocol/model';
+import { findPodRule, selectedPods } from './selectedPods';
+
+interface Reference {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+const linkTo = (query: Partial<ListQuery>): Link => ({ query: { ...defaultQuery, ...query } });
+
+const field = (path: string, value: string): string => `${path}=${escapeFieldValue(value)}`;
+
+const describe = ({ kind, name }: Reference): string => cellText(`${kind} ${name}`);
+
+const isNode = (apiVersion: string, kind: string): boolean =>
+  apiVersion === 'v1' && kind === 'Node';
+
+/** Whether the objects of a list may lead to Pods. */
+export function leadsToPods({ groupResource: { group } }: ListTarget, kind: string): boolean {
+  const apiVersion = group === '' ? 'v1' : `${group}/v1`;
+  return isNode(apiVersion, kind) || findPodRule(apiVersion, kind) !== undefined;
+}
+
+export function objectLinks(object: JsonObject): ObjectLinks {
+  const self = {
+    ...readReference(valueAt(object, 'metadata')),
+    apiVersion: textAt(object, 'apiVersion'),
+    kind: textAt(object, 'kind'),
+  };
+  if (self.kind === '' || self.name === '') return {};
+  const group = apiGroup(self.apiVersion);
+  if (self.kind === 'Event' && ['core', 'events.k8s.io'].includes(group)) {
+    const subject = valueAt(object, 'involvedObject') ?? valueAt(object, 'regarding');
+    return { object: referenceLink(readReference(subject), 'This Event names no object.') };
+  }
+  const pods = podsLink(object, self);
+  // If a quota or a webhook refuses a Deployment's Pods, only its ReplicaSet has the Event.
+  const hasReplicaSets = self.kind === 'Deployment' && pods && 'query' in pods;
+  return {
+    ...(pods && { pods }),
+    ...(hasReplicaSets && { replicaSets: linkTo({ ...pods.query, resource: 'replicasets.apps' }) }),
+    events: eventsLink(self),
+    owner: ownerLink(object, self),
+  };
+}
+
+function readReference(value: JsonValue | undefined): Reference {
+  return {
+    apiVersion: textAt(value, 'apiVersion'),
+    kind: textAt(value, 'kind'),
+    namespace: textAt(value, 'namespace'),
+    name: textAt(value, 'name'),
+  };
+}
+
+function podsLink(object: JsonObject, self: Reference): Link | undefined {
+  if (isNode(self.apiVersion, self.kind))
+    return linkTo({ resource: 'pods', fieldSelector: field('spec.nodeName', self.name) });
+  const rule = findPodRule(self.apiVersion, self.kind);
+  if (!rule) return undefined;
+  const pods = selectedPods(object, rule);
+  if (pods === 'none')
+    return { whyNot: `${describe(self)} selects no Pods: its selector is missing or empty.` };
+  if (pods === 'unlistable')
+    return { whyNot: `No single list returns the Pods of ${describe(self)}. Open it to see why.` };
+  return linkTo({ resource: 'pods', ...pods });
+}
+
+/** Leaves out the UID: the kubelet's Events have another one for a Node and for a static Pod. */
+function eventsLink({ kind, namespace, name }: Reference): Link {
+  const fields = [field('involvedObject.kind', kind), field('involvedObject.name', name)];
+  return linkTo({ resource: 'events', namespace, fieldSelector: fields.join(',') });
+}
+
+function ownerLink(object: JsonObject, self: Reference): Link {
+  const owners = listAt(object, 'metadata', 'ownerReferences');
+  const owner = owners.find((each) => valueAt(each, 'controller') === true) ?? owners[0];
+  const reference = { ...readReference(owner), namespace: self.namespace };
+  return referenceLink(reference, `${describe(self)} has no owner.`);
+}
+
+function referenceLink({ apiVersion, kind, namespace, name }: Reference, whyNot: string): Link {
+  if (kind === '' || name === '') return { whyNot };
+  const group = apiVersion.includes('/') ? apiGroup(apiVersion) : '';
+  // Some Events name no version, and the kinds of `extensions` have moved to other groups.
+  const isAnyGroup = apiVersion === '' || group === 'extensions';
+  const builtIn = BUILT_IN.find(
+    (each) => each.kind === kind && (isAnyGroup || each.group === group),
+  );
+  return linkTo({
+    // A list also finds a custom resource by its singular.
+    resource: qualifiedName(builtIn ?? { group, resource: kind.toLowerCase() }),
+    namespace: builtIn?.namespaced === false ? '' : namespace,
+    fieldSelector: field('metadata.name', name),
+  });
+}

@@ -1,0 +1,93 @@
+/** Finds the Pods that an object selects, by the table of selector fields. */
+import {
+  mapAt,
+  printedTextOf,
+  printedValueAt,
+  selectorObjectAt,
+  textsAt,
+} from '../../kube/columns/values';
+import { EMPTY_BUDGET_KEY } from '../../kube/convert/betaKinds';
+import type { JsonObject } from '../../kube/decode/jsonValue';
+import { labelSelectorOfObject, SelectorError } from '../../kube/selectors';
+import type { LabelSelectorObject } from '../../kube/selectors';
+import { findKind, type SelectorRule } from '../../language/manifest/selectorFields';
+import { textAt } from '../../lists/targets/jsonFields';
+
+/** Cilium derives these labels, so no Pod has them. */
+const CILIUM_KEY = /^io\.(?:kubernetes\.pod\.namespace$|cilium\.k8s\.)/;
+
+const ISTIO_DEFAULT_ROOT = 'istio-system';
+
+export type SelectedPods =
+  | { readonly namespace: string; readonly labelSelector: string }
+  /** `unlistable`: no single list returns exactly these Pods. */
+  | 'none'
+  | 'unlistable';
+
+/** The selector of the object's own Pods: not that of a peer, an affinity or a Job's template. */
+export function findPodRule(apiVersion: string, kind: string): SelectorRule | undefined {
+  return findKind(apiVersion, kind)?.rules.find(
+    ({ resource, path, options }) =>
+      resource === 'pods' &&
+      !path.includes('[]') &&
+      (options.hasTemplate === true ||
+        options.generated === 'job' ||
+        options.purpose !== undefined),
+  );
+}
+
+export function selectedPods(object: JsonObject, rule: SelectorRule): SelectedPods {
+  const selector = readSelector(object, rule);
+  const labelSelector = selector ? selectorText(selector) : '';
+  if (labelSelector === undefined) return 'unlistable';
+  // The conversion of a `policy/v1beta1` budget puts this key in place of an empty selector.
+  if (labelSelector === EMPTY_BUDGET_KEY) return 'none';
+  if (labelSelector === '') {
+    if ((selector ? rule.emptyMeaning : rule.absentMeaning) !== 'all') return 'none';
+    // An Istio policy may name a gateway in place of a selector.
+    if (['spec.targetRef', 'spec.targetRefs'].some((path) => printedValueAt(object, path)))
+      return 'unlistable';
+  }
+  if (rule.options.isCilium && selector && keysOf(selector).some((key) => CILIUM_KEY.test(key)))
+    return 'unlistable';
+  const [namespace = '', ...others] = selectedNamespaces(object, rule);
+  return others.length > 0 ? 'unlistable' : { namespace, labelSelector };
+}
+
+/** Null if the object has none. */
+function readSelector(
+  object: JsonObject,
+  { form, path }: SelectorRule,
+): LabelSelectorObject | null {
+  if (form === 'object') return selectorObjectAt(object, path);
+  if (printedValueAt(object, path) === undefined) return null;
+  const labels = Object.entries(mapAt(object, path));
+  const matchLabels = new Map(labels.map(([key, value]) => [key, printedTextOf(value)]));
+  return { matchLabels, matchExpressions: [] };
+}
+
+const keysOf = ({ matchLabels, matchExpressions }: LabelSelectorObject): string[] => [
+  ...matchLabels.keys(),
+  ...matchExpressions.map(({ key }) => key),
+];
+
+/** Undefined if Kubernetes would refuse the selector. */
+function selectorText(selector: LabelSelectorObject): string | undefined {
+  try {
+    return labelSelectorOfObject(selector).toString();
+  } catch (error) {
+    if (error instanceof SelectorError) return undefined;
+    throw error;
+  }
+}
+
+/** Empty for all namespaces. */
+function selectedNamespaces(object: JsonObject, rule: SelectorRule): readonly string[] {
+  const { isMeshWide, namespaceFields = [] } = rule.options;
+  const own = textAt(object, 'metadata', 'namespace');
+  if (!rule.isOwnNamespace || (isMeshWide && own === ISTIO_DEFAULT_ROOT)) return [];
+  const paths = namespaceFields.map((field) => rule.path.replace(/[^.]+$/, field));
+  if (paths.some((path) => printedValueAt(object, path) === true)) return [];
+  const named = paths.flatMap((path) => textsAt(object, path));
+  return named.length > 0 ? named : [own];
+}

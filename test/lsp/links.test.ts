@@ -1,0 +1,114 @@
+/** The queries of an object's links return the objects that they promise. */
+import { expect, it } from 'vitest';
+import type { LinkName } from '../../server/protocol/links';
+import type { ListQuery } from '../../server/protocol/model';
+import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { connectTo, list, rowsOf, useServer } from './client';
+
+const server = useServer();
+
+const labels = { app: 'cart' };
+const ownedBy = (apiVersion: string, kind: string, name: string) => ({
+  ownerReferences: [{ apiVersion, kind, name, controller: true }],
+});
+const about = (kind: string, name: string) => ({
+  involvedObject: { apiVersion: 'v1', kind, namespace: 'shop', name },
+});
+const definition = {
+  group: 'example.com',
+  scope: 'Cluster',
+  names: { plural: 'stores', singular: 'store', kind: 'Store' },
+  versions: [{ name: 'v1', served: true, storage: true }],
+};
+
+/** The key below the root, the type, the metadata and the other members. */
+const objects: readonly (readonly [string, string, object, object])[] = [
+  [
+    'deployments/shop/cart',
+    'apps/v1 Deployment',
+    ownedBy('example.com/v1', 'Store', 'main'),
+    { spec: { selector: { matchLabels: labels } } },
+  ],
+  [
+    'replicasets/shop/cart-1',
+    'apps/v1 ReplicaSet',
+    { labels, ...ownedBy('apps/v1', 'Deployment', 'cart') },
+    {},
+  ],
+  ['pods/shop/cart-1-a', 'v1 Pod', { labels }, { spec: { nodeName: 'n1' } }],
+  ['pods/shop/other', 'v1 Pod', {}, {}],
+  ['pods/web/cart-1-b', 'v1 Pod', { labels }, {}],
+  ['minions/n1', 'v1 Node', {}, {}],
+  ['events/shop/of-pod', 'v1 Event', {}, about('Pod', 'cart-1-a')],
+  ['events/shop/of-service', 'v1 Event', {}, about('Service', 'cart-1-a')],
+  ['services/specs/shop/bare', 'v1 Service', {}, { spec: {} }],
+  [
+    'poddisruptionbudgets/shop/old',
+    'policy/v1beta1 PodDisruptionBudget',
+    {},
+    { spec: { selector: {} } },
+  ],
+  [
+    'apiextensions.k8s.io/customresourcedefinitions/stores.example.com',
+    'apiextensions.k8s.io/v1 CustomResourceDefinition',
+    {},
+    { spec: definition },
+  ],
+  ['example.com/stores/main', 'example.com/v1 Store', {}, {}],
+];
+
+async function connected() {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  for (const [path, type, more, rest] of objects) {
+    const [apiVersion, kind] = type.split(' ');
+    const namespace = /\/(shop|web)\//.exec(path)?.[1];
+    const metadata = { name: path.split('/').at(-1), namespace, ...more };
+    const value = JSON.stringify({ apiVersion, kind, metadata, ...rest });
+    etcd.store.put(Buffer.from(`/registry/${path}`), Buffer.from(value));
+  }
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+  let lists = 0;
+  const run = async (query: Partial<ListQuery>) => {
+    const listId = String(++lists);
+    const done = await list(client, { limit: '100', ...query }, { listId, cells: true });
+    expect(done.failure).toBeUndefined();
+    return rowsOf(client, listId);
+  };
+  /** Follows a link of the first row. Returns the names that it lists, or why it lists nothing. */
+  const follow = async (resource: string, name: LinkName) => {
+    const key = (await run({ resource }))[0]?.key ?? '';
+    const params = { key, resource, revision: '', reveal: false };
+    const link = (await client.request('etcdList/openObject', params)).links?.[name];
+    if (!link || 'whyNot' in link) return link?.whyNot;
+    return (await run(link.query)).map((row) => row.name);
+  };
+  return { client, run, follow };
+}
+
+it('lists the Pods, Events and owner of an object, and nothing else', async () => {
+  const { follow } = await connected();
+  expect(await follow('deployments', 'pods')).toEqual(['cart-1-a']);
+  expect(await follow('deployments', 'replicaSets')).toEqual(['cart-1']);
+  expect(await follow('nodes', 'pods')).toEqual(['cart-1-a']);
+  expect(await follow('pods', 'events')).toEqual(['of-pod']);
+  expect(await follow('replicasets', 'owner')).toEqual(['cart']);
+  expect(await follow('deployments', 'owner')).toEqual(['main']);
+  expect(await follow('events', 'object')).toEqual(['cart-1-a']);
+});
+
+it('lists no Pods for a Service without a selector, or an old budget with an empty one', async () => {
+  const { follow } = await connected();
+  for (const resource of ['services', 'pdb', '/registry/poddisruptionbudgets/'])
+    expect(await follow(resource, 'pods')).toContain('selects no Pods');
+});
+
+it('says with the columns which resources lead to Pods', async () => {
+  const { client, run } = await connected();
+  for (const resource of ['services', 'nodes', 'pdb', 'pods', 'cronjobs']) await run({ resource });
+  const leading = client.events.flatMap(({ body }) =>
+    body.kind === 'columns' && body.columns.leadsToPods ? [body.columns.resource] : [],
+  );
+  expect(leading).toEqual(['services', 'nodes', 'poddisruptionbudgets.policy']);
+});

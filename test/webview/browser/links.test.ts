@@ -1,0 +1,64 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { defaultQuery } from '../../../server/protocol/model';
+import { launch, noBrowser, openPanel, type Panel } from '../support/browser';
+import * as data from '../support/data';
+
+describe.skipIf(noBrowser)("a row's links", () => {
+  let browser: Browser;
+  let panel: Panel;
+  const events = { ...defaultQuery, resource: 'events', fieldSelector: 'involvedObject.name=a' };
+  const resource = () => panel.textbox('resource').inputValue();
+  const filter = () => panel.textbox('Filter').inputValue();
+
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  beforeEach(async () => {
+    panel = await openPanel(browser);
+    panel.host.list = (_, emit) => {
+      emit({ kind: 'rows', rows: data.rows(0, 8) });
+      return Promise.resolve(data.done({ total: data.total({ continue: '' }) }));
+    };
+    panel.host.handlers.links = () => Promise.resolve({ events: { query: events } });
+    await panel.run();
+    await panel.textbox('Filter').fill('nginx-000003');
+    await panel.says('1 of 8 rows');
+  });
+  afterEach(async () => {
+    expect(panel.faults).toEqual([]);
+    await panel.close();
+  });
+  afterAll(() => browser.close());
+
+  it('runs a link without the filter, and Alt+Left brings the filter back', async () => {
+    const { keyboard } = panel.page;
+    expect(await panel.button('Back').count()).toBe(0);
+    await panel.page.getByRole('grid').press('Shift+F10');
+    await panel.page.getByRole('menuitem', { name: 'Show Events' }).press('Enter');
+    await expect.poll(resource).toBe('events');
+    expect(panel.host.called('links')).toMatchObject([{ row: { name: 'nginx-000003' } }]);
+    expect(await filter()).toBe('');
+    await panel.page.getByText('1 of 8 rows').waitFor({ state: 'detached' });
+    await panel.settled();
+    await keyboard.press('Alt+ArrowLeft');
+    await panel.says('1 of 8 rows');
+    expect([await resource(), await filter()]).toEqual(['pods', 'nginx-000003']);
+    expect(await panel.button('Back').count()).toBe(0);
+  });
+
+  it('offers Back after a lens, even if its list fails, and leaves Alt+Left to a text field', async () => {
+    const failure = { code: 'etcd', sentence: 'Events are forbidden.' } as const;
+    const { list } = panel.host;
+    panel.host.list = () => Promise.resolve(data.done({ failure }));
+    panel.host.notify('runQuery', { query: events, follow: false, isLink: true });
+    await panel.says(failure.sentence);
+    panel.host.list = list;
+    await panel.textbox('labels').press('Alt+ArrowLeft');
+    await panel.settled();
+    expect(await resource()).toBe('events');
+    await panel.press('Back');
+    await panel.says('1 of 8 rows');
+    expect(await resource()).toBe('pods');
+  });
+});
