@@ -42,6 +42,8 @@ export function listenForPaste(controller: Controller, rpc: PanelClient): void {
     // The token inspector takes URLs itself.
     if (isIn('.token-paste')) return;
     const text = event.clipboardData?.getData('text/plain').slice(0, MAX_PASTE_LENGTH) ?? '';
+    // A search may be for a flag or a message.
+    if (isIn('.contains') && !COMMAND.test(text)) return;
     // The filter of the rows may be a part of an Event's message.
     if (!looksLikeRequest(text) && (!looksLikeMessage(text) || isIn('.filter'))) return;
     event.preventDefault();

@@ -14,7 +14,7 @@ export const emptyQuery: ListQuery = {
 /** Whether both choose the same objects, however they read them. */
 export function sameSelection(a: ListQuery, b: ListQuery): boolean {
   const names = ['resource', 'namespace', ...queryFilters.map(({ name }) => name)] as const;
-  return names.every((name) => a[name] === b[name]);
+  return names.every((name) => (a[name] ?? '') === (b[name] ?? ''));
 }
 
 export const fixEdit = (
@@ -26,7 +26,7 @@ export const fixEdit = (
 });
 
 /** The label selector is always visible; a narrow panel has the other filters behind ⋯. */
-export const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
+const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
 
 /** An option behind ⋯ that is set, and the edit that resets it. */
 export interface SetOption {
@@ -47,12 +47,13 @@ export function setOptions(query: ListQuery): readonly SetOption[] {
     ['skipUnreadable', 'skip unreadable objects'],
   ];
   return options
-    .filter(([name]) => query[name] !== emptyQuery[name])
+    .filter(([name]) => (query[name] ?? '') !== (emptyQuery[name] ?? ''))
     .map(([name, text]) => ({ text, clear: { [name]: emptyQuery[name] } }));
 }
 
 /** The options that only some sources have. */
 export const optionNeeds = {
+  contains: 'search',
   readMode: 'chooseStream',
   serveFrom: 'watchCache',
   skipUnreadable: 'skipUnreadable',

@@ -47,7 +47,11 @@ export function requestsMade(run: Run): number | null {
 }
 
 export const selectorsOf = ({ query }: Pick<Run, 'query'>): string[] =>
-  [query.labelSelector.trim(), query.fieldSelector.trim()].filter((text) => text !== '');
+  [
+    query.labelSelector.trim(),
+    query.fieldSelector.trim(),
+    query.contains ? `the text ${JSON.stringify(query.contains)}` : '',
+  ].filter((text) => text !== '');
 
 /** A bar for each finished request to an API server, as high as its duration. */
 export const timeBars = (run: Run): PageRead[] =>

@@ -50,7 +50,8 @@ function matchRateText(run: Run): string {
   if (returned >= examined) return `Every object checked matches ${selectors}.`;
   if (examined === 1) return `The only object checked does not match ${selectors}.`;
   const checked = `the ${objectsText(examined, run)} checked`;
-  const by = run.query.labelSelector.trim() === '' ? 'field' : 'label';
+  const selector = run.query.labelSelector.trim() === '' ? 'field' : 'label';
+  const by = run.query.contains ? 'content' : selector;
   const rate = percent(returned, examined);
   const share = returned === 0 ? 'None' : 2 * returned < examined ? `Only ${rate}` : rate;
   return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${by}.`;

@@ -17,6 +17,7 @@ const WARNINGS: ReadonlySet<ListNotice['kind']> = new Set([
   'fallback',
   'inexactToken',
   'nonObjects',
+  'unsearched',
 ]);
 
 export const noticePrinter =

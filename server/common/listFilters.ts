@@ -4,6 +4,8 @@
 export interface Filters {
   readonly labelSelector: string;
   readonly fieldSelector: string;
+  /** Our own filter, which an API server lacks. Absent or empty when not set. */
+  readonly contains?: string | undefined;
 }
 
 export type FilterName = keyof Filters;
@@ -40,10 +42,22 @@ export const FILTERS: readonly Filter[] = [
     label: 'fields',
     description: 'Field selector, such as spec.nodeName=node-1',
   },
+  {
+    name: 'contains',
+    flag: '--contains',
+    argument: 'text',
+    syntax: 'text',
+    label: 'contains',
+    description:
+      "Keep objects with this exact text in a value or a map's key; kubectl has no such flag",
+  },
 ];
 
-export const readFilters = (textOf: (name: FilterName) => string | undefined): Required<Filters> =>
-  Object.fromEntries(FILTERS.map(({ name }) => [name, textOf(name) ?? ''])) as Record<
-    FilterName,
-    string
-  >;
+export function readFilters(textOf: (name: FilterName) => string | undefined): Filters {
+  const contains = textOf('contains') ?? '';
+  return {
+    labelSelector: textOf('labelSelector') ?? '',
+    fieldSelector: textOf('fieldSelector') ?? '',
+    ...(contains !== '' && { contains }),
+  };
+}

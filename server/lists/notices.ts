@@ -1,4 +1,5 @@
 /** Notes and warnings about a list, as data. `notices/noticeText.ts` has their wording. */
+import type { Unsearched } from '../kube/search/textSearch';
 import { continuesAtLatest } from '../store/continueToken';
 import type { ListOptions } from '../store/interfaces';
 import { isUnfiltered } from '../store/predicate';
@@ -25,6 +26,7 @@ export type ListNotice =
   | StorageNote
   | MisplacedNote
   | UnconvertedNote
+  | ({ readonly kind: 'unsearched' } & Unsearched)
   | { readonly kind: 'nonObjects'; readonly values: number; readonly encoded: number };
 
 /** Notices that are known before anything is read. */

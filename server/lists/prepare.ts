@@ -4,6 +4,7 @@ import type { Log } from '../common/log';
 import type { EtcdReader } from '../etcd/interfaces';
 import { detectEncoding } from '../kube/decode/encoding';
 import type { Encryption } from '../kube/encryption/encryption';
+import { TextSearch } from '../kube/search/textSearch';
 import { pathSegmentNameErrors } from '../kube/selectors';
 import type { StoreMetrics } from '../metrics/storeMetrics';
 import type { FeatureGates, ListOptions, StreamSupport } from '../store/interfaces';
@@ -17,7 +18,13 @@ import { decryptedTarget } from './targets/decryptedTarget';
 import { withKeyNamespaces } from './targets/keyNamespaces';
 import { definitionName } from './targets/matchDefinitions';
 import { resolveResource } from './targets/resolveResource';
-import { prefixTarget, allowingDamage, type ListTarget, type StoredValue } from './targets/target';
+import {
+  prefixTarget,
+  allowingDamage,
+  wantedForm,
+  type ListTarget,
+  type StoredValue,
+} from './targets/target';
 import { RequestError } from './errors';
 import type { ListNotice } from './notices';
 import {
@@ -69,7 +76,9 @@ export async function prepareList(
 ): Promise<PreparedList> {
   checkListRequest(request);
   const found = await findTarget(request, connection, options);
-  const target = decryptedTarget(found, connection, options.needsContent);
+  // A search counts the objects that it cannot decrypt, and returns none of them.
+  const needsContent = options.needsContent === true && !request.contains;
+  const target = decryptedTarget(found, connection, needsContent);
   return listForTarget(request, options.allowDamaged === true ? allowingDamage(target) : target);
 }
 
@@ -132,7 +141,13 @@ function listOptions(request: ListRequest, target: ListTarget): ListOptions {
   const { name, namespace, limit, continueToken } = request;
   const { resourceVersion, resourceVersionMatch } = request;
   const version = { resourceVersion, resourceVersionMatch };
-  const predicate = { ...parseFilters(request, target.fieldTransform), limit, continueToken };
+  const { contains, resource } = request;
+  const predicate = {
+    ...parseFilters(request, target.fieldTransform),
+    ...(contains ? { search: new TextSearch(contains, wantedForm(resource, target)) } : {}),
+    limit,
+    continueToken,
+  };
   const { path: resourcePath, namespaced } = target;
   if (target.kind === 'values') {
     const isRaw = target.rawPrefix !== undefined;

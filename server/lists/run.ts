@@ -80,6 +80,10 @@ export async function runList(
   if (outcome.error === undefined && nonObjects !== undefined && nonObjects.values > 0) {
     handlers.notice({ kind: 'nonObjects', ...nonObjects });
   }
+  const unsearched = list.options.predicate.search?.takeUnsearched();
+  if (unsearched !== undefined && Object.values(unsearched).some((count) => count > 0)) {
+    handlers.notice({ kind: 'unsearched', ...unsearched });
+  }
   return explainEmptyResult(list, outcome, options);
 }
 

@@ -11,7 +11,7 @@ import { etcdVerdict } from '../reports/explain/etcdVerdict';
 import { explain } from '../reports/explain/explain';
 import { measureSource } from '../reports/explain/measureSource';
 import { likelyPath, type Explanation } from '../reports/serving/model';
-import { whyNoResource, whyNotStored } from '../reports/explain/notAList';
+import { whyNoResource, whyNotServed } from '../reports/explain/notAList';
 import { asSentence } from '../common/text/sentences';
 import { requestedResourceOf, type ServedResource } from '../reports/serving/parseRequest';
 import {
@@ -62,7 +62,7 @@ function parseRequest(
 ): ExplainRequest {
   const request = toListRequest(query, follow);
   if (request.resource === '') throw new RequestError({ kind: 'noResource' });
-  const why = whyNoResource(request.resource) ?? whyNotStored(request.resource);
+  const why = whyNoResource(request.resource) ?? whyNotServed(request);
   if (why !== undefined) throw badRequest(asSentence(why));
   const asked = withFileContext(explainRequestOf(request), inFile);
   return { ...asked, ...knownResource(request.resource, connection) };

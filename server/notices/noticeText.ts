@@ -3,6 +3,7 @@ import { utf8Lossy } from '../common/bytes';
 import { cellText } from '../common/text/escape';
 import { counted, thousands } from '../common/text/numbers';
 import { keyText } from '../kube/print/keyText';
+import type { Unsearched } from '../kube/search/textSearch';
 import type { ListNotice } from '../lists/notices';
 import type { StorageNote } from '../lists/targets/itemNotes';
 import type { LookupNotice, SomeDefinitions } from '../lists/targets/lookupNotice';
@@ -47,6 +48,8 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return `showing the stored version ${notice.shown}: only an API server converts it to ${notice.wanted}`;
     case 'nonObjects':
       return nonObjectsText(notice.values, notice.encoded);
+    case 'unsearched':
+      return unsearchedText(notice, advice);
     default:
       return lookupText(notice);
   }
@@ -62,6 +65,15 @@ const notStreamedText = (because: string, { dropLimit }: NoticeAdvice): string =
 function nonObjectsText(values: number, encoded: number): string {
   const some = encoded > 0 ? `, ${thousands(encoded)} of them encrypted or CBOR` : '';
   return `no selector selects ${thousands(values)} of the values read, because they are not objects that can be decoded${some}`;
+}
+
+function unsearchedText({ masked, encrypted, damaged }: Unsearched, advice: NoticeAdvice): string {
+  const causes = Object.entries({ masked, encrypted, damaged })
+    .filter(([, count]) => count > 0)
+    .map(([cause, count]) => `${thousands(count)} ${cause}`);
+  const objects = counted(masked + encrypted + damaged, 'object');
+  const text = `The search could not read all values of ${objects}: ${causes.join(', ')}.`;
+  return encrypted > 0 ? `${text} ${advice.addConfig}` : text;
 }
 
 function objectsAre({ count, total }: StorageNote): string {

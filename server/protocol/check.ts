@@ -1,12 +1,12 @@
 /** What the language server finds in a query while it is typed. */
 import type { Coverage } from '../common/text/coverageText';
-import { queryMembers, type queryFilters } from './model';
+import { queryMembers } from './model';
 import { flag, oneOf, record, text, whole, type TypeOf } from './schema';
 
 export type QueryField =
   | 'resource'
   | 'namespace'
-  | (typeof queryFilters)[number]['name']
+  | SelectorField
   | 'limit'
   | 'resourceVersion'
   | 'resourceVersionMatch'

@@ -103,6 +103,7 @@ export const queryFilters = [
     label: 'fields',
     placeholder: 'spec.nodeName=node-1',
   },
+  { name: 'contains', flag: '--contains', label: 'contains', placeholder: 'an image or a host' },
 ] as const;
 
 /** Where a list continues an earlier one with the same query. */

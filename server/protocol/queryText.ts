@@ -23,4 +23,4 @@ export function selectionText(query: ListQuery): string {
 }
 
 const filterTexts = (query: ListQuery): string[] =>
-  queryFilters.map(({ name, flag }) => query[name] && `${flag} ${query[name]}`);
+  queryFilters.map(({ name, flag }) => (query[name] ? `${flag} ${query[name]}` : ''));

@@ -22,6 +22,8 @@ export type Ability =
   | 'timeEtcd'
   | 'chooseStream'
   | 'skipUnreadable'
+  /** Search inside objects. */
+  | 'search'
   /** Report changes. Without it, a watch stays quiet. */
   | 'changes'
   /** Fill our own watch cache. */

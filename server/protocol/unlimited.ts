@@ -26,13 +26,14 @@ export function readsAll(query: ListQuery, measure: Measure): string {
 
 /** The confirmation text for Fetch all pages. */
 export function readsRest(
-  { resource, labelSelector, fieldSelector }: ListQuery,
+  { resource, labelSelector, fieldSelector, contains }: ListQuery,
   { keys, bytes }: Pick<Measure, 'keys' | 'bytes'>,
   isFromEtcd: boolean,
 ): string {
   const size = `The remaining pages read about ${thousands(keys)} ${resource.trim()}, about ${roughBytes(bytes)}.`;
   // Each page fetches again the keys that the one before fetched after it was full.
-  const mayReread = isFromEtcd && (labelSelector + fieldSelector).trim() !== '';
+  const mayReread =
+    isFromEtcd && ((labelSelector + fieldSelector).trim() !== '' || Boolean(contains));
   return mayReread ? `${size} It can be more, since a selector makes pages overlap.` : size;
 }
 

@@ -104,7 +104,7 @@ function isSelected<T>(
   object: T,
 ): boolean | typeof UNREADABLE {
   try {
-    return selects(context.predicate, context.decoder, { object, size: valueSize(kv) });
+    return selects(context.predicate, context.decoder, { object, key: kv.key });
   } catch (thrown) {
     reportUnreadable(context, kv, 'transform', asError(thrown));
     return UNREADABLE;

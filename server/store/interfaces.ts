@@ -4,6 +4,7 @@
  */
 import type { GroupResource } from '../common/groupResource';
 import type { SampleCost } from '../common/text/ownReads';
+import type { SearchedValue, TextSearch } from '../kube/search/textSearch';
 import type { FieldSelector, LabelSelector, StringSet } from '../kube/selectors/types';
 import type { StoreError, UnreadableObject } from './errors';
 
@@ -18,6 +19,8 @@ export interface ObjectAttributes {
 export interface Selectors {
   readonly label: LabelSelector | undefined;
   readonly field: FieldSelector | undefined;
+  /** Upstream has no such filter. */
+  readonly search?: TextSearch | undefined;
 }
 
 /** Selection of one list (`storage.SelectionPredicate`). */
@@ -57,6 +60,8 @@ export interface ItemDecoder<T> {
   readonly inPlace?: InPlaceDecoder<T>;
   /** Attributes to match; throwing means "does not match" (upstream's `getAttrs`). */
   attributes(object: T): ObjectAttributes;
+  /** What a search reads. Without it, a search matches nothing. */
+  readonly searched?: ((object: T) => SearchedValue) | undefined;
   /**
    * Makes a prefilter for a byte range. It returns true only if the value is valid and does not
    * match, and false when in doubt.

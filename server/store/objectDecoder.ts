@@ -6,7 +6,8 @@ import { prefilterFor } from '../kube/decode/prefilterPlan';
 import { attributesOf, type CheckScope, decodeObject, readFields } from '../kube/decode/object';
 import { readUnencrypted } from '../kube/decode/readUnencrypted';
 import type { SelectableFields } from '../kube/fields/selectableFields';
-import type { ItemDecoder } from './interfaces';
+import type { ItemDecoder, Rejects } from './interfaces';
+import { hasSelector } from './predicate';
 import type { StoredObject } from '../kube/decode/storedObject';
 
 /**
@@ -31,8 +32,17 @@ export function objectDecoder(
     ...(inPlace !== undefined && { inPlace }),
     attributes: attributesOf,
     rejecter: (predicate) => {
-      const prefilter = item && prefilterFor(predicate, { selectable, readsFields, item });
-      return prefilter && ((bytes, start, end) => prefilter.rejects(bytes, start, end));
+      if (item === undefined) return undefined;
+      const prefilter = hasSelector(predicate)
+        ? prefilterFor(predicate, { selectable, readsFields, item })
+        : undefined;
+      const bySelector: Rejects | undefined =
+        prefilter && ((bytes, start, end) => prefilter.rejects(bytes, start, end));
+      const lacksText = predicate.search?.byteTest(item);
+      if (lacksText === undefined || inPlace === undefined) return bySelector;
+      return (bytes, start, end) =>
+        bySelector?.(bytes, start, end) === true ||
+        (inPlace.isSurelyValid(bytes, start, end) && lacksText(bytes, start, end));
     },
     detach: ({ value }) => decodeObject(copyBytes(value), selectable, item, 'metadata'),
   };

@@ -4,8 +4,12 @@ import type { FieldSelector, LabelSelector } from '../kube/selectors/types';
 import type { ItemDecoder, ListItem, ObjectAttributes, Predicate, Selectors } from './interfaces';
 
 /** True when the predicate filters nothing. */
-export function isUnfiltered({ label, field }: Selectors): boolean {
-  return (label?.empty() ?? true) && (field?.empty() ?? true);
+export function isUnfiltered(selectors: Selectors): boolean {
+  return selectors.search === undefined && !hasSelector(selectors);
+}
+
+export function hasSelector({ label, field }: Selectors): boolean {
+  return label?.empty() === false || field?.empty() === false;
 }
 
 export function matchesAttributes(selectors: Selectors, attributes: ObjectAttributes): boolean {
@@ -19,11 +23,23 @@ export function matchesAttributes(selectors: Selectors, attributes: ObjectAttrib
  */
 export function selects<T>(
   predicate: Selectors,
+  decoder: Pick<ItemDecoder<T>, 'attributes' | 'searched'>,
+  item: Pick<ListItem<T>, 'object' | 'key'>,
+): boolean {
+  const { search } = predicate;
+  if (search === undefined) return matchesObject(predicate, decoder, item.object);
+  // A plain value has no attributes, but can be searched.
+  if (hasSelector(predicate) && !matchesObject(predicate, decoder, item.object)) return false;
+  return decoder.searched !== undefined && search.matches(decoder.searched(item.object), item.key);
+}
+
+function matchesObject<T>(
+  predicate: Selectors,
   decoder: Pick<ItemDecoder<T>, 'attributes'>,
-  item: Pick<ListItem<T>, 'object' | 'size'>,
+  object: T,
 ): boolean {
   try {
-    return matchesAttributes(predicate, decoder.attributes(item.object));
+    return matchesAttributes(predicate, decoder.attributes(object));
   } catch (error) {
     if (error instanceof TransformError) throw error;
     return false;

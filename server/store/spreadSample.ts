@@ -50,11 +50,11 @@ function classify<T>(
 ): { readonly outcome: 'match' | 'other' | 'unreadable'; readonly addedBytes: number } {
   try {
     const plain = decoder.transform(kv.value, kv);
-    const item = { object: decoder.decode(plain, kv), size: kv.value.length };
+    const item = { object: decoder.decode(plain, kv), key: kv.key };
     const isMatch = isUnfiltered(predicate) || selects(predicate, decoder, item);
     return {
       outcome: isMatch ? 'match' : 'other',
-      addedBytes: Math.max(0, plain.length - item.size),
+      addedBytes: Math.max(0, plain.length - kv.value.length),
     };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;

@@ -1,6 +1,6 @@
 /** The cases that need a server. Each group stops its servers when its last case has been measured. */
 import { execFile } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesText, thousands } from '../../server/common/text/numbers';
@@ -148,6 +148,8 @@ export async function saveWithHistory(
   return file;
 }
 
+const countLines: Answer = (file) => `${readFileSync(file, 'utf8').split('\n').length - 1} Pods`;
+
 const NAMESPACE_KEY = '/registry/namespaces/shop';
 const NAMESPACE = '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"shop"}}';
 
@@ -170,6 +172,16 @@ export function snapshots(scale: number, dir: string): AsyncGenerator<Case> {
       floor,
       peers: [],
       expected: `${pods + 1} objects, ${bytes + NAMESPACE_KEY.length + NAMESPACE.length} bytes`,
+    };
+    const listPods = (...filter: string[]): Side =>
+      etcdList(['get', 'pods', ...filter, '--snapshot', file, '-oname'], countLines);
+    yield {
+      name: 'search for an image in that snapshot',
+      ours: listPods('--contains', '/service-00000:1.4.0'),
+      floor: { name: 'a label that matches nothing', command: listPods('-l', 'app=none').command },
+      peers: [],
+      expected: `${Math.min(pods, 20)} Pods`,
+      since: '0.9.0',
     };
     const [first] = storedPods(pods);
     const [namespace = '', name = ''] = first![0].split('/').slice(-2);

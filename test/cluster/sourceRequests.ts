@@ -110,6 +110,10 @@ export const REQUESTS: readonly SourceRequest[] = [
     context: onlyEtcd('cannot skip unreadable objects'),
   },
   {
+    ...lists('nodes --contains rack-1 -o name', 'rack-1'),
+    context: onlyEtcd('cannot search inside objects'),
+  },
+  {
     ...refuses('cs -o name', 'there is no resource "cs"'),
     context: { why: 'only an API server has what is not stored', text: 'componentstatus/etcd-0' },
   },

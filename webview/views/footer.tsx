@@ -37,6 +37,7 @@ function originOf({ past, connection }: Run, connected: string): string {
 
 /** A run has no commands until it ends, and none in the history. */
 function hasCommand(run: Run, which: keyof QueryCommands): boolean {
+  if (run.query.contains && (which.startsWith('kubectl') || which === 'apiPath')) return false;
   return run.commands ? which in run.commands : which !== 'etcdctl' || !run.served;
 }
 

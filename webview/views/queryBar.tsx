@@ -5,7 +5,7 @@ import type { QueryField, QueryFix } from '../../server/protocol/check';
 import { queryFilters } from '../../server/protocol/model';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
-import { emptyQuery, fixEdit, lacks, moreFilters, optionNeeds, setOptions } from '../query';
+import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../query';
 import { isRunning } from '../run';
 import { whyNoRun } from '../texts';
 import { Button, Checkbox, Dropdown, TextField } from '../toolkit';
@@ -120,7 +120,7 @@ export function QueryBar(view: ViewProps): VNode {
       {problems('labelSelector', 'limit')}
       <Chips {...view} showsFields={showsFields} />
       <MoreOptions {...view} showsFields={showsFields} />
-      {problems(...moreFilters.map(({ name }) => name))}
+      {problems('fieldSelector')}
       <PhaseHint state={state} />
       {problems('resourceVersion', 'resourceVersionMatch', 'continueToken')}
     </section>
@@ -182,24 +182,37 @@ const textField = (
     value={state.query[name]}
     problem={problemOf(state, name)}
     onInput={(value) => controller.edit({ [name]: value })}
-    // The Enter that ends an input method's composition is not for us.
-    onKeyDown={({ key, isComposing }) => key === 'Enter' && !isComposing && void controller.run()}
+    onKeyDown={(event) => runOnEnter(event, controller)}
   />
 );
+
+const containsField = ({ state, controller }: ViewProps): VNode => (
+  <TextField
+    id="contains"
+    class="field contains"
+    label={queryFilters[2].label}
+    placeholder={queryFilters[2].placeholder}
+    value={state.query.contains ?? ''}
+    onInput={(value) => controller.edit({ contains: value === '' ? undefined : value })}
+    onKeyDown={(event) => runOnEnter(event, controller)}
+  />
+);
+
+/** The Enter that ends an input method's composition is not for us. */
+function runOnEnter({ key, isComposing }: KeyboardEvent, controller: Controller): void {
+  if (key === 'Enter' && !isComposing) void controller.run();
+}
 
 function MoreOptions({ showsFields, ...view }: OptionsProps): VNode {
   const { state, controller } = view;
   const { query, status } = state;
   // A control that is set stays, so that the user can reset it.
-  const isUnsupported = (name: 'readMode' | 'serveFrom' | 'skipUnreadable'): boolean =>
+  const isUnsupported = (name: keyof typeof optionNeeds): boolean =>
     lacks(status, optionNeeds[name]) && query[name] === emptyQuery[name];
   return (
     <div class="query-row more" id="more" hidden={!state.moreOpen}>
-      {moreFilters
-        .filter(({ name }) => !showsFields || name !== 'fieldSelector')
-        .map((filter) => (
-          <SelectorInput {...view} {...filter} />
-        ))}
+      {!showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
+      {!isUnsupported('contains') && containsField(view)}
       <Labelled text="Read mode" hidden={isUnsupported('readMode')}>
         <Dropdown
           label="Read mode"

@@ -48,7 +48,7 @@ type FilterKey = Exclude<FilterName, 'labelSelector'> | 'selector';
 /** kubectl's flag for labels is `--selector`. */
 const filterKey = (name: FilterName): FilterKey => (name === 'labelSelector' ? 'selector' : name);
 
-const FILTER_FLAGS = Object.fromEntries(
+const { contains: CONTAINS, ...SELECTOR_FLAGS } = Object.fromEntries(
   FILTERS.map(({ name, flag, shortFlag, argument, description }) => [
     filterKey(name),
     text(`${shortFlag ? `${shortFlag}, ` : ''}${flag} <${argument}>`, description),
@@ -59,7 +59,7 @@ const FILTER_FLAGS = Object.fromEntries(
 export const SELECTION_FLAGS = {
   namespace: text('-n, --namespace <name>', 'Namespace (default: all namespaces)'),
   allNamespaces: toggle('-A, --all-namespaces', 'All namespaces, also if -n is given'),
-  ...FILTER_FLAGS,
+  ...SELECTOR_FLAGS,
 };
 
 const LABEL_COLUMNS: Flag<readonly string[], readonly string[]> = {
@@ -118,6 +118,7 @@ export const LIST_FLAGS = {
 export const QUERY_FLAGS = {
   ...grouped('What to list:', {
     ...LIST_FLAGS,
+    contains: CONTAINS,
     prefix: text('--prefix <text>', 'List all keys that start with this text, as etcdctl does'),
     watch: toggle('-w, --watch', 'After the list, print its changes until Ctrl-C'),
     watchOnly: toggle('--watch-only', 'Print the changes without the list'),
@@ -160,6 +161,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
   const target = parseTarget(operands, given);
   refuseWithName(target, given);
   refuseEngineFlags(given);
+  checkSearch(given);
   // With --context, a web token would reach the API server's logs as part of a URL.
   if (hasWebToken(given.continue ?? '')) throw usageError(`--continue: ${WEB_TOKEN_WARNING}`);
   const flags = readFlags(LIST_FLAGS, given);
@@ -174,7 +176,7 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     request: {
       ...target,
       namespace: isAll ? '' : parseNamespace('--namespace', namespace),
-      ...readFilters((name) => flags[filterKey(name)]),
+      ...readFilters((name) => given[filterKey(name)]),
       ...parsePaging(target, given),
       continueToken: flags.continue ?? '',
       resourceVersion: flags.resourceVersion ?? '',
@@ -196,6 +198,14 @@ export function getPlan(operands: readonly string[], given: GetFlags, env: Envir
     watch: parseWatch(given),
     connection: sourcePlan(given, env),
   };
+}
+
+function checkSearch({ contains, explain }: GetFlags): void {
+  // An unset shell variable would otherwise list everything.
+  if (contains === '') throw usageError('--contains is empty: give the text to search for');
+  if (contains !== undefined && explain === true) {
+    throw usageError('--explain cannot estimate a search: leave out --explain or --contains');
+  }
 }
 
 function parseWatch(given: GetFlags): WatchPlan | undefined {

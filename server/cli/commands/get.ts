@@ -127,6 +127,7 @@ function checkSourceSupports(
   const needs: readonly (readonly [string, boolean, Ability])[] = [
     ['--stream', request.stream !== 'auto', 'chooseStream'],
     ['--skip-unreadable', request.skipUnreadable, 'skipUnreadable'],
+    ['--contains', Boolean(request.contains), 'search'],
     ['--explain', explain, 'receipt'],
     [watch?.printsList === false ? '--watch-only' : '--watch', watch !== undefined, 'changes'],
     // A cache that serves one command needs no watch, so a snapshot will do.
@@ -196,7 +197,7 @@ function listHandlers(
 
 function createWriter({
   served,
-  list: { target },
+  list: { target, options },
   plan,
   context,
 }: Pick<Listing, 'served' | 'list' | 'plan' | 'context'>): RowWriter {
@@ -207,6 +208,7 @@ function createWriter({
       output,
       kind: target.kind,
       columns: target.columns,
+      search: options.predicate.search,
       table: plan.table,
       watch: plan.watch,
       single,
@@ -275,7 +277,7 @@ async function explainEmptyList(
   if (!context.rows.isTTY || !context.notes.isTTY || receipt === 'json') return;
   if (rows + skipped > 0 || last?.continueToken !== '' || request.labelSelector === '') return;
   if (request.continueToken !== '' || request.resourceVersion !== '' || isPrefix(request)) return;
-  if (source.snapshot?.damage !== undefined) return;
+  if (source.snapshot?.damage !== undefined || request.contains) return;
   const { whyNothingFound } = await import('../whyNothingFound');
   for (const text of await whyNothingFound(source, target, request, context.signal))
     note(context, text);

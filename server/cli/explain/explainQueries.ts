@@ -19,7 +19,7 @@ import { pasteEvidence } from '../../reports/facts/evidence';
 import { UNKNOWN_SERVER, type ServerFacts } from '../../reports/facts/serverFacts';
 import { explain } from '../../reports/explain/explain';
 import type { Explanation } from '../../reports/serving/model';
-import { notAList, whyNoResource, whyNotStored } from '../../reports/explain/notAList';
+import { notAList, whyNoResource, whyNotServed } from '../../reports/explain/notAList';
 import { requestLine } from '../../reports/serving/requestText';
 import { listSurprises } from '../../notices/listSurprises';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
@@ -213,7 +213,7 @@ function requireResource(asked: ExplainRequest): ExplainRequest {
 }
 
 function explainList(asked: ExplainRequest, facts: ServerFacts): Explained {
-  const why = whyNotStored(asked.resource);
+  const why = whyNotServed(asked);
   if (why !== undefined) {
     return { name: '', facts, explanation: notAList(requestLine(asked), 'otherServer', why) };
   }

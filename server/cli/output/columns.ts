@@ -6,6 +6,7 @@ import { printAge } from '../../common/text/time';
 import { keyText } from '../../kube/print/keyText';
 import type { TableColumns } from '../../kube/columns/tableColumns';
 import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '../../kube/print/printable';
+import type { TextSearch } from '../../kube/search/textSearch';
 import { storageCells } from '../../lists/targets/storedForm';
 import type { TableOptions } from '../args/plan';
 import { foreignEncoding } from './encoding';
@@ -24,6 +25,7 @@ export interface ColumnFlags {
   /** The resource's own columns, for the wide table. */
   readonly columns?: TableColumns | undefined;
   readonly table?: TableOptions | undefined;
+  readonly search?: TextSearch | undefined;
 }
 
 export const showsLabels = (table: TableOptions): boolean =>
@@ -37,6 +39,13 @@ export function columnsFor(choice: ColumnFlags, clock: Clock): TerminalColumn[] 
     { header: 'SIZE', right: true, cell: (item) => digits(item.size) },
   ];
   if (choice.table?.showStorage) shared.push(...STORAGE_COLUMNS);
+  const { search } = choice;
+  if (search !== undefined) {
+    shared.push({
+      header: 'FOUND IN',
+      cell: (item) => cellText(search.foundIn(item.object, item.key)),
+    });
+  }
   if (choice.kind === 'values') {
     return [
       { header: 'KEY', cell: (item) => keyText(item.key) },

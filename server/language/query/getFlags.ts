@@ -107,6 +107,13 @@ export const GET_FLAGS = [
     about: 'Add a column for each of these labels; may be repeated',
   },
   {
+    name: 'contains',
+    short: '',
+    value: 'text',
+    about: "Keep objects with this exact text in a value or a map's key; kubectl has no such flag",
+    group: 'filter',
+  },
+  {
     name: 'prefix',
     short: '',
     value: 'text',

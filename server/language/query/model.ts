@@ -48,7 +48,7 @@ export interface LoggedRange {
 }
 
 /** One request of a query file. Texts are decoded. */
-export interface QueryRequest extends Required<Filters>, RequestRemarks {
+export interface QueryRequest extends Filters, RequestRemarks {
   /** As kubectl names it, such as `pods` or `deployments.apps`; a prefix of keys begins with a slash. */
   readonly resource: string;
   /** Empty for all namespaces, and for a resource that is known to have none. */

@@ -76,6 +76,7 @@ const withoutFastPaths = (decoder: Decoder): Decoder => ({
   transform: (value, context) => decoder.transform(value, context),
   decode: (value, context) => decoder.decode(value, context),
   attributes: (object) => decoder.attributes(object),
+  searched: decoder.searched,
   detach: (object) => decoder.detach?.(object) ?? object,
 });
 

@@ -111,6 +111,7 @@ export function prefixTarget(prefix: string): ListTarget {
         if (stored.object === undefined) onNonObject(stored);
         return attributesOf(stored);
       },
+      searched: (stored) => stored,
       detach: ({ value }) => storedValue(copyBytes(value), fields),
     }),
   };
@@ -160,6 +161,7 @@ function createDecoder(
       transform: (value, item) => objects.transform(value, item),
       decode: (value, item) => toStoredValue(objects.decode(value, item)),
       attributes: attributesOf,
+      searched: (stored) => stored,
       ...(objects.rejecter && { rejecter: objects.rejecter }),
       ...(objects.inPlace && { inPlace: mapInPlaceDecoder(objects.inPlace, toStoredValue) }),
       detach: ({ value }) =>

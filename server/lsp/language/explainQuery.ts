@@ -9,7 +9,7 @@ import { findBasis } from '../../reports/explain/basis';
 import { indexedKeys, type Indexed } from '../../reports/explain/estimateSample';
 import { explain } from '../../reports/explain/explain';
 import { likelyPath, type Explanation } from '../../reports/serving/model';
-import { whyNotStored } from '../../reports/explain/notAList';
+import { whyNotServed, whyNotStored } from '../../reports/explain/notAList';
 import { refusedQuery } from '../../reports/explain/refusedQuery';
 import { mostLikelyText } from '../../reports/explain/explanationText';
 import { summarize } from '../../reports/explain/summary';
@@ -141,6 +141,8 @@ function hoverText(
   if (whyNotStored(asked.resource) !== undefined) {
     return 'Served by another server: neither etcd nor the watch cache is read.';
   }
+  const why = whyNotServed(asked);
+  if (why !== undefined) return why;
   const indexed = stored && matchesInIndex(asked, stored);
   const basis = findBasis(asked, facts, indexed && indexedKeys(indexed));
   const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });
@@ -155,7 +157,8 @@ function matchesInIndex(
   stored: Pick<StoredLabels, 'index'>,
 ): Indexed | undefined {
   const { resource, namespace, from, named } = asked;
-  if (named || isKeyPrefix(resource) || from.kind !== 'beginning') return undefined;
+  if (named || asked.contains || isKeyPrefix(resource) || from.kind !== 'beginning')
+    return undefined;
   const index = stored.index(resource, namespace === '' ? undefined : namespace);
   if (index === undefined) return undefined;
   const alternatives = [{ labels: asked.labelSelector, fields: asked.fieldSelector }];

@@ -75,8 +75,9 @@ function queryEscape(text: string): string {
   );
 }
 
+/** Empty for a prefix and for a search, which an API server does not offer. */
 function buildApiPath(query: ListQuery, target: ListTarget): string {
-  if (target.kind === 'values') return '';
+  if (target.kind === 'values' || query.contains) return '';
   const { group, resource } = target.groupResource;
   const version = target.version === '' ? 'VERSION' : target.version;
   const base = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
@@ -106,7 +107,7 @@ const kubectlRawCommand = (apiPath: string): string =>
 
 /** `kubectl get` has no flags for a version or token: those requests use `--raw`. */
 function kubectlCommand({ query, target, follow }: CommandParts, apiPath: string): string {
-  if (target.kind === 'values') return '';
+  if (apiPath === '') return '';
   if (query.resourceVersion !== '' || query.continueToken !== '') return kubectlRawCommand(apiPath);
   const name = queriedObjectName(query);
   const word = programWord;

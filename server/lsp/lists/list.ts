@@ -22,6 +22,7 @@ import type { ListTarget } from '../../lists/targets/target';
 import { engineGates } from '../engineGates';
 import { cancelled, failureOf, isEtcdFailure, badRequest } from '../failures';
 import type { Services } from '../services';
+import { withFoundIn } from './foundIn';
 import { kindNames, createCellReader, gridColumns, toRow, wideHeaders } from './rows';
 import { ListEventSender, type SendEvents } from './listEventSender';
 import { onConnection } from '../connections/onConnection';
@@ -143,7 +144,9 @@ async function list(
     rows: (items) => {
       const readCells = columns && createCellReader(columns, clock.now());
       return clock.pauseDuring(() =>
-        events.rows(items.map((item) => toRow(item, readCells, withStorage))),
+        events.rows(
+          items.map((item) => withFoundIn(toRow(item, readCells, withStorage), item, prepared)),
+        ),
       );
     },
     request: (record, state) => {

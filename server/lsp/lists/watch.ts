@@ -11,6 +11,7 @@ import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
 import { badRequest, cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
+import { withFoundIn } from './foundIn';
 import type { ListDeps } from './list';
 import { MAX_BATCH_ROWS } from './listEventSender';
 import { toListRequest } from './query';
@@ -81,7 +82,11 @@ async function follow(
   const columns = gridColumns(list.target);
   const withStorage = connection.source.cannot.keys === undefined;
   const makeRow = (item: ListItem<StoredValue>): ListRow =>
-    toRow(item, columns && createCellReader(columns, clock.now()), withStorage);
+    withFoundIn(
+      toRow(item, columns && createCellReader(columns, clock.now()), withStorage),
+      item,
+      list,
+    );
   const handlers: FollowHandlers = {
     change: ({ type, item }) => pending.add({ kind: type, row: makeRow(item) }),
     rows: async (items) => {

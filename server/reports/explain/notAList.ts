@@ -2,6 +2,7 @@
 import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { maskMessage } from '../../common/maskSecrets';
 import { isNotStored } from '../../language/query/resolveResource';
+import type { ListRequest } from '../../lists/request';
 import type { ServingWay } from '../../protocol/estimate';
 import { excerpt } from '../serving/excerpt';
 import type { Explanation } from '../serving/model';
@@ -28,6 +29,13 @@ export function whyNoResource(word: string): string | undefined {
 export function whyNotStored(resource: string): string | undefined {
   if (isKeyPrefix(resource) || !isNotStored(resource)) return undefined;
   return `Another server answers for ${excerpt(resource)}, or the API server computes them: neither etcd nor the watch cache is read.`;
+}
+
+/** Undefined for a list that an API server reads from its storage. */
+export function whyNotServed(list: Pick<ListRequest, 'resource' | 'contains'>): string | undefined {
+  return list.contains
+    ? 'An API server cannot search inside objects, so there is no request to explain. Run the search to see its cost.'
+    : whyNotStored(list.resource);
 }
 
 /** An answer without steps, cost or alternatives. */

@@ -52,6 +52,7 @@ const CANNOT = {
   receipt: 'an API server does not report the etcd requests of a list',
   chooseStream: 'an API server decides by itself whether it streams from etcd',
   skipUnreadable: 'an API server cannot skip unreadable objects',
+  search: 'an API server cannot search inside objects, which needs etcd or a snapshot',
   watchCache: 'an API server decides by itself whether it uses its watch cache',
   compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
   history: 'an API server has no history of objects: connect to etcd or open a snapshot',
@@ -166,6 +167,7 @@ export class ApiServerSource implements Source {
     checkListRequest(request);
     if (request.stream !== 'auto') throw new ClusterError(CANNOT.chooseStream);
     if (request.skipUnreadable) throw new ClusterError(CANNOT.skipUnreadable);
+    if (request.contains) throw new ClusterError(CANNOT.search);
     const listed = await this.findListTarget(request, options);
     const isCustom = listed.objectKind !== undefined;
     const needsDefinition = options.needsColumns === true || request.fieldSelector !== '';

@@ -8,7 +8,10 @@ import { FILTERS, type FilterName } from '../../../server/common/listFilters';
 import { explainRequestOf } from '../../../server/reports/serving/explainRequest';
 import { requestLine } from '../../../server/reports/serving/requestText';
 import { toListRequest } from '../../../server/lsp/lists/query';
-import { parseFilters, type ListRequest } from '../../../server/lists/request';
+import { findResource } from '../../../server/kube/resources/resources';
+import { listForTarget } from '../../../server/lists/prepare';
+import type { ListRequest } from '../../../server/lists/request';
+import { builtInTarget } from '../../../server/lists/targets/target';
 import { defaultQuery, queryFilters } from '../../../server/protocol/model';
 import { isUnfiltered } from '../../../server/store/predicate';
 import { request } from '../language/query/support';
@@ -16,7 +19,10 @@ import { request } from '../language/query/support';
 const EXAMPLES: Record<FilterName, string> = {
   labelSelector: 'app=nginx',
   fieldSelector: 'spec.nodeName=node-1',
+  contains: 'nginx:1.27',
 };
+
+const pods = builtInTarget(findResource('pods')!, '/registry');
 
 function fromArgs(args: readonly string[]): ListRequest {
   const command = new Command().argument('[resource]').exitOverride();
@@ -30,7 +36,7 @@ describe.each(FILTERS)('$flag', ({ name, flag, shortFlag, label }) => {
   const expected = fromArgs(['pods', '--limit=100', flag, text]);
 
   it('reaches the engine and explain', () => {
-    expect(isUnfiltered(parseFilters(expected))).toBe(false);
+    expect(isUnfiltered(listForTarget(expected, pods).options.predicate)).toBe(false);
     expect(requestLine(explainRequestOf(expected))).toContain(`${label} ${text}`);
   });
 

@@ -21,6 +21,7 @@ export const onContext = (id = 'eks-prod'): ConnectionStatus => ({
     receipt: reason,
     chooseStream: reason,
     skipUnreadable: reason,
+    search: reason,
     watchCache: reason,
     compare: reason,
     exactUsage: reason,
