@@ -4,6 +4,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ListRow } from '../../../server/protocol/model';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
+import { firstPage, withContext } from '../support/contextStates';
 import * as data from '../support/data';
 import { themes } from '../support/themes';
 
@@ -131,6 +132,14 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     await keyboard.press('/');
     await keyboard.type('crash');
     expect(await panel.textbox('Filter').inputValue()).toBe('crash');
+  });
+
+  it('offers no search on a context', async () => {
+    panel = await openPanel(browser, { prepare: withContext({}) });
+    await firstPage(panel);
+    await panel.textbox('Filter').fill('redis');
+    await panel.says('No rows match the filter.');
+    expect(await panel.button('Search inside objects').count()).toBe(0);
   });
 
   it('offers to search inside the objects for a text that Filter misses', async () => {

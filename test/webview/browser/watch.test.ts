@@ -220,8 +220,10 @@ describe.skipIf(noBrowser)('Watch', () => {
     await send({ kind: 'broken', reason: 'etcd does not answer.' });
     await panel.says('The watch is broken, and keeps trying. etcd does not answer.');
     expect(await footer()).toContain('not current · read at');
+    expect(await panel.page.locator('.outdated').count()).toBe(1);
     await pictures('watch-broken');
     await send({ kind: 'watching' });
+    expect(await panel.page.locator('.outdated').count()).toBe(0);
     expect(await footer()).toContain('watching');
     fail(new Error('closed'));
     await panel.says('The watch ended.');
