@@ -93,6 +93,19 @@ describe('a list', () => {
     expect(rowsOf('all')[0]).toMatchObject({ created: expect.stringMatching(/^20/) as string });
   });
 
+  it('names the field in which a search finds its text', async () => {
+    const asked = query({ limit: '3', contains: 'registry.example.com/' });
+    await client.request('etcdList/list', {
+      listId: 'search',
+      query: asked,
+      follow: false,
+      confirmed: false,
+    });
+    expect(rowsOf('search').map(({ foundIn }) => foundIn)).toEqual(
+      Array(3).fill('spec.containers[0].image'),
+    );
+  });
+
   it('reports each doubling page as it is read', async () => {
     const asked = query({ limit: '100', labelSelector: 'no=such' });
     const params = { listId: 'pages', query: asked, follow: false, confirmed: false };

@@ -8,6 +8,7 @@ import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 import { compressed } from '../../support/compressed';
 import { encodeEnvelope } from '../../support/encode';
+import { startFakeCluster } from '../../support/fakeCluster';
 import { storedPods } from '../../support/storedPods';
 import { PATIENT, runningWatch } from './runningWatch';
 
@@ -121,6 +122,18 @@ describe('get --contains', () => {
   ])('refuses %s', async (words, message) => {
     const { get } = await cluster();
     expect((await get(words)).stderr).toContain(message);
+  });
+
+  it('is refused by a context, which lists nothing', async () => {
+    const { kubeconfig, lists } = await startFakeCluster([]);
+    const { stderr } = await runCommand([
+      'get',
+      'pods',
+      '--contains=x',
+      `--kubeconfig=${kubeconfig}`,
+    ]);
+    expect(stderr).toMatch(/cannot search inside objects.*leave out --contains/);
+    expect(lists).toEqual([]);
   });
 
   it('is not explained as a request to an API server', async () => {
