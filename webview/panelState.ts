@@ -12,8 +12,14 @@ import type { Run } from './run';
 import type { IntendedSource } from './sourceChoices';
 import type { ExplainState } from './explainState';
 import type { TokenState } from './tokenState';
-import type { TrailStep } from './trail';
 import type { WatchState } from './watchState';
+
+/** A list that the user left by a link. */
+export interface TrailStep {
+  readonly query: ListQuery;
+  readonly follow: boolean;
+  readonly filter: string;
+}
 
 export interface PanelState {
   /** False until the host has answered `ready`. */

@@ -4,25 +4,20 @@ import type { ListQuery } from '../server/protocol/model';
 import type { PanelRequests } from '../server/protocol/panel';
 import type { PanelClient } from '../server/protocol/panelRpc';
 import { attempt } from './failures';
+import type { TrailStep } from './panelState';
 import { isElsewhere } from './run';
 import type { Store } from './store';
 
 const MAX_STEPS = 50;
 
-/** A list that the user left by a link. */
-export interface TrailStep {
-  readonly query: ListQuery;
-  readonly follow: boolean;
-  readonly filter: string;
-}
-
-export interface RowFilter {
-  read(): string;
-  write(text: string): void;
+interface RowFilter {
+  readonly typedFilter: string;
+  setFilter(text: string): void;
+  applyFilter(): void;
 }
 
 export class Trail {
-  /** The Filter field, once the page has one. */
+  /** Set once the page has a grid. */
   filter: RowFilter | undefined;
 
   constructor(
@@ -47,8 +42,8 @@ export class Trail {
 
   goTo(query: ListQuery): void {
     const { run, status, trail } = this.store.state;
-    const filter = this.filter?.read() ?? '';
-    const canReturn = run && !run.past && !isElsewhere(run, status);
+    const filter = this.filter?.typedFilter ?? '';
+    const canReturn = run && !isElsewhere(run, status);
     const steps = canReturn ? [...trail, { query: run.query, follow: run.follow, filter }] : trail;
     this.show({ query, follow: false, filter: '' }, steps.slice(-MAX_STEPS));
   }
@@ -61,7 +56,8 @@ export class Trail {
 
   private show({ query, follow, filter }: TrailStep, trail: readonly TrailStep[]): void {
     this.store.dispatch({ type: 'trail', trail });
-    this.filter?.write(filter);
+    this.filter?.setFilter(filter);
+    this.filter?.applyFilter();
     this.run(query, follow);
   }
 }

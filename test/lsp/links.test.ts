@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import type { LinkName } from '../../server/protocol/links';
 import type { ListQuery } from '../../server/protocol/model';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/sources/demo/seed';
 import { connectTo, list, rowsOf, useServer } from './client';
 
 const server = useServer();
@@ -57,16 +58,20 @@ const objects: readonly (readonly [string, string, object, object])[] = [
   ['example.com/stores/main', 'example.com/v1 Store', {}, {}],
 ];
 
-async function connected() {
-  const etcd = await startDemoEtcd();
-  server.after(() => etcd.stop());
+function putObjects({ store }: DemoEtcd): void {
   for (const [path, type, more, rest] of objects) {
     const [apiVersion, kind] = type.split(' ');
     const namespace = /\/(shop|web)\//.exec(path)?.[1];
     const metadata = { name: path.split('/').at(-1), namespace, ...more };
     const value = JSON.stringify({ apiVersion, kind, metadata, ...rest });
-    etcd.store.put(Buffer.from(`/registry/${path}`), Buffer.from(value));
+    store.put(Buffer.from(`/registry/${path}`), Buffer.from(value));
   }
+}
+
+async function connected(fill: (etcd: DemoEtcd) => unknown = putObjects) {
+  const etcd = await startDemoEtcd();
+  server.after(() => etcd.stop());
+  await fill(etcd);
   const client = await server.start();
   await connectTo(client, etcd.endpoint);
   let lists = 0;
@@ -96,6 +101,16 @@ it('lists the Pods, Events and owner of an object, and nothing else', async () =
   expect(await follow('replicasets', 'owner')).toEqual(['cart']);
   expect(await follow('deployments', 'owner')).toEqual(['main']);
   expect(await follow('events', 'object')).toEqual(['cart-1-a']);
+});
+
+it("follows the links of the demo's objects, which are stored as protobuf", async () => {
+  const { follow, run } = await connected(({ store }) => seedCluster(store, { pods: 200 }));
+  const [deployment] = await run({ resource: 'deployments' });
+  expect(await follow('deployments', 'pods')).toContainEqual(
+    expect.stringMatching(`^${deployment?.name}-`),
+  );
+  expect(await follow('pods', 'owner')).toEqual([expect.any(String)]);
+  expect(await follow('events', 'object')).toEqual([expect.any(String)]);
 });
 
 it('lists no Pods for a Service without a selector, or an old budget with an empty one', async () => {

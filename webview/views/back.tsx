@@ -22,18 +22,9 @@ export function Back({ state, controller }: ViewProps): VNode | null {
   );
 }
 
-/** Gives the trail the Filter field, and listens for Alt+Left. */
+/** Gives the trail the grid's filter, and listens for Alt+Left. */
 export function connectTrail({ trail, store }: Controller, grid: Grid, signal: AbortSignal): void {
-  const field = document.querySelector<HTMLInputElement>('.field.filter');
-  if (!field) throw new Error('the filter is not in the page');
-  trail.filter = {
-    read: () => field.value,
-    write: (text) => {
-      if (field.value === text) return;
-      field.value = text;
-      grid.setFilter(text);
-    },
-  };
+  trail.filter = grid;
   const onKey = (event: KeyboardEvent): void => {
     const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
     if (key !== 'ArrowLeft' || !altKey || ctrlKey || metaKey || shiftKey) return;

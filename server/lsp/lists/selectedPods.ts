@@ -24,12 +24,11 @@ export type SelectedPods =
   | 'none'
   | 'unlistable';
 
-/** The selector of the object's own Pods: not that of a peer, an affinity or a Job's template. */
+/** The selector of the object's own Pods. The table has it before those of a policy's peers. */
 export function findPodRule(apiVersion: string, kind: string): SelectorRule | undefined {
   return findKind(apiVersion, kind)?.rules.find(
-    ({ resource, path, options }) =>
+    ({ resource, options }) =>
       resource === 'pods' &&
-      !path.includes('[]') &&
       (options.hasTemplate === true ||
         options.generated === 'job' ||
         options.purpose !== undefined),
@@ -43,7 +42,9 @@ export function selectedPods(object: JsonObject, rule: SelectorRule): SelectedPo
   // The conversion of a `policy/v1beta1` budget puts this key in place of an empty selector.
   if (labelSelector === EMPTY_BUDGET_KEY) return 'none';
   if (labelSelector === '') {
-    if ((selector ? rule.emptyMeaning : rule.absentMeaning) !== 'all') return 'none';
+    const meaning = selector ? rule.emptyMeaning : rule.absentMeaning;
+    if (meaning === 'unknown') return 'unlistable';
+    if (meaning !== 'all') return 'none';
     // An Istio policy may name a gateway in place of a selector.
     if (['spec.targetRef', 'spec.targetRefs'].some((path) => printedValueAt(object, path)))
       return 'unlistable';

@@ -59,6 +59,7 @@ describe('Show Pods', () => {
   it.each<[string, JsonObject]>([
     [BUDGET, { selector: { matchExpressions: [{ key: 'a', operator: 'Near' }] } }],
     [MONITOR, { selector, namespaceSelector: { matchNames: ['b', 'c'] } }],
+    [CILIUM, { nodeSelector: selector }],
     [ISTIO, { targetRefs: [{ kind: 'Gateway', name: 'edge' }] }],
     [CILIUM, { endpointSelector: { matchLabels: { 'io.kubernetes.pod.namespace': 'shop' } } }],
   ])('does not guess the Pods of %s %j', (type, spec) => {
