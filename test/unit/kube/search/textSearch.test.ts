@@ -112,6 +112,44 @@ describe('a search', () => {
       expect(foundIn(widget('5432'), text)).toBe('');
   });
 
+  it('skips the field sets of an object that is stored as JSON', () => {
+    const managedFields = [{ manager: 'helm', fieldsV1: { 'f:spec': {} } }];
+    const value = utf8(
+      JSON.stringify({ apiVersion: 'a.io/v1', kind: 'A', metadata: { managedFields } }),
+    );
+    expect(foundIn(value, 'f:spec')).toBe('');
+    expect(foundIn(value, 'helm')).toBe('metadata.managedFields[0].manager');
+  });
+
+  it("finds an escaped default in a definition's schema, but no field name there", () => {
+    const property = field(
+      29,
+      field(1, 'hosts'),
+      field(2, field(24, field(1, field(8, field(1, '"a\\u003cb"'))))),
+    );
+    const spec = field(2, field(7, field(4, field(1, property))));
+    const value = encodeEnvelope('apiextensions.k8s.io/v1', 'CustomResourceDefinition', spec);
+    expect(foundIn(value, 'a<b')).toBe(
+      'spec.versions[0].schema.openAPIV3Schema.properties.hosts.items.default',
+    );
+    expect(foundIn(value, 'default')).toBe('');
+  });
+
+  it('finds the text of an unknown field, but not its number', () => {
+    const value = pod(field(900, 'sidecar.example'));
+    expect(foundIn(value, 'sidecar.ex')).toBe('spec.containers[0].x-undecoded.900');
+    expect(foundIn(value, '900')).toBe('');
+  });
+
+  it("counts another kind under a Secret's key as masked, and a damaged object as damaged", () => {
+    const search = new TextSearch('hidden', {});
+    const matches = (value: Uint8Array, key: Uint8Array): boolean =>
+      search.matches({ object: decodeObject(value, fields, undefined, 'metadata'), value }, key);
+    expect(matches(widget('"hidden"'), utf8('/registry/secrets/web/a'))).toBe(false);
+    expect(matches(pod(field(1, 'hidden'), Uint8Array.of(18, 9)), KEY)).toBe(false);
+    expect(search.takeUnsearched()).toEqual({ masked: 1, encrypted: 0, damaged: 1 });
+  });
+
   it('drops a valid object without the text by its bytes, but no damaged one', () => {
     const search = new TextSearch('10.0.0.1', {});
     const decoder = objectDecoder(fields, false, { apiVersion: 'v1', kind: 'Pod' });
