@@ -54,7 +54,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         "The API server's own counters are unknown: this user may not read /metrics.",
       ],
     ])('sums and charts the pages, and never names etcd: %s', async (name, ending, counts) => {
-      await open(withContext(ending), { width: 800, height: 620 });
+      await open(withContext(ending), { width: 1400, height: 620 });
       await allPages(panel);
       expect(await textOf('.sentence')).toBe('300 Pods in 3 requests · 690.0 kB · 144 ms');
       expect(await textOf('.server-counts')).toBe(counts);
