@@ -17,15 +17,15 @@ function sourcesOf(reason: Reason): string {
 }
 
 const itemOf = (reason: Reason): string =>
-  `\`${reason.id}\`: ${reason.title('')}${reason.isHarmless ? ' (harmless)' : ''}`;
+  `\`${reason.id}\`${reason.isHarmless ? ' (harmless)' : ''}`;
 
-/** One list for each set of inputs. */
+/** One item for each set of inputs. */
 export function reasons(): string {
   const groups = [...new Set(REASONS.map(sourcesOf))];
-  return groups
-    .map((sources) => {
-      const items = REASONS.filter((each) => sourcesOf(each) === sources).map(itemOf);
-      return `**Found ${sources}:**\n\n${list(items)}`;
-    })
-    .join('\n\n');
+  return list(
+    groups.map((sources) => {
+      const ids = REASONS.filter((each) => sourcesOf(each) === sources).map(itemOf);
+      return `**Found ${sources}:** ${ids.join(', ')}`;
+    }),
+  );
 }
