@@ -64,10 +64,8 @@ const OF_INPUTS: readonly Row[] = [
     `${binarySize(log.MAX_TEXT_LENGTH)}; its start is still read`,
   ],
   ['log: JSON around an event', `${log.MAX_DEPTH} levels`],
-  [
-    'scrape: one line, or one series in JSON',
-    `${binarySize(MAX_LINE_LENGTH)}, or ${binarySize(MAX_SERIES_LENGTH)}`,
-  ],
+  ['scrape: one line', binarySize(MAX_LINE_LENGTH)],
+  ['scrape: one series in JSON', binarySize(MAX_SERIES_LENGTH)],
   [
     'file of scrapes',
     `${count(MAX_SERIES)} series that we use, ${count(MAX_SECTIONS)} scrapes, ${count(MAX_INSTANCES)} servers`,
@@ -107,7 +105,7 @@ const OF_COMMANDS: readonly Row[] = [
   ],
   [
     '`serve`: a request',
-    `${binarySize(serve.MAX_HEADER_BYTES)} of URL and headers, ${binarySize(serve.MAX_BODY_BYTES)} of body; ${seconds(serve.MAX_STALL_MS)} to send it, or to read on in its reply`,
+    `${binarySize(serve.MAX_HEADER_BYTES)} of URL and headers, ${binarySize(serve.MAX_BODY_BYTES)} of body; ${seconds(serve.MAX_STALL_MS)} to send it, or to read the next part of its reply`,
   ],
   [
     '`serve`: a reply',
@@ -136,11 +134,11 @@ const OF_COMMANDS: readonly Row[] = [
 export const inputLimits = (): string => table(['what', 'limit'], [...OF_INPUTS, ...OF_COMMANDS]);
 
 const describeBudget = ({ wholeBytes, sampleObjects, sampleBytes }: ReadBudget): string =>
-  `reads a resource whole up to ${megabytes(wholeBytes)}, and of a larger one samples ${count(sampleObjects)} values or ${megabytes(sampleBytes)}`;
+  `samples each resource above ${megabytes(wholeBytes)}, with ${count(sampleObjects)} values or ${megabytes(sampleBytes)}`;
 
 export function usageLimits(): string {
-  const budgets = `\`usage\` reads all of a database with at most ${megabytes(MAX_USUAL_BYTES)} in use. Above that, it ${describeBudget(USUAL)}. After ${megabytes(MAX_USUAL_BYTES - USUAL.sampleBytes)}, it ${describeBudget(SPARING)}.`;
-  const sample = `A sample has at least ${MIN_OBJECTS} values, and one page can pass a limit. The total aims at ${megabytes(MAX_USUAL_BYTES)}, but has no hard limit.`;
-  const revisions = `Single revisions add up to ${megabytes(MAX_HISTORY_BYTES)} for each resource's history, ${megabytes(MAX_DELETED_BYTES)} for deleted objects and ${megabytes(MAX_INSPECTED_BYTES)} for writers.`;
+  const budgets = `\`usage\` reads all of a database with at most ${megabytes(MAX_USUAL_BYTES)} in use. In a larger one, it ${describeBudget(USUAL)}. Once it has read ${megabytes(MAX_USUAL_BYTES - USUAL.sampleBytes)}, it ${describeBudget(SPARING)}.`;
+  const sample = `A sample has at least ${MIN_OBJECTS} values, and one page can exceed these sizes. The total aims at ${megabytes(MAX_USUAL_BYTES)}, but has no hard limit.`;
+  const revisions = `\`usage\` also reads single revisions: at most ${megabytes(MAX_HISTORY_BYTES)} for each resource's history, ${megabytes(MAX_DELETED_BYTES)} for deleted objects and ${megabytes(MAX_INSPECTED_BYTES)} for writers.`;
   return `${budgets}\n\n${sample} ${revisions}`;
 }

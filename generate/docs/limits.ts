@@ -106,11 +106,12 @@ const OF_FILES: readonly Row[] = [
     `${CLUSTER_LIMITS.restarts} restarts after 410 Gone, ${CLUSTER_LIMITS.emptyPages} empty pages`,
   ],
   ['`.etcd-list.yaml`', `${binarySize(MAX_PROJECT_BYTES)}, no aliases`],
+  ['its `exclude`', `${count(EXCLUDE_LIMITS.patterns)} patterns, counting each alternative`],
   [
-    'its `exclude`',
-    `${EXCLUDE_LIMITS.patterns} patterns, counting each alternative; in one pattern, ${EXCLUDE_LIMITS.alternatives} alternatives and ${EXCLUDE_LIMITS.braces} \`{\`; with an unclosed \`[\`, ${OPEN_BRACKET_LIMITS.brackets} of them and ${OPEN_BRACKET_LIMITS.length} characters`,
+    'one pattern of `exclude`',
+    `${EXCLUDE_LIMITS.alternatives} alternatives, ${EXCLUDE_LIMITS.braces} \`{\`; if a \`[\` is not closed, ${OPEN_BRACKET_LIMITS.brackets} \`[\` and ${OPEN_BRACKET_LIMITS.length} characters`,
   ],
-  ['its `values` for one chart', `${MAX_VALUES_MIB} MiB in all`],
+  ['the `values` of one chart', `${MAX_VALUES_MIB} MiB in all`],
 ];
 
 const OF_VS_CODE: readonly Row[] = [
@@ -122,7 +123,7 @@ const OF_VS_CODE: readonly Row[] = [
   ['selectors with counts above them', `${count(MAX_SELECTORS)} in a document`],
   ['selectors compared with stored labels', `${count(MAX_COMPARED_SELECTORS)} in a document`],
   ['selectors with hovers', `${count(MANIFEST_LIMITS.selectorsPerFile)} in a file`],
-  ['quick fixes', `selectors of ${count(MAX_REPAIRED_LENGTH)} characters`],
+  ['quick fixes', `for selectors of up to ${count(MAX_REPAIRED_LENGTH)} characters`],
   ['diagnostics shown', `${count(MAX_DIAGNOSTICS)} in a document, the most severe ones`],
   [
     'one check of a document',
@@ -153,6 +154,6 @@ export function editorLimits(): string {
 }
 
 export function fileLimits(): string {
-  const costs = `A file's size counts only documents with labels, selectors or commands. Each adds ${COST_OF_DOCUMENT} characters, and each value behind an alias ${COST_OF_ALIASED_VALUE}.`;
+  const costs = `Only documents with labels, selectors or commands count toward the limit of a YAML file. Each counts as its length plus ${COST_OF_DOCUMENT} characters. Every value that an alias repeats counts as ${COST_OF_ALIASED_VALUE} more.`;
   return `${table(HEAD, OF_FILES)}\n\n${costs}`;
 }
