@@ -4,8 +4,10 @@ import type { LspRequest } from '../../server/protocol/lsp';
 import type { Subscription } from '../common/emitter';
 import type { Services } from './services';
 
+export type StepKey = `etcdList.${'hasListed' | 'hasOverview' | 'hasAudited' | 'ownConnected'}`;
+
 /** The context keys of the steps that end with the answer to a request. */
-const STEP_KEYS: Readonly<Partial<Record<LspRequest, string>>> = {
+const STEP_KEYS: Readonly<Partial<Record<LspRequest, StepKey>>> = {
   'etcdList/list': 'etcdList.hasListed',
   'etcdList/overview': 'etcdList.hasOverview',
   'etcdList/audit': 'etcdList.hasAudited',
@@ -24,7 +26,7 @@ export function followWalkthroughSteps({ lsp, status }: Services): Subscription[
 }
 
 /** Clears the key again: VS Code ignores one that is already set when the walkthrough opens. */
-async function tick(key: string): Promise<void> {
+async function tick(key: StepKey): Promise<void> {
   await commands.executeCommand('setContext', key, true);
   await commands.executeCommand('setContext', key, false);
 }

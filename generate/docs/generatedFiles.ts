@@ -2,14 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { format, resolveConfig } from 'prettier';
-import { drillTable } from './drill';
+import { manifest } from '../contributes/manifest';
+import { collectTexts } from '../contributes/texts';
+import { drillTable } from '../drill/table';
 import { checks } from './checks';
 import { commands } from './commands';
 import { getFlags } from './getFlags';
 import { importRules } from './importRules';
 import { inputLimits, usageLimits } from './inputLimits';
 import { editorLimits, fileLimits } from './limits';
-import { manifest, texts } from './manifest';
 import { connectionFields, settings } from './settings';
 import { projectSchema } from './projectSchema';
 import { querySchema } from './querySchema';
@@ -38,20 +39,20 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   'ARCHITECTURE.md': { importRules },
 };
 
+const read = (name: string): string => readFileSync(join(root, name), 'utf8');
+
 const json = (value: unknown): string => JSON.stringify(value, null, 2);
 
 /** Files without marked parts. */
 const FILES: Readonly<Record<string, () => string>> = {
-  'package.json': () => json(manifest),
-  'package.nls.json': () => json(texts),
+  'package.json': () => json({ ...(JSON.parse(read('package.json')) as object), ...manifest }),
+  'package.nls.json': () => json(collectTexts(manifest)),
   'client/assets/etcdlist.project.schema.json': () => json(projectSchema()),
   'client/assets/etcdlist.query.schema.json': () => json(querySchema()),
   'server/language/query/getFlags.ts': getFlags,
 };
 
 const MARKED = /(<!-- generated: (\w+) -->\n).*?(<!-- end -->)/gs;
-
-const read = (name: string): string => readFileSync(join(root, name), 'utf8');
 
 function withParts(name: string, parts: Readonly<Record<string, () => string>>): string {
   const page = read(name);

@@ -1,27 +1,14 @@
-/** What docs/settings.md says of the settings, from package.json and its texts. */
+/** What docs/settings.md says of the settings. */
 import type { FeatureGate } from '../../server/protocol/kubernetes';
-import { settingsOf, withTexts } from '../../test/support/manifest';
-import { manifest, texts } from './manifest';
+import { CONNECTION_FIELDS, GATE_TEXTS, TLS_FIELDS } from '../contributes/settingMembers';
+import { declaredSettings, type DeclaredSetting } from '../contributes/settings';
 import { count, list, plainLinks, sentence } from './markdown';
-
-// Not from the files, which the same run may still have to update.
-const properties = settingsOf(withTexts(manifest, texts));
-
-interface Setting {
-  readonly type?: string;
-  readonly default?: unknown;
-  readonly minimum?: number;
-  readonly maximum?: number;
-  readonly enum?: readonly string[];
-  readonly description?: string;
-  readonly markdownDescription?: string;
-}
 
 const code = (value: unknown): string => `\`${JSON.stringify(value).replace(/^"(.*)"$/, '$1')}\``;
 
 /** Such as "1 to 2,047, default 512". */
-function valuesOf(setting: Setting): string {
-  const { minimum, maximum, enum: choices, default: value } = setting;
+function valuesOf(setting: DeclaredSetting): string {
+  const { minimum, maximum, choices, default: value } = setting;
   const shown = typeof value === 'number' ? count(value) : code(value);
   if (minimum !== undefined && maximum !== undefined) {
     return `${count(minimum)} to ${count(maximum)}, default ${shown}`;
@@ -32,37 +19,31 @@ function valuesOf(setting: Setting): string {
   return `${range}; default ${shown}`;
 }
 
-const aboutOf = ({ description, markdownDescription = description ?? '' }: Setting): string =>
-  sentence(plainLinks(markdownDescription));
+const plain = (description: string): string => sentence(plainLinks(description));
 
-const sentencesOf = (setting: Setting): string[] => aboutOf(setting).split(/(?<=\.) /);
+const sentencesOf = (description: string): string[] => plain(description).split(/(?<=\.) /);
 
 /** The settings editor of VS Code shows the whole description. */
-const summaryOf = (setting: Setting): string => sentencesOf(setting)[0] ?? '';
+const summaryOf = ({ description }: DeclaredSetting): string => sentencesOf(description)[0] ?? '';
 
 export const settings = (): string =>
   list(
-    Object.entries<Setting>(properties).map(
-      ([name, setting]) =>
-        `${code(name.replace('etcdList.', ''))} (${valuesOf(setting)}): ${summaryOf(setting)}`,
+    declaredSettings.map(
+      (setting) => `${code(setting.name)} (${valuesOf(setting)}): ${summaryOf(setting)}`,
     ),
   );
 
 export function connectionFields(): string {
-  const { tls, ...fields } = properties['etcdList.connections'].items.properties;
-  const named: [string, Setting][] = [
-    ...Object.entries<Setting>(fields),
-    ...Object.entries<Setting>(tls.properties).map(([name, field]): [string, Setting] => [
-      `tls.${name}`,
-      field,
-    ]),
+  const named = [
+    ...Object.entries(CONNECTION_FIELDS).filter(([name]) => name !== 'tls'),
+    ...Object.entries(TLS_FIELDS).map(([name, field]) => [`tls.${name}`, field] as const),
   ];
-  return list(named.map(([name, field]) => `${code(name)}: ${aboutOf(field)}`));
+  return list(named.map(([name, field]) => `${code(name)}: ${plain(field.description.english)}`));
 }
 
 /** A gate's description, without its sentences about versions. */
 export function gateMeaning(name: FeatureGate): string {
-  return sentencesOf(properties['etcdList.featureGates'].properties[name])
+  return sentencesOf(GATE_TEXTS[name])
     .filter((text) => !/\b1\.\d\d/.test(text))
     .join(' ');
 }

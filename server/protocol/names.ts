@@ -1,4 +1,4 @@
-/** The names that `package.json` contributes. `npm run docs` writes its commands and activation events. */
+/** The names that the extension contributes. `generate/contributes` has their titles and menus. */
 export const commands = {
   listResources: 'etcdList.listResources',
   checkWorkspace: 'etcdList.checkWorkspace',
@@ -107,7 +107,7 @@ export const queryDocuments: readonly (
   { pattern: '**/*.etcdlist.{yaml,yml}' },
 ];
 
-/** Names of the pages shown beside query files. `package.json` uses them to turn on word wrap. */
+/** Names of the pages shown beside query files. */
 export const pages = { folder: '/etcd LIST' } as const;
 
 /** Views of the explorer in the activity bar, and the history below the editors. */

@@ -249,9 +249,7 @@ export const settings = {
   'helm.enabled': setting(flag, true),
   /** Relative to each chart. */
   'helm.valuesFiles': listOfEach(() => text()),
-  /** Maximum size of one etcd reply. */
   byteBudgetMiB: integer(1, 2047, 512),
-  /** Timeout of one etcd call. */
   deadlineSeconds: integer(1, 3600, 60),
   /** Pods in the demo cluster. */
   demoPods: integer(1, 200_000, 20_000),

@@ -1,20 +1,9 @@
 /** The true counts and sizes, which the model gets as its input. */
+import { RESOURCES, requestPath, type Client, type Resource } from '../../generate/drill/clients';
+import type { Census } from '../../generate/drill/measurements';
 import { waitFor } from '../support/waitFor';
-import { RESOURCES, requestPath, type Client, type Resource } from './clients';
 import type { ControlPlane } from './controlPlane';
 import { labelOf, scrapeApiServer, type Counters } from './counters';
-
-export interface Census {
-  /** Of the whole resource. */
-  readonly objects: number;
-  /** The sums of their keys and of their values in etcd. */
-  readonly keyBytes: number;
-  readonly valueBytes: number;
-  /** The objects in the client's namespace, or in all namespaces. */
-  readonly inScope: number;
-  /** The objects in scope that match its selectors. */
-  readonly matches: number;
-}
 
 export interface Stored {
   readonly keys: readonly string[];

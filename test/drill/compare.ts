@@ -1,15 +1,13 @@
 /** The rules by which the model must agree with the servers. */
-import type { Figures, Measurement } from './measure';
-import { clientOf, predict } from './predict';
+import {
+  countsKeys,
+  titleOf,
+  type Figures,
+  type Measurement,
+} from '../../generate/drill/measurements';
+import { predict } from '../../generate/drill/predict';
 
 const BYTES_TOLERANCE = 0.25;
-
-export const titleOf = ({ client, compacted }: Measurement): string =>
-  compacted ? `${client}, after a compaction` : client;
-
-/** The list counters miss the read that starts a watch. etcd's bytes show it. */
-export const countsKeys = (measurement: Measurement): boolean =>
-  clientOf(measurement).habit !== 'watch';
 
 /**
  * Returns one line per figure that the model gets wrong. etcd's counter may include up to

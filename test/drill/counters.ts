@@ -1,5 +1,5 @@
 /** The servers' own counters. Read without our parser, which the drill tests too. */
-import type { Resource } from './clients';
+import type { Resource } from '../../generate/drill/clients';
 import type { ControlPlane } from './controlPlane';
 
 const FETCHED = 'apiserver_storage_list_fetched_objects_total';

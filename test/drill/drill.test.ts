@@ -2,6 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { CLIENTS, requestPath } from '../../generate/drill/clients';
+import { clientOf } from '../../generate/drill/measurements';
 import type { Overview } from '../../server/protocol/overview';
 import type { RequestCost } from '../../server/reports/cost/model';
 import { runCommand } from '../cli/inProcess';
@@ -15,11 +17,9 @@ import {
 import { chosenReleases } from '../support/releases.mjs';
 import { etcdMissing } from '../support/etcdServer';
 import { requireOrSkip } from '../support/requireOrSkip';
-import { CLIENTS, requestPath } from './clients';
 import { differences } from './compare';
 import { etcdVersionFor, startControlPlane, type ControlPlane } from './controlPlane';
 import { MAX_BACKGROUND_BYTES, measureAfterCompaction, runDrill, type Drill } from './measure';
-import { clientOf } from './predict';
 import { record } from './recording';
 import { expectVerdict } from './verdict';
 import { fillCluster } from './workloads';

@@ -1,33 +1,13 @@
 /** Runs the clients one after the other, and reads from the servers' counters what each cost. */
 import { isDeepStrictEqual } from 'node:util';
+import { PAGERS, THROTTLED, type Client } from '../../generate/drill/clients';
+import type { Census, Figures, Measurement } from '../../generate/drill/measurements';
 import { waitFor } from '../support/waitFor';
-import { countWrites, takeCensus, waitUntilCounted, type Census } from './census';
-import { PAGERS, type Client } from './clients';
+import { countWrites, takeCensus, waitUntilCounted } from './census';
 import type { ControlPlane } from './controlPlane';
 import { etcdSentBytes, labelOf, scrapeApiServer, type Counters } from './counters';
 import { runClient } from './runClient';
-import { THROTTLED, WIDE_SCHEMA } from './workloads';
-
-/** The cost of one list, walk or watch. */
-export interface Figures {
-  /** Fetched from etcd. */
-  readonly keys: number;
-  /** Objects taken from the watch cache. */
-  readonly scanned: number;
-  readonly etcdBytes: number;
-  readonly clientBytes: number;
-  /** Of all its requests together. */
-  readonly seats: number;
-}
-
-export interface Measurement {
-  readonly client: string;
-  /** Whether a compaction followed the last write. */
-  readonly compacted?: true;
-  readonly census: Census;
-  /** `refused` if this release does not accept the request. */
-  readonly figures: Figures | 'refused';
-}
+import { WIDE_SCHEMA } from './workloads';
 
 export interface Drill {
   readonly measurements: readonly Measurement[];

@@ -1,22 +1,13 @@
 /** One run of the drill for each release, so that `npm test` needs no cluster. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Drill, Measurement } from './measure';
+import { folderOf } from '../../generate/drill/measurements';
+import type { Drill } from './measure';
 
 export type ScrapeName = 'before' | 'after';
 
-const folderOf = (release: string): string => join(import.meta.dirname, 'recorded', release);
-
 export const recordedScrape = (release: string, name: ScrapeName): string =>
   join(folderOf(release), `${name}.txt`);
-
-export function recordedMeasurements(release: string): Measurement[] {
-  const lines = readFileSync(join(folderOf(release), 'clients.jsonl'), 'utf8');
-  return lines
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Measurement);
-}
 
 const KEPT_LINES = [
   /^(kubernetes_build_info|process_start_time_seconds)/,

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import type { ApiClient } from '../cluster/apiServer';
-import { requestPath, type Client } from './clients';
+import { requestPath, type Client } from '../../generate/drill/clients';
 import { CLIENT_GROUP } from './workloads';
 
 export interface Tally {

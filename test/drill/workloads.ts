@@ -1,4 +1,5 @@
 /** What the cluster holds. The controllers make the Pods and nearly all Events. */
+import { THROTTLED } from '../../generate/drill/clients';
 import type { ApiClient } from '../cluster/apiServer';
 import { waitFor } from '../support/waitFor';
 import type { ControlPlane } from './controlPlane';
@@ -7,8 +8,6 @@ import type { ControlPlane } from './controlPlane';
 export const CLIENT_GROUP = 'drill';
 /** The flow schema of all clients but the throttled one. */
 export const WIDE_SCHEMA = 'drill';
-/** The name of the throttled client, and of its flow schema and priority level. */
-export const THROTTLED = 'retry-storm';
 
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
 

@@ -1,8 +1,9 @@
 /** Runs an incident on a control plane, and returns its part of the audit log. */
 import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { THROTTLED } from '../../generate/drill/clients';
 import type { ControlPlane } from '../drill/controlPlane';
-import { CLIENT_GROUP, create, flowSchema, NODES, THROTTLED } from '../drill/workloads';
+import { CLIENT_GROUP, create, flowSchema, NODES } from '../drill/workloads';
 import { accountToken, Caller, TOOLS } from './caller';
 import { CROWDED_ACCOUNTS, STATE, type Habit, type Incident } from './incidents';
 

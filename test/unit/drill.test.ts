@@ -1,9 +1,10 @@
 /** The recordings of test/drill: what real control planes counted. */
 import { describe, expect, it } from 'vitest';
+import { CLIENTS } from '../../generate/drill/clients';
+import { recordedMeasurements, titleOf } from '../../generate/drill/measurements';
 import { drillReleases } from '../cluster/programs.mjs';
-import { CLIENTS } from '../drill/clients';
-import { differences, titleOf } from '../drill/compare';
-import { recordedMeasurements, recordedScrape } from '../drill/recording';
+import { differences } from '../drill/compare';
+import { recordedScrape } from '../drill/recording';
 import { expectVerdict } from '../drill/verdict';
 
 /** An upper bound on the background traffic in the recorded runs. */

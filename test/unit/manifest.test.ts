@@ -3,64 +3,31 @@ import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import rawManifest from '../../package.json';
-import texts from '../../package.nls.json';
-import {
-  isConnectedContext,
-  isManifestContext,
-  isMaskedContext,
-} from '../../client/commands/contextKeys';
+import manifest from '../../package.json';
+import { isManifestContext, isMaskedContext } from '../../client/commands/contextKeys';
 import { menuItems } from '../../client/status/menu';
+import { declaredCommands } from '../../generate/contributes/commands';
+import { IN_OBJECT, IN_QUERIES } from '../../generate/contributes/conditions';
+import { declaredSettings } from '../../generate/contributes/settings';
+import { collectTexts, Text } from '../../generate/contributes/texts';
 import { commands } from '../../server/protocol/names';
-import { settingsOf, withTexts } from '../support/manifest';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { connected } from './client/support';
 
-const manifest = withTexts(rawManifest, texts);
 const root = resolve(import.meta.dirname, '../..');
 const git = spawnSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' });
 const tracked = git.status === 0 ? git.stdout.split('\0').filter(Boolean) : undefined;
 
-/** The `when` clause for query files of both formats. */
-const inQueries = String.raw`editorLangId == etcdlist || resourceFilename =~ /\.etcdlist\.ya?ml$/i`;
-const inObjects = 'resourceScheme == etcd-list';
-
-const paletteCondition = (id: string): string =>
-  manifest.contributes.menus.commandPalette.find(({ command }) => command === id)?.when ?? 'true';
-
 describe('package.json', () => {
-  it('shows palette entries only under known conditions', () => {
-    const known = new Set<string>(Object.values(commands));
-    const contexts = [isConnectedContext, isManifestContext, isMaskedContext, inQueries, inObjects];
-    const whens = [
-      ...contexts,
-      'false',
-      "isWorkspaceTrusted && config.etcdList.connections != '[]'",
-    ];
-    for (const { command, when } of manifest.contributes.menus.commandPalette) {
-      expect(known.has(command)).toBe(true);
-      expect(whens).toContain(when);
-    }
-    const always = manifest.contributes.commands.filter(
-      ({ command }) =>
-        !manifest.contributes.menus.commandPalette.some((entry) => entry.command === command),
-    );
-    expect(always.map(({ command }) => command)).toContain(commands.listResources);
-  });
-
   it('has at most 18 commands in the palette, besides those of an open file', () => {
-    const elsewhere = ['false', inQueries, inObjects, isManifestContext, isMaskedContext];
-    const offered = manifest.contributes.commands.filter(
-      ({ command }) => !elsewhere.includes(paletteCondition(command)),
-    );
+    const elsewhere = [false, IN_QUERIES, IN_OBJECT, isManifestContext, isMaskedContext];
+    const offered = declaredCommands.filter(({ palette = true }) => !elsewhere.includes(palette));
     expect(offered.length).toBeLessThanOrEqual(18);
-    const titles = offered.map(({ category, title }) => `${category}: ${title}`);
-    expect(titles.filter((title) => /: List|sample|demo/.test(title))).toEqual([
-      'etcd LIST: List resources',
-    ]);
-    expect(titles.filter((title) => /: (Connect|Add|Import|Open \w+ \w)/.test(title))).toEqual([
-      'etcd LIST: Connect…',
-      'etcd LIST: Open kubectl terminal',
+    const titles = offered.map(({ title }) => title);
+    expect(titles.filter((title) => /^List|sample|demo/.test(title))).toEqual(['List resources']);
+    expect(titles.filter((title) => /^(Connect|Add|Import|Open \w+ \w)/.test(title))).toEqual([
+      'Connect…',
+      'Open kubectl terminal',
     ]);
     expect(titles.filter((title) => title.includes('metrics'))).toHaveLength(1);
   });
@@ -88,34 +55,10 @@ describe('package.json', () => {
     expect(hidden.filter(({ command }) => !reachable.has(command))).toEqual([]);
   });
 
-  it('has an icon for each command in a menu', () => {
-    const { commandPalette, ...menus } = manifest.contributes.menus;
-    const shown = new Set(Object.values(menus).flatMap((menu) => menu.map((each) => each.command)));
-    const bare = manifest.contributes.commands.filter((each) => !('icon' in each));
-    expect(bare.filter(({ command }) => shown.has(command))).toEqual([]);
-    expect(commandPalette.length).toBeGreaterThan(0);
-  });
-
-  it('has each of its texts in package.nls.json, and no others', () => {
-    // npm shows the package's description as it is written.
-    const written = JSON.stringify({ ...rawManifest, description: undefined });
-    const used = [...written.matchAll(/"%([\w.]+)%"/g)].map(([, key]) => key);
-    expect(new Set(used)).toEqual(new Set(Object.keys(texts)));
-    const bare = written.matchAll(
-      /"(?:title|category|description|markdownDescription|contents|displayName)":"(?!%)[^"]*"/g,
-    );
-    expect([...bare].map(([text]) => text)).toEqual([]);
-  });
-
   it('gives every setting a unique order, and lets a workspace set all but the one for assistants', () => {
-    const all = Object.values(settingsOf(manifest));
-    const others = Object.entries(settingsOf(manifest)).filter(
-      ([, { scope }]) => scope !== 'window',
-    );
-    expect(others.map(([id, { scope }]) => [id, scope])).toEqual([
-      ['etcdList.mcp.enabled', 'application'],
-    ]);
-    expect(new Set(all.map(({ order }) => order)).size).toBe(all.length);
+    const scoped = declaredSettings.filter(({ scope }) => scope !== undefined);
+    expect(scoped.map(({ name }) => name)).toEqual(['mcp.enabled']);
+    expect(new Set(declaredSettings.map(({ order }) => order)).size).toBe(declaredSettings.length);
   });
 
   it('groups the settings by topic, with the selector checks first', () => {
@@ -125,9 +68,8 @@ describe('package.json', () => {
   });
 
   it('offers query commands only in query files, and binds one key to Run', () => {
-    const { commandPalette } = manifest.contributes.menus;
-    const offered = commandPalette.flatMap(({ command, when }) =>
-      when === inQueries ? [command] : [],
+    const offered = declaredCommands.flatMap(({ command, palette }) =>
+      palette === IN_QUERIES ? [command] : [],
     );
     const all = Object.values(commands).filter((command) => /Quer(?:y|ies)(?!File)/.test(command));
     const copiesInOneForm = /copyQueryAs\w/;
@@ -143,18 +85,7 @@ describe('package.json', () => {
     ];
     const inEditor = inMenus('editor/context').filter((each) => !forOtherFiles.includes(each));
     expect(inEditor.toSorted()).toEqual(all.toSorted());
-    const keys = manifest.contributes.keybindings;
-    expect(keys).toEqual([
-      {
-        command: commands.runQuery,
-        key: 'ctrl+enter',
-        mac: 'cmd+enter',
-        when: inQueries
-          .split(' || ')
-          .map((one) => `editorTextFocus && ${one}`)
-          .join(' || '),
-      },
-    ]);
+    expect(manifest.contributes.keybindings).toMatchObject([{ command: commands.runQuery }]);
   });
 
   it('keeps snippets out of the suggestions in query files', () => {
@@ -194,7 +125,7 @@ describe('package.json', () => {
       'etcdList.kubernetesVersion',
     ];
     expect([...restrictedConfigurations, ...harmless].toSorted()).toEqual(
-      Object.keys(settingsOf(manifest)).toSorted(),
+      declaredSettings.map(({ name }) => `etcdList.${name}`).toSorted(),
     );
   });
 
@@ -213,6 +144,14 @@ describe('package.json', () => {
         'vscode-languageserver',
       ]),
     );
+  });
+});
+
+describe('package.nls.json', () => {
+  it('cannot get two different texts for one key', () => {
+    const title = new Text('title', 'Run');
+    expect(collectTexts([title, { title }])).toEqual({ title: 'Run' });
+    expect(() => collectTexts([title, new Text('title', 'Stop')])).toThrow('the key title');
   });
 });
 

@@ -1,5 +1,7 @@
-/** Clients with known habits. */
-import { THROTTLED } from './workloads';
+/** The clients that `test/drill` runs, each with known habits. */
+
+/** The name of the throttled client, and of its flow schema and priority level. */
+export const THROTTLED = 'retry-storm';
 
 export const RESOURCES = ['pods', 'events', 'secrets'] as const;
 export type Resource = (typeof RESOURCES)[number];

@@ -4,10 +4,8 @@ import { estimateCost } from '../../server/reports/cost/estimateCost';
 import type { KnownObjects, RequestCost } from '../../server/reports/cost/model';
 import { explainRequestOf, type ExplainRequest } from '../../server/reports/serving/explainRequest';
 import { gatherFacts } from '../../server/reports/facts/gatherFacts';
-import { minorOf } from '../cluster/programs.mjs';
-import type { Census } from './census';
-import { CLIENTS, type Client } from './clients';
-import type { Figures, Measurement } from './measure';
+import type { Client } from './clients';
+import { clientOf, type Census, type Figures, type Measurement } from './measurements';
 
 function requestOf({ resource, group, namespace = '', query, habit }: Client): ExplainRequest {
   const option = (name: string): string => query?.[name] ?? '';
@@ -53,12 +51,6 @@ function figuresOf(cost: RequestCost, { format }: Client): Figures {
   };
 }
 
-export function clientOf({ client }: Measurement): Client {
-  const found = CLIENTS.find(({ name }) => name === client);
-  if (found === undefined) throw new Error(`No client ${client}: record the drill again`);
-  return found;
-}
-
 /** A figure that the model does not give is NaN. */
 export function predict(release: string, measurement: Measurement): Measurement['figures'] {
   const client = clientOf(measurement);
@@ -66,8 +58,9 @@ export function predict(release: string, measurement: Measurement): Measurement[
   const cost = estimateCost(requestOf(client), facts, knownOf(measurement.census));
   if (cost.way === 'refused') return 'refused';
   if (cost.otherwise === undefined) return figuresOf(cost, client);
+  const minor = Number(release.split('.')[1]);
   // Since 1.38, the cache keeps the snapshot at the compacted revision (rule C8).
-  const hasSnapshot = measurement.compacted !== true || minorOf(release) >= 38;
+  const hasSnapshot = measurement.compacted !== true || minor >= 38;
   const isLikely = (cost.laterWay === 'watchCache') === hasSnapshot;
   return figuresOf(isLikely ? cost : cost.otherwise.cost, client);
 }

@@ -1,11 +1,15 @@
 /** The recorded figures beside the model's, for test/drill/README.md. */
 import { bytesText, thousands } from '../../server/common/text/numbers';
-import { drillReleases } from '../../test/cluster/programs.mjs';
-import { countsKeys, titleOf } from '../../test/drill/compare';
-import type { Figures, Measurement } from '../../test/drill/measure';
-import { predict } from '../../test/drill/predict';
-import { recordedMeasurements } from '../../test/drill/recording';
-import { table, type Row } from './markdown';
+import { table, type Row } from '../docs/markdown';
+import {
+  countsKeys,
+  recordedMeasurements,
+  recordedReleases,
+  titleOf,
+  type Figures,
+  type Measurement,
+} from './measurements';
+import { predict } from './predict';
 
 const HEAD = [
   'client',
@@ -40,7 +44,7 @@ function row(release: string, measurement: Measurement): Row {
 
 /** The releases of one client are next to each other. */
 export function drillTable(): string {
-  const rows = drillReleases.flatMap((release) =>
+  const rows = recordedReleases().flatMap((release) =>
     recordedMeasurements(release).map((measurement) => row(release, measurement)),
   );
   const titles = rows.map(([title]) => title);

@@ -1,0 +1,36 @@
+/** The language of query files, and how editors treat our other files. */
+import { queryLanguage } from '../../server/protocol/names';
+import { Text } from './texts';
+
+const asset = (name: string): string => `./client/assets/${name}`;
+
+export const languageContributions = {
+  languages: [
+    {
+      id: queryLanguage,
+      aliases: [new Text('language.etcdlist', 'etcd LIST query')],
+      extensions: ['.etcdlist'],
+      configuration: asset('etcdlist.language-configuration.json'),
+      icon: { light: asset('icon-light.svg'), dark: asset('icon-dark.svg') },
+    },
+  ],
+  configurationDefaults: {
+    'workbench.editorAssociations': { 'etcd-list-rule:/**/*.md': 'vscode.markdown.preview.editor' },
+    [`[${queryLanguage}]`]: { 'editor.snippetSuggestions': 'none' },
+  },
+  grammars: [
+    {
+      language: queryLanguage,
+      scopeName: 'source.etcdlist',
+      path: asset('etcdlist.tmLanguage.json'),
+    },
+  ],
+  snippets: [{ language: queryLanguage, path: asset('etcdlist.snippets.json') }],
+  yamlValidation: [
+    { fileMatch: ['*.etcdlist.yaml', '*.etcdlist.yml'], url: asset('etcdlist.query.schema.json') },
+    {
+      fileMatch: ['.etcd-list.yaml', '.etcd-list.yml'],
+      url: asset('etcdlist.project.schema.json'),
+    },
+  ],
+};

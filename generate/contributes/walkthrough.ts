@@ -1,0 +1,120 @@
+/** The steps of "Get started", in their order. */
+import type { StepKey } from '../../client/commands/walkthroughSteps';
+import type { Command } from '../../server/protocol/names';
+import { commandLink } from './names';
+import { Text } from './texts';
+
+interface Step {
+  readonly title: string;
+  readonly text: string;
+  readonly buttons: readonly string[];
+  /** Describes the picture, which is named after the step. */
+  readonly altText: string;
+  readonly completionEvents: readonly (
+    `onCommand:${Command}` | `onContext:${StepKey}` | 'onStepSelected'
+  )[];
+}
+
+/** Asks a command to leave the walkthrough in view. */
+const BESIDE = 'besideWalkthrough';
+
+const EXAMPLE_TOKEN =
+  'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6Mjg4MTksInN0YXJ0IjoibWVzc2FnaW5nLWRldi9mZWVkLXByb3h5LXN4ZnRiNTUycGstNnNoajRcdTAwMDAifQ';
+
+const STEPS: Readonly<Record<string, Step>> = {
+  list: {
+    title: 'List the nginx Pods',
+    text: 'etcd cannot filter by label. See what it reads for 100 Pods in the demo cluster, which needs no Kubernetes.',
+    buttons: [commandLink('List pods -l app=nginx', 'runDemoList')],
+    altText: 'Seven pages that double from 100 to 6,400 keys, with few matches in each',
+    completionEvents: ['onContext:etcdList.hasListed'],
+  },
+  cost: {
+    title: 'Read the cost',
+    text: 'Find out who answers this list in a real cluster, and what it costs there.',
+    buttons: [commandLink('Explain the list', 'explainStored')],
+    altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
+    completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],
+  },
+  token: {
+    title: 'Read a continue token',
+    text: "A page ends with a token that says where the next page starts, and at which revision. See it in the panel's Token tab, or hover over it in a log.",
+    buttons: [commandLink('Inspect an example', 'inspectToken', EXAMPLE_TOKEN, BESIDE)],
+    altText:
+      'A token holds the last key of its page and a revision, and expires when etcd compacts that revision',
+    completionEvents: ['onCommand:etcdList.inspectToken'],
+  },
+  stream: {
+    title: 'Stream a list with RangeStream',
+    text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it.',
+    buttons: [commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream')],
+    altText: 'The same keys as one large reply, and as a stream of small chunks',
+    completionEvents: ['onStepSelected'],
+  },
+  selectors: {
+    title: 'Check your selectors',
+    text: 'A typo in a selector leaves a Service without Pods. Open the sample, hover over the mark, and choose Quick Fix.',
+    buttons: [
+      commandLink('Open a manifest with a typo', 'openSampleManifest', BESIDE),
+      commandLink('Check selectors in workspace', 'checkWorkspace'),
+    ],
+    altText:
+      'The typo "chekout" in a Service\'s selector is marked, and a quick fix changes it to "checkout"',
+    completionEvents: ['onCommand:etcdList.openSampleManifest'],
+  },
+  overview: {
+    title: 'See the overview of a cluster',
+    text: 'One page says whether the control plane is in trouble, who loads it, and what fills etcd.',
+    buttons: [commandLink('Show overview', 'showOverview', BESIDE)],
+    altText: 'An overview: one client loads the API server, and Secrets fill etcd',
+    completionEvents: ['onContext:etcdList.hasOverview'],
+  },
+  audit: {
+    title: 'Find the culprit in an audit log',
+    text: 'An audit log names the client behind a past incident.',
+    buttons: [
+      commandLink('Try the sample log', 'analyzeSampleLog', BESIDE),
+      commandLink('Analyze your own log', 'analyzeAuditLog', BESIDE),
+    ],
+    altText: 'A timeline: answers are slow while one client lists all Pods',
+    completionEvents: ['onContext:etcdList.hasAudited'],
+  },
+  error: {
+    title: 'Explain an error',
+    text: 'Hover over an error in a log, or select it in an editor or a terminal and right-click. This needs no connection.',
+    buttons: [
+      commandLink('Try an example', 'explainError', 'etcdserver: mvcc: database space exceeded'),
+      commandLink('Paste your own', 'explainError'),
+    ],
+    altText: 'The error "database space exceeded" means that etcd is full',
+    completionEvents: ['onCommand:etcdList.explainError'],
+  },
+  own: {
+    title: 'Connect to your own cluster',
+    text: 'A kubeconfig is enough. With etcd or a snapshot, you also see each request of a list. The extension only reads.',
+    buttons: [commandLink('Connect…', 'connect')],
+    altText: 'Three ways to connect: a kubeconfig context, a snapshot or an etcd',
+    completionEvents: ['onContext:etcdList.ownConnected'],
+  },
+};
+
+const KEY = 'walkthrough.firstList';
+
+export const walkthrough = {
+  id: 'firstList',
+  title: new Text(KEY, 'Get started with etcd LIST Explorer'),
+  description: new Text(
+    `${KEY}.description`,
+    'See what a list costs, check your selectors, and find who loads your cluster and what fills etcd.',
+  ),
+  steps: Object.entries(STEPS).map(([id, { title, text, buttons, altText, completionEvents }]) => ({
+    id,
+    title: new Text(`${KEY}.${id}`, title),
+    description: new Text(`${KEY}.${id}.description`, [text, ...buttons].join('\n')),
+    media: {
+      svg: `client/assets/walkthrough/${id}.svg`,
+      altText: new Text(`${KEY}.${id}.picture`, altText),
+    },
+    completionEvents,
+  })),
+};
