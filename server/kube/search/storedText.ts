@@ -6,7 +6,7 @@ import { kindShape, type Scalar, type Shape, shapeOf } from '../kinds/shapes';
 
 /** Covers every part of a time or a quantity. Protobuf stores those in another form. */
 const TIME_OR_QUANTITY = /^[-+\d:TZeEinumkKMGP]*(?:\.[\dZeEinumkKMGTP]*)?$/;
-const BASE64 = /^[A-Za-z\d+/=]+$/;
+const BASE64 = /^([A-Za-z\d+/]*)={0,2}$/;
 /** U+FFFD is printed for bytes that are not UTF-8. */
 const NEVER_STORED = /[\ufffd\p{Cs}]/u;
 /** JSON may write these with a backslash. Any character may be written with `\u`. */
@@ -19,6 +19,8 @@ export class StoredText {
   readonly bytes: Buffer;
   /** In JSON without these bytes, no escape hides the text. */
   private readonly escape: Buffer;
+  /** Protobuf prints the text only if it has one of these: the text, or the source of its base64. */
+  private readonly sources: readonly Buffer[];
   private readonly verbatimTypes = new Map<string, boolean>();
 
   constructor(
@@ -26,6 +28,7 @@ export class StoredText {
     private readonly form: WantedForm,
   ) {
     this.bytes = Buffer.from(text);
+    this.sources = [this.bytes, ...base64Sources(text)];
     this.escape = Buffer.from(SHORT_ESCAPE.test(text) ? '\\' : '\\u');
   }
 
@@ -33,12 +36,16 @@ export class StoredText {
   isAbsentFrom(object: StoredObject): boolean {
     const { encoding } = object;
     const stored = asBuffer(object.value);
+    if (encoding === 'protobuf') return !this.hasSourceIn(stored) && this.isVerbatimIn(object);
     if (stored.includes(this.bytes)) return false;
-    if (encoding === 'protobuf') return this.isVerbatimIn(object);
     return encoding === 'json' && !stored.includes(this.escape) && this.addsNothing(object);
   }
 
-  /** Whether protobuf of this type prints the text only if it stores the same bytes. */
+  hasSourceIn(protobuf: Buffer): boolean {
+    return this.sources.some((source) => protobuf.includes(source));
+  }
+
+  /** Whether protobuf of this type prints the text only if `hasSourceIn` says so. */
   isVerbatimIn(type: ItemType): boolean {
     const name = `${type.apiVersion}/${type.kind}`;
     let isVerbatim = this.verbatimTypes.get(name);
@@ -60,9 +67,21 @@ export class StoredText {
   private mayBeEncoded(shape: Shape): boolean {
     if (TIME_OR_QUANTITY.test(this.text)) return true;
     const scalars = scalarsIn(shape);
-    if (scalars.has('rawextension') || scalars.has('json')) return true;
-    return scalars.has('bytes') && BASE64.test(this.text);
+    return scalars.has('rawextension') || scalars.has('json');
   }
+}
+
+/**
+ * Binary fields are printed as base64, also unknown ones, which any kind may have. Returns the whole
+ * bytes that the text would encode, for each of its four possible places in a group of characters.
+ */
+function base64Sources(text: string): Buffer[] {
+  const digits = BASE64.exec(text)?.[1];
+  if (digits === undefined) return [];
+  // After 1, 2 or 3 other characters, the same number of bytes is at least partly theirs.
+  return [0, 1, 2, 3].map((place) =>
+    Buffer.from('A'.repeat(place) + digits, 'base64').subarray(place),
+  );
 }
 
 function scalarsIn(root: Shape): ReadonlySet<Scalar> {

@@ -25,7 +25,7 @@ interface Outcome {
   readonly unsearched?: keyof Unsearched;
 }
 
-const noneUnsearched = (): Unsearched => ({ masked: 0, encrypted: 0, damaged: 0 });
+export const noneUnsearched = (): Unsearched => ({ masked: 0, encrypted: 0, damaged: 0 });
 
 export class TextSearch {
   private readonly stored: StoredText;
@@ -64,7 +64,7 @@ export class TextSearch {
     // Secrets must be counted.
     if (isSecret(type) || isListOfSecrets(type) || !this.stored.isVerbatimIn(type))
       return undefined;
-    return (bytes, start, end) => !asBuffer(bytes, start, end).includes(this.stored.bytes);
+    return (bytes, start, end) => !this.stored.hasSourceIn(asBuffer(bytes, start, end));
   }
 
   private search({ object, value }: SearchedValue, key: Uint8Array): Outcome {

@@ -150,13 +150,16 @@ describe('a search', () => {
     expect(search.takeUnsearched()).toEqual({ masked: 1, encrypted: 0, damaged: 1 });
   });
 
-  it('drops a valid object without the text by its bytes, but no damaged one', () => {
-    const search = new TextSearch('10.0.0.1', {});
-    const decoder = objectDecoder(fields, false, { apiVersion: 'v1', kind: 'Pod' });
-    const rejects = decoder.rejecter!({ label: undefined, field: undefined, search })!;
-    const values = [pod(field(2, 'nginx')), pod(field(2, '10.0.0.1')), pod(Uint8Array.of(18, 9))];
-    expect(values.map((value) => rejects(value, 0, value.length))).toEqual([true, false, false]);
-  });
+  it.each(['10.0.0.1', 'postgres'])(
+    'drops a valid object without %s by its bytes, but no damaged one',
+    (text) => {
+      const search = new TextSearch(text, {});
+      const decoder = objectDecoder(fields, false, { apiVersion: 'v1', kind: 'Pod' });
+      const rejects = decoder.rejecter!({ label: undefined, field: undefined, search })!;
+      const values = [pod(field(2, 'nginx')), pod(field(2, text)), pod(Uint8Array.of(18, 9))];
+      expect(values.map((value) => rejects(value, 0, value.length))).toEqual([true, false, false]);
+    },
+  );
 });
 
 /** The string values of the printed JSON, with their paths. */
@@ -202,6 +205,20 @@ describe('a search and the printed JSON', () => {
       },
     );
     fc.assert(property, runs(500, 30_000));
+  });
+
+  it('agree on any part of the base64 of a binary field, known or not', () => {
+    const anyBytes = fc.uint8Array({ maxLength: 20 });
+    const property = fc.property(anyBytes, fc.nat(), fc.nat(15), (rest, start, length) => {
+      // With this first byte, the bytes are neither text nor a message.
+      const bytes = Uint8Array.of(0xff, ...rest);
+      const whole = Buffer.from(bytes).toString('base64');
+      const text = whole.slice(start % whole.length).slice(0, length + 1);
+      const map = encodeEnvelope('v1', 'ConfigMap', entry(3, 'logo', bytes));
+      for (const value of [pod(field(90, bytes)), pod(field(900, bytes)), map])
+        expect(foundIn(value, text)).not.toBe('');
+    });
+    fc.assert(property, runs(300, 20_000));
   });
 
   it('agree on any text in a custom resource, however JSON escapes it', () => {
