@@ -59,10 +59,18 @@ function linksFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   return [null, ...items];
 }
 
-function linkNames({ cells }: ListRow, columns: ListColumns): readonly LinkName[] {
-  const kind = columns.kind?.one ?? cells?.[columns.headers.indexOf('KIND')];
-  if (kind === 'Event') return ['object'];
-  if (kind === 'Deployment') return ['pods', 'replicaSets', 'events', 'owner'];
+/** Empty for the core group. In a list of several kinds, only the stored version names the group. */
+function groupOf({ storage }: ListRow, { kind, resource }: ListColumns): string {
+  return (kind ? /\.(.+)/.exec(resource) : /(.+)\//.exec(storage?.[0] ?? ''))?.[1] ?? '';
+}
+
+function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
+  const kind = columns.kind?.one ?? row.cells?.[columns.headers.indexOf('KIND')];
+  // A custom kind may have the name of a built-in one.
+  const group = groupOf(row, columns);
+  if (kind === 'Event' && ['', 'events.k8s.io'].includes(group)) return ['object'];
+  if (kind === 'Deployment' && ['apps', 'extensions'].includes(group))
+    return ['pods', 'replicaSets', 'events', 'owner'];
   // In a list of several kinds, any object may select Pods.
   return columns.leadsToPods || !columns.kind ? ['pods', 'events', 'owner'] : ['events', 'owner'];
 }
