@@ -93,12 +93,16 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     const history = await this.lsp.request('etcdList/history', params, token);
     if (token.isCancellationRequested) return;
     const { subject } = params;
-    this.rows = foldedRows(history, (change) => ({
+    const rows = foldedRows(history, (change) => ({
       ...changeItem(change, subject),
       ...(history.hasKubernetes && deletedObject(change, subject)),
       open: () => this.objects.showChange(change, subject),
     }));
-    this.rows.push(lastRow(history, params, (next) => this.read(next, cluster)));
+    // Folded revisions may have used up the limit. A confirmed replay is too costly to repeat.
+    const mayReadOn = history.hasMore && params.limit < MAX_SHOWN_CHANGES && !params.confirmed;
+    if (mayReadOn && rows.length < history.changes.length)
+      return this.read({ ...params, limit: MAX_SHOWN_CHANGES }, cluster);
+    this.rows = [...rows, lastRow(history, params, (next) => this.read(next, cluster))];
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
     const { name, damage } = cluster;
     const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(name)}`;

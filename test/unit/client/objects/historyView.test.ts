@@ -114,3 +114,47 @@ it('folds neighbouring revisions that change only status, and opens each of them
   await view.open(view.getChildren(rows[0])[1]);
   expect(showChange.mock.lastCall?.[0]).toBe(changes[1]);
 });
+
+it.each([
+  ['status', 30, [20, 100], 'Refresh'],
+  ['status', 150, [20, 100], 'For older changes, run etcd-list history in a terminal'],
+  ['status', 19, [20], 'Refresh'],
+  ['spec', 30, [20], 'Show more'],
+])('reads past folded revisions: %s changed %i times', async (field, count, limits, last) => {
+  const all = [...Array<string>(count).fill(field), 'spec.image'].map((name, index) => ({
+    revision: String(200 - index),
+    type: 'changed',
+    key: '/a',
+    fields: [name],
+  }));
+  const request = vi
+    .fn()
+    .mockImplementation((_, { limit }: { limit: number }) =>
+      Promise.resolve({ ...history, changes: all.slice(0, limit), hasMore: all.length > limit }),
+    );
+  const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  await view.show({ resource: 'pods', key: '2f61' });
+  expect(request.mock.calls.map(([, params]) => (params as { limit: number }).limit)).toEqual(
+    limits,
+  );
+  expect(view.getChildren().at(-1)?.label).toBe(last);
+});
+
+it('does not repeat a confirmed replay to read past folded revisions', async () => {
+  const changes = ['9', '8'].map((revision) => ({
+    revision,
+    type: 'changed',
+    key: '/a',
+    fields: ['status'],
+  }));
+  const unsearched = { upTo: '4000', revisions: 9000, reason: 'notConfirmed' };
+  const request = vi.fn().mockResolvedValue({ ...history, changes, hasMore: true });
+  request.mockResolvedValueOnce({ ...history, unsearched });
+  const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  await view.show({ resource: 'pods', key: '2f61' });
+  vscode.ask.mockResolvedValueOnce('Search');
+  await view.open(view.getChildren()[0]);
+  expect(request).toHaveBeenCalledTimes(2);
+});
