@@ -79,6 +79,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
   const source = continueSource(parsed, context, diagnostics);
   checkOptions(parsed, namespace, diagnostics);
   checkWatch(parsed, diagnostics);
+  checkSearch(parsed, diagnostics);
   const fieldSelector = name ?? optionText(parsed.options, 'fieldSelector');
   const from = selectorTarget(parsed, target, namespace);
   const written =
@@ -213,6 +214,14 @@ function checkWatch({ options }: ParsedRequest, diagnostics: Diagnostic[]): void
   const token = options.get('continue');
   if (token === undefined || token.text.text === '' || diagnostics.some(isError)) return;
   diagnostics.push(diagnostic('no-effect', WATCH_IGNORES_TOKEN, valueSpan(token)));
+}
+
+/** An empty text would list everything. */
+function checkSearch({ options }: ParsedRequest, diagnostics: Diagnostic[]): void {
+  const stated = options.get('contains');
+  if (stated?.text.text !== '') return;
+  const message = 'contains is empty: give the text to search for.';
+  diagnostics.push(diagnostic('query', message, stated.anchor));
 }
 
 function toQueryRequest(

@@ -128,8 +128,10 @@ function toParsedRequest(
 
 function optionsOf(members: readonly WrittenField[]): QueryOptions {
   const options = new Map<RequestOption, OptionValue>();
-  for (const { field, key, text } of members) {
+  for (const { field, key, text, isFaulty } of members) {
     if (field.option && text) options.set(field.option, { text, anchor: key });
+    else if (field.option === 'contains' && !isFaulty)
+      options.set(field.option, { text: verbatimText('', key.end, 'yaml'), anchor: key });
   }
   return options;
 }
