@@ -38,10 +38,10 @@ export const isOn = ({ status }: WatchState): boolean =>
 
 export function afterUpdate(
   before: WatchState,
-  { steps, ...totals }: WatchUpdate,
+  { steps, unsearched, ...totals }: WatchUpdate,
   at: number,
 ): WatchState {
-  const watch = { ...before, ...totals, incoming: [...before.incoming] };
+  const watch = { ...before, ...totals, unsearched, incoming: [...before.incoming] };
   const changes = new Map<string, WatchedRow | null>();
   for (const step of steps) {
     if (step.kind === 'row') watch.incoming.push(step.row);

@@ -18,6 +18,7 @@ const WARNINGS: ReadonlySet<ListNotice['kind']> = new Set([
   'inexactToken',
   'nonObjects',
   'unsearched',
+  'unsearchedInWatch',
 ]);
 
 export const noticePrinter =

@@ -7,6 +7,7 @@ import {
   type FollowState,
   type WatchCost,
 } from '../lists/followList';
+import type { ListNotice } from '../lists/notices';
 import type { ListEngine, PreparedList } from '../lists/prepare';
 import { watchCostText } from '../protocol/costText';
 import { catchUpText, replayCostText } from '../protocol/history';
@@ -15,6 +16,7 @@ import { parseRequestedVersion } from '../store/resourceVersion';
 import type { GetPlan } from './args/plan';
 import { closedByReader, note, warn, type Context } from './context';
 import { describeError } from './describeError';
+import { noticePrinter } from './notices';
 import type { PrintedItem, RowWriter } from './output/rows';
 import { SkippedObjects } from './output/unreadable';
 
@@ -59,6 +61,9 @@ export class WatchPrinter {
     let agreedUpTo = 0n;
     let listed: RowsByKey = new Map();
     const skipped = new SkippedObjects((text) => warn(context, text));
+    // The first count is printed at once, and a higher total at the end.
+    let hasWarned = false;
+    let allUnsearched: ListNotice | undefined;
     const handlers: FollowHandlers = {
       // The user decides only about the start at a revision that they named. That replay may
       // resume, as after a pause of the reader. Once it is over, we list again.
@@ -87,6 +92,11 @@ export class WatchPrinter {
         cost = total;
       },
       skipped: ({ key, error }) => skipped.add(key, error),
+      unsearched: (notice) => {
+        if (hasWarned) allUnsearched = notice;
+        else noticePrinter(context)(notice);
+        hasWarned = true;
+      },
     };
     const timer = setInterval(() => {
       // A program behind a pipe may write to the same terminal.
@@ -99,6 +109,7 @@ export class WatchPrinter {
     } finally {
       clearInterval(timer);
       skipped.end();
+      if (allUnsearched !== undefined) noticePrinter(context)(allUnsearched);
       const total =
         this.plan.receipt === 'json'
           ? JSON.stringify({ type: 'watch', ...cost })

@@ -1,11 +1,13 @@
 /** Keeps a list current on any source: watches it, and lists again if the watch expires (rule W8). */
 import { systemClock } from '../common/clock';
+import { noneUnsearched, type Unsearched } from '../kube/search/textSearch';
 import { escapeFieldValue } from '../kube/selectors';
 import { asError, isStoreError, type StoreErrorCode, type UnreadableObject } from '../store/errors';
 import type { ListItem } from '../store/interfaces';
 import { Backoff, systemTiming, type RetryTiming } from '../store/watchBackoff';
 import type { Interruption } from '../store/watchInterfaces';
 import type { ListChange, ListWatchEvent, ListWatchOptions } from '../store/watchList';
+import type { ListNotice } from './notices';
 import { nextOptions } from './pages';
 import type { ListEngine, PreparedList } from './prepare';
 import { runList, type ListHandlers, type RunOptions } from './run';
@@ -38,6 +40,8 @@ export interface FollowHandlers extends Pick<ListWatchOptions, 'mayReplay'> {
   /** Called for every change that was read. */
   cost?(cost: WatchCost): void;
   skipped?(object: UnreadableObject): void;
+  /** Totals of what a search could not read, in changes and new lists. Called when they rise. */
+  unsearched?(notice: ListNotice): void;
 }
 
 export interface FollowOptions {
@@ -88,6 +92,7 @@ class Follower {
   /** Undefined while a new list is needed. */
   private revision: bigint | undefined;
   private cost: WatchCost = { read: 0, matched: 0, bytes: 0 };
+  private readonly unsearched = noneUnsearched();
   private listPauseMs = 0;
 
   constructor(
@@ -151,6 +156,7 @@ class Follower {
       onUnreadable: list.request.skipUnreadable
         ? (object) => handlers.skipped?.(object)
         : undefined,
+      onSearched: (counts) => this.countUnsearched(counts),
       onRead: (size, isMatch) => {
         const { read, matched, bytes } = this.cost;
         this.cost = { read: read + 1, matched: matched + (isMatch ? 1 : 0), bytes: bytes + size };
@@ -164,6 +170,14 @@ class Follower {
     }
   }
 
+  private countUnsearched({ masked, encrypted, damaged }: Unsearched): void {
+    if (masked + encrypted + damaged === 0) return;
+    this.unsearched.masked += masked;
+    this.unsearched.encrypted += encrypted;
+    this.unsearched.damaged += damaged;
+    this.handlers.unsearched?.({ kind: 'unsearchedInWatch', ...this.unsearched });
+  }
+
   private async listAgain(): Promise<bigint> {
     const { source, handlers, options } = this;
     void handlers.state({ kind: 'listing' });
@@ -171,7 +185,9 @@ class Follower {
     const listHandlers: ListHandlers = {
       rows: async (items) => handlers.rows(items),
       request: () => undefined,
-      notice: () => undefined,
+      notice: (notice) => {
+        if (notice.kind === 'unsearched') this.countUnsearched(notice);
+      },
       page: ({ unreadable }) => {
         for (const object of unreadable) handlers.skipped?.(object);
         return Promise.resolve();

@@ -26,7 +26,7 @@ export type ListNotice =
   | StorageNote
   | MisplacedNote
   | UnconvertedNote
-  | ({ readonly kind: 'unsearched' } & Unsearched)
+  | ({ readonly kind: 'unsearched' | 'unsearchedInWatch' } & Unsearched)
   | { readonly kind: 'nonObjects'; readonly values: number; readonly encoded: number };
 
 /** Notices that are known before anything is read. */

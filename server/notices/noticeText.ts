@@ -49,7 +49,9 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
     case 'nonObjects':
       return nonObjectsText(notice.values, notice.encoded);
     case 'unsearched':
-      return unsearchedText(notice, advice);
+      return unsearchedText(notice, 'object', advice);
+    case 'unsearchedInWatch':
+      return unsearchedText(notice, 'watched revision', advice);
     default:
       return lookupText(notice);
   }
@@ -67,11 +69,15 @@ function nonObjectsText(values: number, encoded: number): string {
   return `no selector selects ${thousands(values)} of the values read, because they are not objects that can be decoded${some}`;
 }
 
-function unsearchedText({ masked, encrypted, damaged }: Unsearched, advice: NoticeAdvice): string {
+function unsearchedText(
+  { masked, encrypted, damaged }: Unsearched,
+  unit: string,
+  advice: NoticeAdvice,
+): string {
   const causes = Object.entries({ masked, encrypted, damaged })
     .filter(([, count]) => count > 0)
     .map(([cause, count]) => `${thousands(count)} ${cause}`);
-  const objects = counted(masked + encrypted + damaged, 'object');
+  const objects = counted(masked + encrypted + damaged, unit);
   const text = `The search could not read all values of ${objects}: ${causes.join(', ')}.`;
   return encrypted > 0 ? `${text} ${advice.addConfig}` : text;
 }

@@ -36,6 +36,8 @@ export interface WatchUpdate {
   readonly cost: { readonly read: number; readonly matched: number; readonly bytes: number };
   /** How often it skipped an unreadable object. */
   readonly skipped: number;
+  /** A warning that counts what a search could not read since the watch began. */
+  readonly unsearched?: string | undefined;
   /** The update was full, so more changes may be waiting. */
   readonly isBehind: boolean;
 }

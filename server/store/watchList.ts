@@ -3,6 +3,7 @@
  * `pkg/storage/etcd3/watcher.go`.
  */
 import { copyBytes, equalBytes, startsWithBytes } from '../common/bytes';
+import type { Unsearched } from '../kube/search/textSearch';
 import { asError, type UnreadableObject } from './errors';
 import { watchExpired } from './errorTexts';
 import type { ListItem, ListOptions, Selectors } from './interfaces';
@@ -32,6 +33,8 @@ export interface ListWatchOptions extends Pick<
   readonly signal: AbortSignal;
   /** Called for each change that the server sent. */
   readonly onRead?: (bytes: number, isMatch: boolean) => void;
+  /** Called with the counts of a search for each new value. */
+  readonly onSearched?: (unsearched: Unsearched) => void;
   /** With it, an unreadable object counts as absent. Without it, it ends the watch. */
   readonly onUnreadable?: ((object: UnreadableObject) => void) | undefined;
 }
@@ -94,7 +97,7 @@ function toListChange<T>(
 function itemSelector<T>(
   { decoder }: StoreConfig<T>,
   selectors: Selectors,
-  { onUnreadable }: ListWatchOptions,
+  { onUnreadable, onSearched }: ListWatchOptions,
 ): SelectItem<T> {
   const unfiltered = isUnfiltered(selectors);
   const rejects = unfiltered ? undefined : decoder.rejecter?.(selectors);
@@ -115,6 +118,10 @@ function itemSelector<T>(
       if (onUnreadable === undefined) throw itemError({ ...context, step, error });
       if (value === event.value) onUnreadable({ key: context.key, error });
       return undefined;
+    } finally {
+      // The previous value was counted when it was new.
+      const unsearched = selectors.search?.takeUnsearched();
+      if (unsearched !== undefined && value === event.value) onSearched?.(unsearched);
     }
   };
 }

@@ -56,6 +56,24 @@ it('sends all changes in bounded updates, and ends with the connection', async (
   expect(await next()).toBeNull();
 });
 
+it('counts what a search could not read, in its new list and in the changes', async () => {
+  const { client, store, watch, readUntil } = await connect();
+  const putSecret = (name: string): void => {
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { namespace: 'a', name } };
+    store.put(Buffer.from(`/registry/secrets/a/${name}`), Buffer.from(JSON.stringify(secret)));
+  };
+  putSecret('db');
+  const ended = watch({ query: query({ resource: 'secrets', contains: 'wanted' }) });
+  expect((await readUntil('watching')).at(-1)?.unsearched).toContain(
+    '1 watched revision: 1 masked',
+  );
+  putSecret('db');
+  putSecret('wanted');
+  expect((await readUntil('ADDED')).at(-1)?.unsearched).toContain('2 watched revisions: 2 masked');
+  await client.request('etcdList/disconnect', null);
+  await ended;
+});
+
 it('says how many revisions it refused to replay', async () => {
   const { client, store, watch, readUntil } = await connect();
   const revision = String(store.revision);

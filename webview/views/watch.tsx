@@ -65,7 +65,7 @@ export function watchProblem({
 }
 
 export function WatchLine({ state }: Pick<ViewProps, 'state'>): VNode | null {
-  const { status, cost, skipped, expiredAt } = state.watch;
+  const { status, cost, skipped, unsearched, expiredAt } = state.watch;
   if (status.kind === 'off') return null;
   const problem = watchProblem(state);
   if (problem)
@@ -77,6 +77,7 @@ export function WatchLine({ state }: Pick<ViewProps, 'state'>): VNode | null {
   const parts = [watchCostText(cost, state.run?.served === true)];
   if (skipped > 0) parts.push(`${thousands(skipped)} skipped as unreadable`);
   if (expiredAt) parts.push(`listed again after 410 Gone at ${timeOfDay(expiredAt)}`);
+  if (unsearched !== undefined) parts.push(unsearched);
   const title = state.run?.served
     ? 'The API server sends only the changes that match.'
     : 'etcd cannot filter a watch by labels or fields, so it sends every change.';

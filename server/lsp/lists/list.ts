@@ -105,7 +105,7 @@ interface RunningList {
   readonly signal: AbortSignal;
 }
 
-const noticeAdvice = ({ remedies }: OpenConnection): NoticeAdvice => ({
+export const noticeAdvice = ({ remedies }: OpenConnection): NoticeAdvice => ({
   addConfig: `${remedies.addEncryptionConfig} to read them.`,
   dropLimit: 'leave out the limit',
 });

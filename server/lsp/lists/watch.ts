@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { delay } from '../../common/clock';
 import { followList, type FollowHandlers, type FollowState } from '../../lists/followList';
 import type { StoredValue } from '../../lists/targets/target';
+import { noticeText } from '../../notices/noticeText';
 import type { ListRow } from '../../protocol/model';
 import type { WatchParams, WatchStep, WatchUpdate } from '../../protocol/watch';
 import type { ListItem } from '../../store/interfaces';
@@ -12,7 +13,7 @@ import { engineGates } from '../engineGates';
 import { badRequest, cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
 import { withFoundIn } from './foundIn';
-import type { ListDeps } from './list';
+import { noticeAdvice, type ListDeps } from './list';
 import { MAX_BATCH_ROWS } from './listEventSender';
 import { toListRequest } from './query';
 import { createCellReader, gridColumns, toRow } from './rows';
@@ -29,6 +30,7 @@ class PendingUpdate {
   readonly steps: WatchStep[] = [];
   cost: WatchUpdate['cost'] = { read: 0, matched: 0, bytes: 0 };
   skipped = 0;
+  unsearched: string | undefined;
   private readonly events = new EventEmitter();
 
   constructor(private readonly signal: AbortSignal) {}
@@ -45,7 +47,8 @@ class PendingUpdate {
     }
     this.events.emit('taken');
     const isBehind = this.steps.length >= MAX_BATCH_ROWS;
-    return { steps: this.steps.splice(0), cost: this.cost, skipped: this.skipped, isBehind };
+    const { cost, skipped, unsearched } = this;
+    return { steps: this.steps.splice(0), cost, skipped, unsearched, isBehind };
   }
 }
 
@@ -95,6 +98,8 @@ async function follow(
     state: (state) => void pending.steps.push(toStep(state, connection)),
     cost: (cost) => void (pending.cost = cost),
     skipped: () => void (pending.skipped += 1),
+    unsearched: (notice) =>
+      void (pending.unsearched = noticeText(notice, noticeAdvice(connection))),
   };
   const engine = {
     clock,

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { commandsFor } from '../../../server/lsp/lists/queryCommands';
@@ -113,6 +116,43 @@ describe('get --contains', () => {
         PATIENT,
       )
       .toEqual(['ADDED c', 'ADDED b', 'DELETED c']);
+  });
+
+  it('counts each new value that a watch cannot search, once', async () => {
+    const { put, env } = await cluster();
+    put('app/secrets/dsn', 'listed');
+    const words = ['--prefix=app/', '--contains', HOST, '-w'];
+    const { stdout, stderr, interrupt } = await runningWatch(words, env);
+    const warnings = () => stderr().match(/\d+ watched [^.]+/g);
+    put('app/other', 'none');
+    put('app/secrets/dsn', HOST);
+    await expect.poll(warnings, PATIENT).toEqual(['1 watched revision: 1 masked']);
+    put('app/secrets/dsn', 'again');
+    put('app/sealed', ENCRYPTED);
+    put('app/torn', `k8s\0${HOST}`);
+    put('app/last', HOST);
+    await expect.poll(stdout, PATIENT).toContain('app/last');
+    await interrupt();
+    expect(warnings()?.slice(1)).toEqual(['4 watched revisions: 2 masked, 1 encrypted, 1 damaged']);
+  });
+
+  it.each([
+    ['list pods --contains=', 'a.etcdlist'],
+    ["list pods --contains ''", 'a.etcdlist'],
+    ["resource: pods\ncontains: ''", 'a.etcdlist.yaml'],
+    ['resource: pods\ncontains:', 'a.etcdlist.yaml'],
+  ])('runs no query file with an empty text: %j', async (text, name) => {
+    const { env } = await cluster();
+    const dir = mkdtempSync(join(tmpdir(), 'contains-'));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    writeFileSync(join(dir, name), `${text}\n`);
+    const result = await runCommand([
+      'run',
+      join(dir, name),
+      `--endpoints=${env.ETCDCTL_ENDPOINTS}`,
+    ]);
+    expect(result).toMatchObject({ code: 2, stdout: '' });
+    expect(result.stderr).toContain('contains is empty');
   });
 
   it.each([

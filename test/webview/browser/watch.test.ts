@@ -74,6 +74,18 @@ describe.skipIf(noBrowser)('Watch', () => {
   });
   afterAll(() => browser.close());
 
+  it('shows what a search could not read, while the updates say so', async () => {
+    await watch();
+    const line = () => panel.page.locator('.watch-line').innerText();
+    const cost = { read: 1, matched: 0, bytes: 9 };
+    const reply = answer;
+    answer = undefined;
+    reply?.({ steps: [], cost, skipped: 0, unsearched: 'One is masked.', isBehind: false });
+    await expect.poll(line).toContain('One is masked.');
+    await send();
+    await expect.poll(line).not.toContain('masked');
+  });
+
   it('fetches the other pages, marks changes, and leaves the totals alone', async () => {
     await watch();
     expect(panel.host.called('watch')).toMatchObject([{ revision: '80000' }]);
