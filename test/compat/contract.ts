@@ -139,15 +139,18 @@ export const exitCodes = {
   interrupted: 130,
 };
 
-/** Commands that fail on a healthy etcd. Without a terminal, the last two need `--yes`. */
+/** Commands that fail on a healthy etcd. Without a terminal, the last three need `--yes`. */
 export const failures = {
   'get pods --resource-version=987654321 --resource-version-match=Exact': exitCodes.failed,
   'get pods --selector=app=(': exitCodes.usage,
   'get pods --continue=?': exitCodes.usage,
   'get pods --namespace=a%b': exitCodes.usage,
   'get unicorns': exitCodes.usage,
+  'get pods --no-such-flag': exitCodes.usage,
+  'get pods --contains=': exitCodes.usage,
   'compare pods --limit=2': exitCodes.usage,
   'usage --exact': exitCodes.usage,
+  'resources --storage': exitCodes.usage,
 };
 
 /** Commands whose file is missing or has no usable content. */
@@ -164,6 +167,7 @@ export const fileFailures = {
 export const tables = {
   get: 'NAMESPACE NAME AGE REVISION SIZE',
   getWide: 'NAMESPACE NAME AGE REVISION SIZE LABELS',
+  getSearch: 'NAMESPACE NAME AGE REVISION SIZE FOUND IN',
   getPrefix: 'KEY REVISION SIZE',
   getStorage: 'NAMESPACE NAME AGE REVISION SIZE STORED AS ENCRYPTION',
   probe: 'ENDPOINT VERSION REVISION',
@@ -436,6 +440,7 @@ export const reasons = words(`
   admission-webhook-slow authorization-webhook-fails authentication-webhook-fails
   authorization-webhook-slow authentication-webhook-slow audit-webhook-fails aggregated-api
   no-openapi etcd-full etcd-corrupt etcd-no-leader etcd-unreachable etcd-check-fails etcd-timeout
+  etcd-damaged-file
   etcd-overloaded etcd-write-errors etcd-slow-disk kine-compaction kine-slow-sql encryption
   undecodable-object cache-behind cache-not-ready roles-not-loaded open-files list-expired
   disruption-budget flow-control quota limit-range namespace-terminating write-forbidden too-large
@@ -475,7 +480,7 @@ export const queries = [
 /** Members of a YAML query; `samples/queries.etcdlist.yaml` has each of them. */
 export const yamlQuery = {
   ...each('string', 'name resource prefix namespace labelSelector fieldSelector continue'),
-  ...each('string', 'resourceVersion resourceVersionMatch'),
+  ...each('string', 'resourceVersion resourceVersionMatch contains'),
   ...each('integer', 'limit timeoutSeconds'),
   ...each('boolean', 'watch allowWatchBookmarks sendInitialEvents follow'),
 };
@@ -487,7 +492,7 @@ export const vscodeCommands = words(`
   forgetPasswords showLog openTerminal openKubectlTerminal
   runQuery runQueryToEnd runQueryBeside runAllQueries
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
-  showHistory showDeleted showRecovery openChange
+  showHistory showDeleted showRecovery openChange followLink
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
   editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
@@ -573,6 +578,7 @@ export const featureGates = words(`
 
 export const language = { id: 'etcdlist', extension: '.etcdlist' };
 export const yamlFiles = words('*.etcdlist.yaml *.etcdlist.yml');
+export const projectFiles = words('.etcd-list.yaml .etcd-list.yml');
 export const snippets = ['kubectl', 'GET', 'list', 'list prefix', '###', 'pages'];
 
 /** Rows that the panel exports. */

@@ -132,6 +132,11 @@ describe('commands, keys and files', () => {
     expect(snippets.map(({ prefix }) => prefix)).toEqual(expect.arrayContaining(contract.snippets));
   });
 
+  it('keeps a schema for both names of the project file', () => {
+    const names = contributes.yamlValidation.flatMap(({ fileMatch }) => fileMatch);
+    expect(names).toEqual(expect.arrayContaining(contract.projectFiles));
+  });
+
   it('keeps the schema of YAML queries', () => {
     const [schema] = contributes.yamlValidation;
     expect(schema?.fileMatch).toEqual(expect.arrayContaining(contract.yamlFiles));

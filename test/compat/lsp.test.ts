@@ -24,3 +24,24 @@ it('lsp publishes a finding with its code', async () => {
   await client.notify('textDocument/didOpen', { textDocument });
   expect(await published).toMatchObject({ diagnostics: [{ code: 'label-selector', severity: 1 }] });
 });
+
+it('lsp offers a fix for a finding, and a hover on a token', async () => {
+  const client = await startProcess({}, [], programs.cli, ['lsp']);
+  onTestFinished(() => client.stop());
+  const published = new Promise<{ diagnostics: { range: object }[] }>((resolve) => {
+    client.rpc.onNotification('textDocument/publishDiagnostics', resolve);
+  });
+  const [token] = Object.values(contract.tokens);
+  const text = `# ${token}\napiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {canary: true}}\n`;
+  const textDocument = { uri: 'untitled:pod.yaml', languageId: 'yaml', version: 1, text };
+  await client.notify('textDocument/didOpen', { textDocument });
+  const context = await published;
+  const ask = async (method: string, params: object): Promise<string> =>
+    JSON.stringify(
+      await client.rpc.sendRequest(`textDocument/${method}`, { textDocument, ...params }),
+    );
+  expect(context.diagnostics).toMatchObject([{ code: 'not-a-string' }]);
+  const fixes = await ask('codeAction', { range: context.diagnostics[0]?.range, context });
+  expect(fixes).toContain(JSON.stringify('"true"'));
+  expect(await ask('hover', { position: { line: 0, character: 20 } })).toMatch(/84,?213/);
+});

@@ -1,6 +1,6 @@
 /** Compares the command line with `contract.ts` when it reads a snapshot, or a cluster through a context. */
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -97,6 +97,14 @@ describe('--snapshot', () => {
     expect(first).toMatch(/ v1 aescbc \(sample\)$/);
   });
 
+  it('history --diff masks Secrets', async () => {
+    const result = await read('history', 'secrets', '-A', '--diff', decrypt);
+    expect((jsonOf(result) as { changes: object[] }).changes[0]).toMatchObject({
+      texts: { masked: true },
+    });
+    expect(result.stdout + result.stderr).not.toContain(secret);
+  });
+
   it('history --deleted names the revision at which get finds the object', async () => {
     expect(jsonOf(await read('history', 'cm', '-A', '--deleted'))).toMatchObject({
       changes: [{ type: 'deleted', name: 'removed', revision: '5', before: '4' }],
@@ -116,7 +124,7 @@ describe('--snapshot', () => {
   });
 
   it('serve without a program prints one line that sets KUBECONFIG', async () => {
-    const { stdout } = await cli.run(['serve', '--snapshot=snapshot.db'], {
+    const { code, stdout } = await cli.run(['serve', '--snapshot=snapshot.db'], {
       cwd: dir,
       env: { ETCD_LIST_SHELL: 'bash' },
       whileRunning: async (child) => {
@@ -126,6 +134,10 @@ describe('--snapshot', () => {
       },
     });
     expect(stdout).toMatch(/^export KUBECONFIG=.+\n$/);
+    // Windows ends the process at once.
+    if (process.platform === 'win32') return;
+    const path = stdout.slice('export KUBECONFIG='.length).trim().replaceAll("'", '');
+    expect([code, existsSync(path)]).toEqual([exitCodes.done, false]);
   });
 
   it('exits with 2 for a truncated file', async () => {
@@ -249,6 +261,39 @@ describe('a snapshot with history', () => {
     expect(jsonOf(await run('get', '--prefix=cal', ...from))).toMatchObject({ items });
     writeFileSync(join(dir, 'keys.etcdlist'), 'list --prefix cal\n');
     expect(jsonOf(await run('run', 'keys.etcdlist', ...from))).toMatchObject([{ list: { items } }]);
+  });
+
+  it('get and query files search inside objects, but not inside Secrets', async () => {
+    const from = '--snapshot=history.db.gz';
+    const { stdout } = await run('get', 'cm', '--contains=aisle', from);
+    expect(stdout.split('\n')[0]?.replace(/ +/g, ' ')).toBe(contract.tables.getSearch);
+    expect(stdout).toMatch(/^shop +stock .* data\.\w+$/m);
+    const queries = `list cm --contains aisle\n###\nlist secrets --contains ${secret}\n`;
+    writeFileSync(join(dir, 'search.etcdlist'), queries);
+    expect(jsonOf(await run('run', 'search.etcdlist', from, '-o', 'json'))).toMatchObject([
+      { list: { items: [{ metadata: { name: 'stock' } }] } },
+      { list: { items: [] } },
+    ]);
+  });
+
+  it('serve answers discovery and lists, refuses writes and strangers, and cleans up', async () => {
+    const script = join(import.meta.dirname, '../support/serveClient.mjs');
+    const answers = jsonOf(
+      await run('serve', '--snapshot=history.db.gz', process.execPath, script),
+    );
+    expect(answers).toMatchObject({
+      discovery: {
+        body: {
+          resources: expect.arrayContaining([
+            expect.objectContaining({ name: 'configmaps' }),
+          ]) as unknown,
+        },
+      },
+      list: { body: { kind: 'ConfigMapList', items: [{ metadata: { name: 'stock' } }] } },
+      write: { status: 405 },
+      withoutToken: { status: 401 },
+    });
+    expect(existsSync((answers as { kubeconfig: string }).kubeconfig)).toBe(false);
   });
 
   it('usage reads zip, and reports on one resource in one namespace', async () => {

@@ -104,7 +104,7 @@ it('get -w prints one line of JSON for each event, masks Secrets, and counts the
     );
   put('Zmlyc3Qx');
   const watch = ['get', 'secrets', '-n', 'web', '-w', '--output-watch-events', '-ojson'];
-  const { stdout, stderr } = await cli.run(
+  const { code, stdout, stderr } = await cli.run(
     [...watch, '--receipt=json', `--endpoints=${endpoint}`],
     {
       whileRunning: async (child) => {
@@ -122,5 +122,33 @@ it('get -w prints one line of JSON for each event, masks Secrets, and counts the
   ]);
   expect(stdout).not.toMatch(/Zmlyc3Qx|c2Vjb25k/);
   // Windows ends the process at once, before its receipt.
-  if (process.platform !== 'win32') expectShape(recordsOf(stderr)['watch'], contract.receipt.watch);
+  if (process.platform === 'win32') return;
+  expectShape(recordsOf(stderr)['watch'], contract.receipt.watch);
+  expect(recordsOf(stderr)['watch']).toMatchObject({ read: 1, matched: 1 });
+  expect(code).toBe(contract.exitCodes.interrupted);
+});
+
+it('get --watch-only prints a deletion, and not the list', async () => {
+  const { store, endpoint } = await startEtcd();
+  const put = (name: string): void => {
+    const value = JSON.stringify({ ...secret, metadata: { name, namespace: 'web' } });
+    store.put(utf8(`/registry/secrets/web/${name}`), utf8(value));
+  };
+  put('kept');
+  put('dropped');
+  const watch = ['get', 'secrets', '-n', 'web', '--watch-only', '--output-watch-events', '-ojson'];
+  const { stdout } = await cli.run([...watch, '--receipt=json', `--endpoints=${endpoint}`], {
+    whileRunning: async (child) => {
+      onTestFinished(() => void child.kill());
+      // The receipt follows the list's first read.
+      await once(child.stderr!, 'data');
+      store.delete(utf8('/registry/secrets/web/dropped'));
+      await once(child.stdout!, 'data');
+      child.kill('SIGINT');
+    },
+  });
+  expect(JSON.parse(stdout)).toMatchObject({
+    type: 'DELETED',
+    object: { metadata: { name: 'dropped' } },
+  });
 });

@@ -21,6 +21,7 @@ resourceVersionMatch: NotOlderThan
 ---
 name: keys
 prefix: /registry/configmaps/
+contains: e
 limit: 1
 ---
 name: watched
