@@ -253,11 +253,12 @@ function isResumable(error: unknown): boolean {
 /** Says if nothing was found, and prints the command for the next page. */
 function printFooter(
   { last, rows, skipped, emptyRoot }: ListOutcome,
-  { source, list: { target, keyPrefix }, plan: { receipt }, context }: Listing,
+  { source, list: { target, keyPrefix }, plan: { request, receipt }, context }: Listing,
 ): void {
   if (last === undefined) return;
   if (rows === 0) {
-    const what = target.kind === 'values' ? `keys below ${keyText(keyPrefix)}` : target.name;
+    const listed = target.kind === 'values' ? `keys below ${keyText(keyPrefix)}` : target.name;
+    const what = request.contains ? `${listed} with this text` : listed;
     context.notes.line(
       skipped === 0
         ? nothingFound(what, source)

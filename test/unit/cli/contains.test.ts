@@ -47,6 +47,12 @@ const ends = (table: string): string[] =>
   table.split('\n').flatMap((line) => (line === '' ? [] : line.replace(/ {2}.* {2}/, ' ')));
 
 describe('get --contains', () => {
+  it('does not say that a prefix is empty if only the text is missing', async () => {
+    const { get } = await cluster();
+    const { stderr } = await get('/registry/ --contains absent');
+    expect(stderr).toContain('no keys below /registry/ with this text found');
+  });
+
   it.each([
     ['configmaps', ['NAMESPACE FOUND IN', 'shop data.url', 'web data.url']],
     ['configmaps -n web', ['NAME FOUND IN', 'c data.url']],
