@@ -162,5 +162,9 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     await panel.says('spec.containers[0].image');
     await takePictures('found-in');
     expect(await panel.textbox('Filter').inputValue()).toBe('');
+    await panel.button('Copy').click();
+    const copies = await panel.page.getByRole('menuitem').allInnerTexts();
+    expect(copies).toContain('As etcd-list');
+    expect(copies.join()).not.toMatch(/kubectl|path/i);
   });
 });

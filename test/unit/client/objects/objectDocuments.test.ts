@@ -206,6 +206,11 @@ describe('ObjectDocuments', () => {
     );
   });
 
+  it('has no lens for a document of an earlier session', async () => {
+    await setup().open();
+    expect(setup().documents.provideCodeLenses({ uri: opened()[0]! })).toEqual([]);
+  });
+
   it('toggles managedFields from a code lens', async () => {
     const { documents, open } = setup(() => ({ ...object, wholeText: 'managedFields: []\n' }));
     await open();

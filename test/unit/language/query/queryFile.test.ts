@@ -249,6 +249,11 @@ list nodes --limit 5 --continue {{b.continue}}`;
     expect(fixed(joined, 'Add ### to start a new query')).toContain('5\n\n###\n\n# @name b\n');
   });
 
+  it('keeps a name with its request across a blank line', () => {
+    const queries = open('list pods\n# @name b\n\nlist nodes').queries();
+    expect(queries.map(({ name }) => name)).toEqual([undefined, 'b']);
+  });
+
   it('completes the next request, from its first word', () => {
     expect(spot('list pods\nkub|')?.choices).toEqual(spot('kub|')?.choices);
     expect(spot('list pods\n|list nodes')).toMatchObject({ replaced: 'list' });

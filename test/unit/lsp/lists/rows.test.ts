@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
-import { toRow } from '../../../../server/lsp/lists/rows';
+import { findResource } from '../../../../server/kube/resources/resources';
+import { builtInTarget } from '../../../../server/lists/targets/target';
+import { toRow, wideHeaders } from '../../../../server/lsp/lists/rows';
 
 it.each([
   ['config/text', utf8('on'), 'on'],
@@ -13,4 +15,8 @@ it.each([
 ])('gives the row of %s the value that may be shown', (key, value, shown) => {
   const object = { object: undefined, value };
   expect(toRow({ key: utf8(key), modRevision: 1n, size: value.length, object }).value).toBe(shown);
+});
+
+it('names the columns that kubectl shows only with -o wide', () => {
+  expect(wideHeaders(builtInTarget(findResource('services')!, '/registry'))).toEqual(['SELECTOR']);
 });
