@@ -7,6 +7,7 @@ import { decodeObject } from '../../../../server/kube/decode/object';
 import { metadataFields } from '../../../../server/kube/fields/selectableFields';
 import { jsonText } from '../../../../server/kube/print/json';
 import { toPrintable } from '../../../../server/kube/print/printable';
+import { StoredText } from '../../../../server/kube/search/storedText';
 import { TextSearch } from '../../../../server/kube/search/textSearch';
 import { objectDecoder } from '../../../../server/store/objectDecoder';
 import { encodeEnvelope } from '../../../support/encode';
@@ -86,6 +87,12 @@ describe('a search', () => {
   it.each(ENCODED)('finds %s, which the stored bytes lack', (_, value, text, path) => {
     expect(Buffer.from(value).includes(text)).toBe(false);
     expect(foundIn(value, text)).toBe(path);
+  });
+
+  it('rules out decoded protobuf without printing it, unless its bytes may have the text', () => {
+    const object = decodeObject(pod(field(2, 'postgres')), fields);
+    const isAbsent = (text: string) => new StoredText(text, {}).isAbsentFrom(object);
+    expect(['mariadb', 'postgres', btoa('postgres')].map(isAbsent)).toEqual([true, false, false]);
   });
 
   it('finds the kind of an object that is stored without one', () => {
