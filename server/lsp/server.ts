@@ -24,6 +24,7 @@ import { ConnectionHolder } from './connections/connectionHolder';
 import { loginNotices } from './connections/loginNotices';
 import { registerContexts } from './connections/registerContexts';
 import type { StartDemo } from './connections/demoProcess';
+import { Editor } from './editor';
 import { engineGates } from './engineGates';
 import { registerHover } from './hover';
 import { MetricsPort } from './metrics/metricsPort';
@@ -134,7 +135,9 @@ export function startServer(parts: ServerParts): void {
   documents.listen(connection);
   const stored = new LabelStore(shared);
   const worker = new DocumentWorker({ startThread: startWorker, after, fault });
+  const editor = new Editor(connection);
   const language = registerLanguage(connection, {
+    editor,
     startProgress,
     worker,
     documents,
@@ -145,11 +148,6 @@ export function startServer(parts: ServerParts): void {
     severities: () => settings.current['diagnostics.severity'],
     settings: () => settings.current,
     schemaCompletes: () => settings.current.schemaCompletion,
-    // An editor that does not support a refresh updates them on its own schedule.
-    refresh: () => {
-      connection.languages.inlayHint.refresh().catch(() => undefined);
-      connection.sendRequest('workspace/codeLens/refresh').catch(() => undefined);
-    },
   });
   const facts = (): Promise<KnownServer> =>
     Promise.resolve(connectionFacts(holder, settings.current));
@@ -170,7 +168,7 @@ export function startServer(parts: ServerParts): void {
   registerExplain(router, explaining);
   registerExplainList(router, shared);
   const port = metricsPort(connection, metrics, log);
-  registerLifecycle(parts, { holder, worker, settings, port }, () => {
+  registerLifecycle(parts, { editor, holder, worker, settings, port }, () => {
     stored.settingsChanged();
     language.settingsChanged();
   });
@@ -193,6 +191,7 @@ function metricsPort(connection: Connection, metrics: StoreMetrics, log: Log): M
 type Send = <N extends LspNotification>(method: N, value: LspNotifications[N]) => Promise<void>;
 
 interface LifecycleParts {
+  readonly editor: Editor;
   readonly holder: ConnectionHolder;
   readonly worker: DocumentWorker;
   readonly settings: ServerSettings;
@@ -201,7 +200,7 @@ interface LifecycleParts {
 
 function registerLifecycle(
   { connection, version, standalone }: ServerParts,
-  { holder, worker, settings, port }: LifecycleParts,
+  { editor, holder, worker, settings, port }: LifecycleParts,
   onSettingsChanged: () => void,
 ): void {
   const applySettings = (value: unknown): void => {
@@ -217,7 +216,9 @@ function registerLifecycle(
     onSettingsChanged();
   };
   let registerQueryFeatures = (): void => undefined;
-  connection.onInitialize(({ initializationOptions, capabilities }) => {
+  connection.onInitialize((params) => {
+    const { initializationOptions, capabilities } = params;
+    editor.initialize(params);
     applySettings(initializationOptions);
     if (isTrusted(initializationOptions)) trust();
     const forQueries = queryCapabilities(capabilities, connection);

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, it, vi } from 'vitest';
 import {
   ErrorCodes,
+  type InitializeParams,
   type InitializeResult,
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
@@ -17,15 +18,28 @@ import { refusalOf, startProcess, useServer } from './client';
 
 const server = useServer();
 const PATIENT = { timeout: 60_000 };
+const PROGRESS = 'window/workDoneProgress/create';
 
 const SERVICE =
   'apiVersion: v1\nkind: Service\nmetadata: {name: cart}\nspec:\n  selector:\n    app: cart\n';
 const POD = 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: cart\n  labels: {app: carts}\n';
+const CHART = 'apiVersion: v2\nname: cart\nversion: 1.0.0\n';
 const TOKEN = Buffer.from('{"v":"meta.k8s.io/v1","rv":7,"start":"shop/cart\\u0000"}').toString(
   'base64url',
 );
 
-async function editor(files: Record<string, string>, flags: readonly string[] = [], root = '') {
+/** What the editor sends in `initialize`. */
+type Declare = (folder: string) => Partial<InitializeParams>;
+
+const WITH_FOLDERS = { workspace: { workspaceFolders: true } };
+
+/** With a `root` of null, the editor answers that it has no workspace folders. */
+async function editor(
+  files: Record<string, string>,
+  flags: readonly string[] = [],
+  root: string | null = '',
+  declare: Declare = () => ({ capabilities: WITH_FOLDERS }),
+) {
   const folder = mkdtempSync(join(tmpdir(), 'other editor-'));
   server.after(() => rmSync(folder, { recursive: true }));
   const write = (name: string, text: string): void => {
@@ -37,15 +51,23 @@ async function editor(files: Record<string, string>, flags: readonly string[] = 
   server.after(() => client.stop());
   const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
   const published = new Map<string, string>();
-  client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: uriOf(root) }]);
+  const requests = new Set<string>();
+  const answer = (method: string) => {
+    requests.add(method);
+    return method === 'workspace/workspaceFolders' && root !== null ? [{ uri: uriOf(root) }] : null;
+  };
+  client.rpc.onRequest(answer);
+  client.rpc.onRequest(PROGRESS, () => answer(PROGRESS));
   client.rpc.onNotification('textDocument/publishDiagnostics', (p: PublishDiagnosticsParams) => {
     published.set(p.uri, JSON.stringify(p.diagnostics));
   });
   const { capabilities } = await client.rpc.sendRequest<InitializeResult>('initialize', {
     processId: null,
-    capabilities: { workspace: { workspaceFolders: true } },
+    capabilities: {},
+    ...declare(folder),
     initializationOptions: { trusted: true },
   });
+  await client.notify('initialized', {});
   await client.notify('etcdList/trustGranted', null);
   const open = (name: string, text: string, languageId = 'yaml') =>
     client.notify('textDocument/didOpen', {
@@ -54,6 +76,7 @@ async function editor(files: Record<string, string>, flags: readonly string[] = 
   return {
     client,
     capabilities,
+    requests,
     open,
     save: async (name: string, text: string) => {
       await open(name, text);
@@ -82,6 +105,61 @@ it('checks across files, and follows a saved project file', async () => {
   await shows('service.yaml', /has app=carts/);
   await save('.etcd-list.yaml', 'exclude: [service.yaml]\n');
   await shows('service.yaml', /^\[\]$/);
+});
+
+const uriOfPath = (path: string): string => pathToFileURL(path).href;
+const folderAt = (path: string) => [{ uri: uriOfPath(path), name: 'shop' }];
+
+it.each<[string, Declare]>([
+  ['rootUri', (folder) => ({ rootUri: uriOfPath(folder), rootPath: join(folder, 'other') })],
+  ['rootPath', (folder) => ({ rootUri: null, rootPath: folder })],
+  ['folders that it cannot be asked for', (folder) => ({ workspaceFolders: folderAt(folder) })],
+  [
+    'rootUri, though it supports folders',
+    (folder) => ({ rootUri: uriOfPath(folder), capabilities: WITH_FOLDERS }),
+  ],
+])('checks across files if the editor names only %s', async (_, declare) => {
+  const { open, save, shows } = await editor({ 'pod.yaml': POD }, [], null, declare);
+  await open('service.yaml', SERVICE);
+  await shows('service.yaml', /has app=carts/);
+  await save('.etcd-list.yaml', 'exclude: [service.yaml]\n');
+  await shows('service.yaml', /^\[\]$/);
+});
+
+it('does not go back to rootUri once the editor has closed its folders', async () => {
+  const { open, ask } = await editor({ 'pod.yaml': POD }, [], null, (folder) => ({
+    rootUri: uriOfPath(folder),
+    workspaceFolders: folderAt(folder),
+    capabilities: WITH_FOLDERS,
+  }));
+  await open('open.yaml', POD.replaceAll('cart', 'till'));
+  await open('new.yaml', SERVICE.replace('app: cart', 'app: '));
+  const offered = await ask('completion', 'new.yaml', 5, 9);
+  expect(offered).toContain('tills');
+  expect(offered).not.toContain('carts');
+});
+
+it.each<[string[], InitializeParams['capabilities']]>([
+  [[], {}],
+  [[], { workspace: { didChangeWatchedFiles: {}, codeLens: {}, inlayHint: {} } }],
+  [['workspace/workspaceFolders'], WITH_FOLDERS],
+  [
+    ['client/registerCapability'],
+    { workspace: { didChangeWatchedFiles: { dynamicRegistration: true } } },
+  ],
+  [['workspace/codeLens/refresh'], { workspace: { codeLens: { refreshSupport: true } } }],
+  [['workspace/inlayHint/refresh'], { workspace: { inlayHint: { refreshSupport: true } } }],
+  [[PROGRESS], { window: { workDoneProgress: true } }],
+])('sends only the requests %j to an editor that declares %j', async (expected, capabilities) => {
+  const declare: Declare = (folder) => ({ rootUri: uriOfPath(folder), capabilities });
+  const files = { 'pod.yaml': POD, 'chart/Chart.yaml': CHART, 'chart/templates/a.yaml': SERVICE };
+  const { open, ask, shows, requests } = await editor(files, [], '', declare);
+  await open('service.yaml', SERVICE);
+  await shows('service.yaml', /has app=carts/);
+  // The result for a chart changes its code lens.
+  await open('chart/templates/a.yaml', SERVICE);
+  await expect.poll(() => ask('codeLens', 'chart/templates/a.yaml'), PATIENT).toMatch(/--helm/);
+  expect([...requests]).toEqual(expected);
 });
 
 it('reads a kustomization above the workspace, which makes a file a patch', async () => {
@@ -156,7 +234,7 @@ it.each([
   server.after(() => vi.unstubAllEnvs());
   const template = 'templates/service.yaml';
   const chart = {
-    'Chart.yaml': 'apiVersion: v2\nname: cart\nversion: 1.0.0\n',
+    'Chart.yaml': CHART,
     [template]: SERVICE,
   };
   const { open, ask } = await editor(chart, flags);

@@ -54,7 +54,9 @@ async function editor(folder: string, trusted = false) {
       messages.set(params.uri, JSON.stringify(params.diagnostics));
     },
   );
-  const capabilities = { workspace: { workspaceFolders: true } };
+  const capabilities = {
+    workspace: { workspaceFolders: true, didChangeWatchedFiles: { dynamicRegistration: true } },
+  };
   await client.rpc.sendRequest('initialize', {
     processId: null,
     rootUri: null,

@@ -13,6 +13,7 @@ import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
 import { isKubeObject } from '../../language/manifest/prefilter';
 import type { Settings } from '../../protocol/settings';
 import type { ConnectionStatus } from '../../protocol/status';
+import type { Editor } from '../editor';
 import type { HoverOther } from '../hover';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { StartProgress } from '../progress';
@@ -40,7 +41,7 @@ import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
 import { OpenCluster } from './openCluster';
 import { ProjectSettings, type SeveritiesOf } from './projectSettings';
-import { watchWorkspace, workspaceFolders } from './watchWorkspace';
+import { watchWorkspace } from './watchWorkspace';
 import type { WorkspaceFiles } from './workspaceFiles';
 import { NO_PATH, WorkspaceObjects } from './workspaceObjects';
 import type { After } from './documentWorker';
@@ -65,8 +66,7 @@ export interface LanguageParts
   /** False in an editor that cannot run the commands of VS Code and our extension. */
   readonly hasExtension: boolean;
   readonly after: After;
-  /** Makes the editor ask for code lenses and inlay hints again. */
-  readonly refresh: () => void;
+  readonly editor: Editor;
 }
 
 export interface Workspace {
@@ -84,7 +84,7 @@ export interface Language {
 }
 
 export function registerLanguage(port: Connection, parts: LanguageParts): Language {
-  const { worker, documents, refresh, hasExtension } = parts;
+  const { worker, documents, editor, hasExtension } = parts;
   const counts = new MatchCounts();
   const checks = startChecks(port, parts, counts);
   const { analyses, diagnostics, closed, charts, objects, readWorkspace } = checks;
@@ -150,7 +150,7 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
           : undefined;
       if (!worker.setContext(context)) return;
       checks.definitionsChanged();
-      refresh();
+      editor.refresh();
     },
     hover: async (document, position, signal) =>
       (await hoverSelector(all, document, position, signal)) ?? hoverLabel(all, document, position),
@@ -164,7 +164,7 @@ interface Checks extends Workspace, WorkspaceChecks {
 
 /** Reads the workspace once a manifest, or a document that needs other files, has diagnostics. */
 function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts): Checks {
-  const { worker, documents, stored, mayReadKustomizations, startProgress } = parts;
+  const { editor, worker, documents, stored, mayReadKustomizations, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => {
     diagnostics.refresh(uris);
     closed.refresh();
@@ -172,7 +172,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   objects.awaitSearch();
   const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
   const projects = new ProjectSettings({
-    folders: () => workspaceFolders(port),
+    folders: () => editor.folders(),
     ownSeverities: parts.severities,
     onRead: (path, text) => {
       if (text === undefined) port.console.warn(`${path} ${NOT_READ}.`);
@@ -187,13 +187,13 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     folders: () => {
       // The watchers report a chart's files that change outside the editor.
       void readWorkspace();
-      return workspaceFolders(port);
+      return editor.folders();
     },
     checked: (uris, paths) => {
       cluster.rendered();
       diagnostics.refresh(uris);
       closed.refresh(paths);
-      parts.refresh();
+      editor.refresh();
     },
   });
   const closed: ClosedProblems = new ClosedProblems({
@@ -226,6 +226,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     const progress = startProgress('Checking selectors against the workspace', false);
     projects.forget();
     const files = await watchWorkspace(port, {
+      editor,
       worker,
       objects,
       closed,
@@ -281,7 +282,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   });
   stored.onChanged(() => {
     if (worker.setCustomResources(stored.customResources)) definitionsChanged();
-    parts.refresh();
+    editor.refresh();
     diagnostics.refresh();
   });
   return {

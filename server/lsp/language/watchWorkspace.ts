@@ -1,14 +1,9 @@
 /** Keeps what is known of the workspace's files up to date: definitions and the index of objects. */
-import {
-  DidChangeWatchedFilesNotification,
-  WatchKind,
-  type Connection,
-  type Event,
-} from 'vscode-languageserver/node';
+import { WatchKind, type Connection, type Event } from 'vscode-languageserver/node';
 import { isProjectFile } from '../../checks/project/projectFile';
-import { localPath } from '../../common/localPath';
 import { mayNeedAnalysis } from '../../language/manifest/prefilter';
 import { mayHaveSummary } from '../../language/manifest/summarizeFile';
+import { localPaths, type Editor } from '../editor';
 import type { ClosedProblems } from './closedProblems';
 import type { DocumentWorker } from './documentWorker';
 import { WorkspaceFiles } from './workspaceFiles';
@@ -23,6 +18,7 @@ const WATCHERS = [
 ];
 
 export interface WatchParts {
+  readonly editor: Editor;
   readonly worker: DocumentWorker;
   readonly objects: WorkspaceObjects;
   readonly closed: ClosedProblems;
@@ -34,10 +30,10 @@ export interface WatchParts {
   readonly onSave?: Event<{ readonly document: { readonly uri: string } }> | undefined;
 }
 
-/** Resolves when the workspace is read. Rejects if the editor does not support workspace folders. */
+/** Resolves when the workspace is read. Without `onSave`, rejects if the editor refuses to watch. */
 export async function watchWorkspace(
   port: Connection,
-  { worker, objects, closed, charts, definitionsChanged, filesChanged, onSave }: WatchParts,
+  { editor, worker, objects, closed, charts, definitionsChanged, filesChanged, onSave }: WatchParts,
 ): Promise<WorkspaceFiles> {
   // The worker limits the time and memory that a file may take.
   const files: WorkspaceFiles = new WorkspaceFiles({
@@ -61,14 +57,14 @@ export async function watchWorkspace(
     },
   });
   const readFolders = async (): Promise<void> => {
-    await files.setFolders(await workspaceFolders(port));
+    await files.setFolders(await editor.folders());
     objects.flush();
   };
   const readAgain = async (paths: readonly string[]): Promise<void> => {
     await files.pathsChanged(paths);
     objects.flush();
   };
-  port.workspace.onDidChangeWorkspaceFolders(() => {
+  editor.onFoldersChanged(() => {
     filesChanged();
     void readFolders();
   });
@@ -81,23 +77,13 @@ export async function watchWorkspace(
   onSave?.(({ document }) => changed(localPaths([document])));
   objects.readAgain = (path) => void readAgain([path]);
   // Watch first, so that no change during the search is missed.
-  await port.client
-    .register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS })
-    .catch((error: unknown) => {
-      if (onSave === undefined) throw error;
-    });
+  await editor.watchFiles(WATCHERS).catch((error: unknown) => {
+    if (onSave === undefined) throw error;
+  });
   await readFolders();
   return files;
 }
 
-export async function workspaceFolders({ workspace }: Connection): Promise<string[]> {
-  return localPaths((await workspace.getWorkspaceFolders().catch(() => null)) ?? []);
-}
-
 function mayHaveFindings(path: string, text: string): boolean {
   return mayNeedAnalysis(text) || path.includes('.etcdlist') || text.includes('etcd-list-ignore');
-}
-
-function localPaths(files: readonly { readonly uri: string }[]): string[] {
-  return files.flatMap(({ uri }) => localPath(uri) ?? []);
 }
