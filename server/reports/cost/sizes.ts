@@ -1,7 +1,7 @@
 /** The mean size of an object in each format, from whichever size is known. */
 import type { Figure } from '../../common/text/estimatedFigure';
 import type { ListedResource } from '../serving/parseRequest';
-import { times } from './figures';
+import { spanOf, times } from './figures';
 import type { Format, KnownObjects } from './model';
 
 /** `plain` is the stored form without compression. */
@@ -27,8 +27,9 @@ export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
   const measured = known.inflatedBytesPerKey ?? known.bytesPerKey;
   const ratio = jsonRatio(resource, (measured ?? known.jsonBytes)?.likely ?? 0);
   const inverse = { likely: 1 / ratio.likely, low: 1 / ratio.high, high: 1 / ratio.low };
-  const plain = measured ?? times(known.jsonBytes, inverse);
-  const json = known.jsonBytes ?? times(plain, ratio);
+  const byStored = { plain: measured, json: times(measured, ratio) };
+  const byJson = { plain: times(known.jsonBytes, inverse), json: known.jsonBytes };
+  const { plain, json } = reconcile(byStored, byJson, known);
   return {
     stored: known.bytesPerKey ?? plain,
     plain,
@@ -37,6 +38,33 @@ export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
     metadata: known.metadataBytes ?? (json && metadataSize(resource, json)),
   };
 }
+
+type MeanSizes = Pick<Sizes, 'plain' | 'json'>;
+
+/** A namespace with a smaller share of the objects is not described by their mean size. */
+const MIN_TYPICAL_SHARE = 0.5;
+
+/**
+ * The stored mean covers the whole resource. The size as JSON is that of the list's own objects,
+ * but often comes from a few of them, which miss the rare large ones.
+ */
+function reconcile(byStored: MeanSizes, byJson: MeanSizes, known: KnownObjects): MeanSizes {
+  const [expected, seen] = [byStored.json, byJson.json];
+  if (!expected || !seen) return expected ? byStored : byJson;
+  const both = { plain: byStored.plain, json: seen };
+  if (expected.low <= seen.likely && seen.likely <= expected.high) return both;
+  const { keys = 1, resourceKeys = keys } = known;
+  // Escapes can make JSON much larger than expected, but nothing makes it much smaller.
+  if (keys >= resourceKeys && seen.low > expected.high) return both;
+  const isExact = seen.low === seen.high;
+  if (isExact || keys < resourceKeys * MIN_TYPICAL_SHARE) return byJson;
+  if (keys >= resourceKeys) return byStored;
+  // The objects that the sample missed may be in this namespace, or in another.
+  return { plain: between(byStored.plain, byJson.plain), json: between(expected, seen) };
+}
+
+const between = (a: Figure | undefined, b: Figure | undefined): Figure | undefined =>
+  a && b && { ...spanOf([a.likely, b.likely]), doubt: 'wide' };
 
 function jsonRatio({ isCustom, group, name }: ListedResource, size: number): Figure {
   if (isCustom || STORED_AS_JSON.includes(group)) return JSON_RATIOS.storedAsJson;

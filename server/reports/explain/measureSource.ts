@@ -130,9 +130,14 @@ function servedKeys(sample: ServedSample): StoredKeys {
   };
 }
 
+/** Even if all sampled objects have the same size, the others may not. */
+const MIN_SAMPLE_ERROR = 0.1;
+
 /** A sample from one place cannot show how much sizes vary, so it gets a wide range. */
 function meanSize(places: readonly SizedPlace[], isAll: boolean): Figure {
   const { likely, low, high } = meanOf(places);
   if (isAll) return exactly(likely);
-  return places.length > 1 ? { likely, low, high } : { likely, low: likely / 4, high: likely * 4 };
+  if (places.length < 2) return { likely, low: likely / 4, high: likely * 4 };
+  const error = likely * MIN_SAMPLE_ERROR;
+  return { likely, low: Math.min(low, likely - error), high: Math.max(high, likely + error) };
 }

@@ -219,6 +219,32 @@ describe('bytes', () => {
     expect([sent.json?.likely, etcd.bytes?.likely]).toEqual([9090, 6000]);
   });
 
+  const sampled = (likely: number, low = likely * 0.9) => ({ likely, low, high: likely * 2 });
+
+  it.each([
+    ['a sample that agrees', 1000, sampled(2400), 2400, 1900],
+    ['a sample that missed the large objects', 1000, sampled(700), 2200, 1900],
+    ['a sample that hit a rare large object', 1000, sampled(30_000, 0), 2200, 1900],
+    ['a sample that is full of escapes', 1000, sampled(9000), 9000, 1900],
+    ['a run that returned only small objects', 1000, exactly(550), 550, 475],
+    ['a sample of a small namespace', 100, sampled(550), 550, 475],
+    ['a sample of a small namespace with large objects', 100, sampled(11_000), 11_000, 9500],
+  ])('weigh the stored mean against %s', (_, keys, jsonBytes, json, protobuf) => {
+    const uri = keys < 1000 ? 'namespaces/a/configmaps' : 'configmaps';
+    const known = { keys, resourceKeys: 1000, bytesPerKey: exactly(2000), jsonBytes };
+    const { sent } = cost('1.34', uri, known);
+    const means = [sent.json!, sent.protobuf!].map(({ likely }) => Math.floor(likely / keys));
+    expect([means, sent.json?.doubt]).toEqual([[json, protobuf], undefined]);
+  });
+
+  it('are a range if the sample of a large namespace contradicts the stored mean', () => {
+    const sizes = { bytesPerKey: exactly(2000), jsonBytes: sampled(550) };
+    const known = { keys: 900, resourceKeys: 1000, ...sizes };
+    const { sent } = cost('1.34', 'namespaces/a/configmaps', known);
+    expect(sent.json).toMatchObject({ low: 495_020, high: 1_980_400, doubt: 'wide' });
+    expect(sent.protobuf?.doubt).toBe('wide');
+  });
+
   it('are unknown without a size, and as protobuf for a custom resource', () => {
     expect(cost('1.34', 'pods', { keys: 10 }).sent).toEqual({ objects: exactly(10) });
     const { sent } = cost('1.34', '/apis/example.com/v1/widgets', PODS);

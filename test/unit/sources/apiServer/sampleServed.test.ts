@@ -205,3 +205,12 @@ it.each<[string, Evidence[], boolean]>([
   expect(measured?.stored.keys).toBe(2000);
   expect(sent.some(({ query }) => query.has('labelSelector'))).toBe(isSent);
 });
+
+it('does not take a sample of equal objects for their exact mean size', async () => {
+  const { source } = recordedSource(1000);
+  const asked = explainRequestOf(plainRequest('configmaps', '', 0n));
+  const options = { signal: new AbortController().signal, notice: () => undefined };
+  const list = await measureSource(asked, source, gatherFacts([]), options);
+  const { low, likely, high } = list!.stored.jsonBytes!;
+  expect([low / likely, high / likely]).toEqual([expect.closeTo(0.9), expect.closeTo(1.1)]);
+});
