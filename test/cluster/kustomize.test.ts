@@ -43,6 +43,49 @@ const codes = ({ findings }: LintResult): string[] =>
 const onlyIn = (a: LintResult, b: LintResult): string[] =>
   codes(a).filter((code) => !codes(b).includes(code));
 
+type Labels = Readonly<Record<string, unknown>>;
+
+interface BuiltObject {
+  readonly kind: string;
+  readonly metadata?: { readonly labels?: Labels };
+  readonly spec?: {
+    readonly selector?: Labels & { readonly matchLabels?: Labels };
+    readonly podSelector?: { readonly matchLabels?: Labels };
+    readonly template?: BuiltObject;
+    readonly jobTemplate?: BuiltObject;
+  };
+}
+
+/** The kind of the object that selects nothing, if the finding says that. */
+const subjectOf = (message: string): string | undefined => /(\w+) selects no /.exec(message)?.[1];
+
+/** Whether a selector of this kind matches nothing in the build. It uses none of `lint`'s code. */
+function missesAll(objects: readonly BuiltObject[], kind: string | undefined): boolean {
+  const targets =
+    kind === 'ServiceMonitor'
+      ? objects.filter((each) => each.kind === 'Service')
+      : objects.flatMap(({ spec }) => (spec?.jobTemplate?.spec ?? spec)?.template ?? []);
+  const matches = (wanted: Labels): boolean =>
+    targets.some(({ metadata }) =>
+      Object.entries(wanted).every(([key, value]) => metadata?.labels?.[key] === value),
+    );
+  return objects
+    .filter((each) => each.kind === kind)
+    .map(({ spec }) =>
+      kind === 'Service' ? spec?.selector : (spec?.selector ?? spec?.podSelector)?.matchLabels,
+    )
+    .some((wanted) => wanted !== undefined && !matches(wanted));
+}
+
+/**
+ * A workload that another selector of the same kind matches is not taken for a near miss. `lint`
+ * judges that in the base and `lint -` in the build, so only one of them may give a true warning.
+ */
+function hasRival(files: Files, kind: string | undefined): boolean {
+  const prefix = `base/${kind?.toLowerCase()}-`;
+  return Object.keys(files).filter((name) => name.startsWith(prefix)).length > 1;
+}
+
 /** Undefined if Kustomize refuses the tree. `lint` may miss something if it advises the build. */
 async function compare(api: ApiClient, files: Files) {
   const root = write(files);
@@ -57,8 +100,13 @@ async function compare(api: ApiClient, files: Files) {
   const faults: string[] = [];
   if (isValid && hasError) faults.push('false error');
   if (!isValid && !hasError) faults.push('lost error');
+  const objects = documents.flatMap((text) => (parse(text) as BuiltObject | null) ?? []);
+  const subjects = ({ findings }: LintResult, code: string) =>
+    findings.filter((each) => each.code === code).map(({ message }) => subjectOf(message));
+  const extra = onlyIn(source, built).filter(
+    (code) => !subjects(source, code).every((kind) => missesAll(objects, kind)),
+  );
   // A prefix hides from `lint -` that an anti-affinity term names its own workload.
-  const extra = onlyIn(source, built);
   const unprefixed =
     extra.length > 0 ? await lint('-', stdout.replace(/name: (?:a-)+/g, 'name: ')) : built;
   const unproven = extra.filter(
@@ -66,7 +114,10 @@ async function compare(api: ApiClient, files: Files) {
   );
   // A refused object has its error first, and `lint -` does not compare its invalid labels.
   if (isValid) faults.push(...unproven.map((code) => `false ${code}`));
-  const lost = isValid ? onlyIn(built, source) : [];
+  const isLeftUnmatched = (code: string): boolean =>
+    source.coverage.matched <= built.coverage.matched &&
+    subjects(built, code).every((kind) => hasRival(files, kind) && missesAll(objects, kind));
+  const lost = isValid ? onlyIn(built, source).filter((code) => !isLeftUnmatched(code)) : [];
   // Sharing a file makes an object a near miss, and the tree has a file for each.
   const apart = Object.fromEntries(documents.map((text, i) => [`${i}.yaml`, text]));
   const due = lost.length > 0 ? codes(await lint(write(apart))) : [];
@@ -75,7 +126,51 @@ async function compare(api: ApiClient, files: Files) {
   return { isValid, faults, wrong, files, source: source.findings, built: built.findings };
 }
 
+const budget = (name: string, labels: string): string =>
+  `apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: ${name}}\nspec: {minAvailable: 1, selector: {matchLabels: {${labels}}}}\n`;
+
+/** The budget `other` selects nothing. The overlay changes whether `web` selects the workload. */
+const twoBudgets = (labels: string, overlay: string): Files => ({
+  'base/deployment-0.yaml': `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: main, image: web}]}}
+`,
+  'base/poddisruptionbudget-1.yaml': budget('web', labels),
+  'base/poddisruptionbudget-2.yaml': budget('other', 'app: web, tier: z'),
+  'base/kustomization.yaml':
+    'resources: [deployment-0.yaml, poddisruptionbudget-1.yaml, poddisruptionbudget-2.yaml]',
+  'overlay/kustomization.yaml': `resources: [../base]\n${overlay}`,
+});
+
+const DELETES_WEB = `patches:
+  - patch: '{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, $patch: delete}'`;
+
 describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => {
+  it.each([
+    ['lint', twoBudgets('app: wbe', 'commonLabels: {app: web}'), [1, 0]],
+    ['lint -', twoBudgets('app: web', DELETES_WEB), [0, 1]],
+  ])('accepts a true warning that only "%s" gives', async (_, files, counts) => {
+    const api = new ApiClient(cluster!.api);
+    onTestFinished(() => {
+      api.close();
+    });
+    const { isValid, faults, source, built } = (await compare(api, files))!;
+    expect([isValid, faults, [source.length, built.length]]).toEqual([true, [], counts]);
+  });
+
+  it('takes a warning for true only if the selector of its kind matches nothing', () => {
+    const files = twoBudgets('app: web', '');
+    const objects = Object.values(files)
+      .slice(0, 3)
+      .map((text) => parse(text) as BuiltObject);
+    expect(missesAll(objects, 'PodDisruptionBudget')).toBe(true);
+    expect(missesAll(objects.slice(0, 2), 'PodDisruptionBudget')).toBe(false);
+    expect(missesAll(objects, 'Service')).toBe(false);
+  });
+
   it(
     'reports only what the build has, and advises the build where it may have more',
     { timeout: BUILDS * MS_PER_BUILD },
