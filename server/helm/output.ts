@@ -9,7 +9,7 @@ import { isSelectorKey, type Key, type Template } from './template';
 export const PROBE = 'zq0probe';
 
 const INSERTED = new RegExp(
-  `${MARK.source}|${UNKNOWN_WORD.source}|("?${PROBE}"?: ["']?${PROBE}["']?(?=\r?$))|${PROBE}`,
+  `${MARK.source}|${UNKNOWN_WORD.source}|("?${PROBE}"?: ["']?${PROBE}["']?(?= +#| *\r?$))|${PROBE}`,
   'gm',
 );
 

@@ -139,7 +139,11 @@ export interface LimitedDiagnostics {
 /** The most severe comes first. */
 export const SEVERITIES = ['error', 'warning', 'information', 'hint'] as const;
 
-/** What users may write: the closing line calls `information` a remark. */
+/** Text for people calls `information` a remark. JSON and VS Code's settings do not. */
+export const levelName = (level: DiagnosticLevel): string =>
+  level === 'information' ? 'remark' : level;
+
+/** What users may write. */
 export const LEVEL_NAMES = ['error', 'warning', 'remark', 'information', 'hint'] as const;
 
 export const levelNamed = <T>(name: T | 'remark'): T | 'information' =>

@@ -1,5 +1,6 @@
 /** What goes wrong for each rule, with an example: for the manual, `lint --explain` and SARIF. */
 import { ADVICE } from './advice';
+import { levelName } from './diagnostics';
 import { DIAGNOSTICS, type DiagnosticCode } from './rules';
 
 export interface RuleText {
@@ -110,7 +111,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: lines(SERVICE, selector('{public: yes}', '{public: "yes"}')),
   },
   'read-as-other': {
-    effect: 'The cluster gets another label than the one that you wrote.',
+    effect: 'The cluster does not get the label that you wrote.',
     example: lines(SERVICE, markedSelector('{on: web}')),
   },
   'unsupported-field': {
@@ -128,11 +129,11 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   request: {
-    effect: 'The request fails with the error that the finding quotes.',
+    effect: "The finding quotes the server's error.",
     example: lines(QUERY, change('GET /api/v1/pods?limit=all', 'GET /api/v1/pods?limit=500')),
   },
   query: {
-    effect: 'The query does not run.',
+    effect: 'It does not run.',
     example: query("pods -A -l 'app=web", "pods -A -l 'app=web'"),
   },
   'template-labels': {
@@ -168,15 +169,14 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'probably-invalid': {
-    effect:
-      'The API server refuses the object that this text ends up in, unless something repairs it.',
+    effect: 'The API server refuses it if it reaches an object unchanged.',
     example: lines(
       ' # values.yaml',
       change('selector: {matchLabels: {app: a/b}}', 'selector: {matchLabels: {app: a-b}}'),
     ),
   },
   contradiction: {
-    effect: 'The selector never matches: all its requirements must hold at once.',
+    effect: 'An object must meet all of them, so nothing matches.',
     example: query('pods -A -l app=web,app=mail', "pods -A -l 'app in (web,mail)'"),
   },
   'duplicate-requirement': {
@@ -184,12 +184,12 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: query('pods -A -l app=web,app=web', 'pods -A -l app=web'),
   },
   'empty-selector': {
-    effect: 'An empty selector means all Pods in a budget, and none in a Service.',
+    effect: 'It selects all Pods in a budget, and none in a Service.',
     example: lines(BUDGET, markedSelector('{}')),
   },
   'selects-nothing': {
     effect:
-      'Nothing in the connected cluster matches now, which may be fine. A Service gets it as a remark. For other selectors, only VS Code shows it.',
+      'That may be fine. For a Service, it is a remark. For other selectors, only VS Code shows it.',
   },
   'probably-misspelled': {
     effect: 'The selector matches nothing, and Kubernetes reports no error.',
@@ -202,7 +202,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'selects-no-node': {
     effect:
-      'The Pods stay Pending, and a DaemonSet makes none, unless the pool is only scaled to zero.',
+      'The Pods stay Pending, and a DaemonSet creates none. The selector may also be right, and its node pool scaled to zero.',
     example: lines(
       head('Pod', 'web'),
       marked('  nodeSelector: {edge: ""}'),
@@ -317,7 +317,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'separate-peers': {
-    effect: 'Either peer may hold, so every Pod of that namespace is let in.',
+    effect: 'Traffic has to match only one peer, so every Pod of that namespace is let in.',
     example: lines(
       POLICY,
       '   ingress:\n   - from:',
@@ -328,7 +328,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'misspelled-key': {
-    effect: 'The selector that a chart or an operator makes of it matches nothing.',
+    effect: 'A chart or an operator turns it into a selector that matches nothing.',
     example: lines(
       ' # values.yaml',
       change(
@@ -379,7 +379,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'selector-lacks-release': {
-    effect: 'Two releases in one namespace get the traffic of each other.',
+    effect: "Two releases in one namespace get each other's traffic.",
     example: lines(
       TEMPLATE,
       head('Service', '"{{ .Release.Name }}"'),
@@ -410,7 +410,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'name-override-miss': {
-    effect: 'For a user who sets nameOverride, the selector matches nothing.',
+    effect: 'The default values hide the fault.',
     example: lines(
       ' # values.yaml\n nameOverride: ""',
       TEMPLATE,
@@ -421,7 +421,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'digest-in-label': {
-    effect: 'For a user who pins the image by its digest, the API server refuses the object.',
+    effect: 'The API server then refuses the object.',
     example: lines(
       ' # values.yaml\n image: {tag: v1}',
       TEMPLATE,
@@ -433,13 +433,11 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     ),
   },
   'namespace-name-label': {
-    effect:
-      'No namespace has the label name unless somebody adds it, so the selector matches nothing.',
+    effect: `Kubernetes sets only ${BY_NAME}, so the selector matches nothing.`,
     example: lines(POLICY, marked(peer('name: ingress'))),
   },
   'no-effect': {
-    effect:
-      'Kubernetes or this tool ignores the part, or reads it in another way. The finding says how.',
+    effect: 'The finding says how Kubernetes or this tool reads it.',
     example: lines(SERVICE, '-  # etcd-list-ignore label-value', '   selector: {app: web}'),
   },
   'idle-flag': {
@@ -451,7 +449,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
     example: query('podds -A', 'pods -A'),
   },
   'assumed-namespace': {
-    effect: 'The query lists only that namespace.',
+    effect: 'It lists only the one that the finding names.',
     example: query('pods', 'pods -n shop'),
   },
   deprecated: {
@@ -460,7 +458,7 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'common-labels': {
     effect:
-      'Kustomize warns of it. Keep includeSelectors, or the selectors of installed workloads change.',
+      'Kustomize prints a warning. Keep includeSelectors, or the selectors of installed workloads change.',
     example: lines(
       ' # kustomization.yaml',
       change('commonLabels: {app: web}', 'labels: [{pairs: {app: web}, includeSelectors: true}]'),
@@ -468,15 +466,15 @@ export const RULE_TEXTS: Readonly<Record<DiagnosticCode, RuleText>> = {
   },
   'not-checked': {
     effect:
-      'A mistake there would go unnoticed. The finding says why, and what to do. It is a warning for an object whose kind could not be read from the cluster.',
+      'A mistake there would go unnoticed. It is a warning for an object whose kind could not be read from the cluster.',
   },
   'project-file': { effect: 'lint ends with exit code 2. VS Code uses the rest of the file.' },
-  'more-findings': { effect: 'Fix the findings that are shown, and check again.' },
+  'more-findings': { effect: 'Fix the first ones, and check again.' },
 };
 
 /** The sentences of a rule. */
 export function describeRule(code: DiagnosticCode): string {
   const { severity, about } = DIAGNOSTICS[code];
-  const level = severity === 'information' ? 'remark' : severity;
+  const level = levelName(severity);
   return `${level.replace(/^./, (first) => first.toUpperCase())}: ${about}. ${RULE_TEXTS[code].effect}`;
 }

@@ -67,13 +67,12 @@ export const DIAGNOSTICS = {
   },
   'immutable-selector': {
     severity: 'error',
-    about: 'a change that the server refuses: a selector, or labels of a claim template or a Job',
+    about: "a change to a workload's selector, or to the labels of a claim template or a Job",
     needs: 'cluster',
   },
   'breaks-selector': {
     severity: 'warning',
-    about:
-      'a change that takes a workload, or all running Pods, away from a selector of the cluster',
+    about: 'a change that makes a selector in the cluster lose a workload, or all its running Pods',
     needs: 'cluster',
   },
   'probably-invalid': {
@@ -85,7 +84,7 @@ export const DIAGNOSTICS = {
   },
   contradiction: {
     severity: 'warning',
-    about: 'a selector that can match nothing',
+    about: 'a selector whose requirements contradict each other',
     explainsNoMatch: true,
   },
   'duplicate-requirement': {
@@ -95,11 +94,11 @@ export const DIAGNOSTICS = {
   },
   'empty-selector': {
     severity: 'information',
-    about: 'an empty selector, and whether it means all or none here',
+    about: 'an empty selector',
   },
   'selects-nothing': {
     severity: 'hint',
-    about: 'a selector that matches nothing known',
+    about: 'a selector that matches nothing in the connected cluster',
     needs: 'knownLabels',
   },
   'probably-misspelled': {
@@ -120,7 +119,7 @@ export const DIAGNOSTICS = {
   },
   'selects-no-node': {
     severity: 'information',
-    about: 'a node selector that misses the Nodes by a typo, or by "" against "true"',
+    about: 'a node selector with a typo, or one that confuses "" and "true"',
     needs: 'cluster',
     explainsNoMatch: true,
     reads: /^(?:labels|nodeSelector|affinity)$/,
@@ -251,7 +250,7 @@ export const DIAGNOSTICS = {
   },
   'namespace-name-label': {
     severity: 'information',
-    about: 'a namespace selector on the label name, which no known Namespace has',
+    about: 'a namespace selector that asks for the label "name", which no known Namespace has',
     needs: 'files',
     misses: 'namespaces',
     explainsNoMatch: true,
@@ -267,7 +266,7 @@ export const DIAGNOSTICS = {
   'unknown-resource': { severity: 'warning', about: 'a resource that is not built in' },
   'assumed-namespace': {
     severity: 'hint',
-    about: 'a missing namespace, and the one that is used',
+    about: 'a query without a namespace',
   },
   deprecated: { severity: 'warning', about: 'a deprecated form', tag: 'deprecated' },
   'common-labels': {
@@ -284,7 +283,7 @@ export const DIAGNOSTICS = {
   'project-file': { severity: 'error', about: 'a wrong key or value in .etcd-list.yaml' },
   'more-findings': {
     severity: 'information',
-    about: 'the number of diagnostics that are not shown',
+    about: 'more findings than can be shown',
   },
 } as const satisfies Record<string, Rule>;
 

@@ -7,6 +7,6 @@ import { describeHelm } from './support';
 describeHelm('the example of a rule', (helm) => {
   it.each(examples.filter(({ isChart }) => isChart))(
     'has $code on its wrong side, and nothing on the right one',
-    ({ code, example }) => checkExample(code, example, dirname(helm)),
+    (example) => checkExample(example, dirname(helm)),
   );
 });

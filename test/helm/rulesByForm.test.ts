@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ruleOf, type DiagnosticCode } from '../../server/language/rules';
 import { runCommand } from '../cli/inProcess';
 import { withOverlay, write, type LintResult } from '../support/overlayTrees';
-import { clusterFlags, examples, filesOf, STORED } from '../support/ruleExamples';
+import { clusterFlags, examples, STORED } from '../support/ruleExamples';
 import { describeHelm } from './support';
 
 /** These are about a change to a cluster, a comment, or text that holds no object. */
@@ -57,8 +57,8 @@ spec:
 
 const planted = examples
   .filter(({ code }) => !NOT_ABOUT_OBJECTS.includes(code) && !(code in OWN_EXAMPLES))
-  .flatMap(({ code, example }): [string, string][] => {
-    const { 'objects.yaml': own, [STORED]: stored, ...others } = filesOf(example, '-');
+  .flatMap(({ code, files }): [string, string][] => {
+    const { 'objects.yaml': own, [STORED]: stored, ...others } = files;
     if (own === undefined || Object.keys(others).length > 0) return [];
     return [[code, stored === undefined ? own : `${own}---\n${stored}`]];
   })

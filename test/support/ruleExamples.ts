@@ -1,40 +1,48 @@
-/** Runs `lint` on one side of a rule's example. */
+/** The examples of the rules as docs/checks.md prints them, and `lint` of each. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import type { PlacedDiagnostic } from '../../server/cli/lint/report';
-import { RULE_TEXTS } from '../../server/language/ruleTexts';
 import { runCommand } from '../cli/inProcess';
 import { namespace, startFakeCluster, type KubeJson } from './fakeCluster';
-import { write } from './overlayTrees';
-
-const API_VERSIONS: readonly [RegExp, string][] = [
-  [/^(?:Deployment|StatefulSet)$/, 'apps/v1'],
-  [/^Job$/, 'batch/v1'],
-  [/^PodDisruptionBudget$/, 'policy/v1'],
-  [/^NetworkPolicy$/, 'networking.k8s.io/v1'],
-  [/^HorizontalPodAutoscaler$/, 'autoscaling/v2'],
-  [/^Prometheus|Monitor$/, 'monitoring.coreos.com/v1'],
-  [/./, 'v1'],
-];
+import { write, type Files } from './overlayTrees';
 
 export const STORED = 'in the cluster';
 
-export const examples = Object.entries(RULE_TEXTS).flatMap(([code, { example }]) =>
-  example === undefined ? [] : { code, example, isChart: example.includes('# templates/') },
-);
+export interface Example {
+  readonly code: string;
+  readonly isChart: boolean;
+  /** By the name in the first line of each block. */
+  readonly files: Files;
+  /** The diff below "The repair". */
+  readonly repair: string | undefined;
+}
 
-export function filesOf(example: string, side: '-' | '+'): Record<string, string> {
-  const files: Record<string, string> = {};
-  let name = 'objects.yaml';
-  for (const line of example.split('\n').filter((each) => [' ', '!', side].includes(each[0]!))) {
-    const kind = /^.kind: (\w+)/.exec(line)?.[1];
-    const version = kind && API_VERSIONS.find(([kinds]) => kinds.test(kind))![1];
-    if (line.startsWith(' # ')) name = line.slice(3);
-    else
-      files[name] =
-        `${files[name] ?? ''}${version ? `apiVersion: ${version}\n` : ''}${line.slice(1)}\n`;
-  }
-  return files;
+const PAGE = readFileSync(join(import.meta.dirname, '../../docs/checks.md'), 'utf8');
+
+export const examples: Example[] = PAGE.replaceAll('\r\n', '\n')
+  .split(/^## /m)
+  .flatMap((section) => {
+    const blocks = [...section.matchAll(/^```(?:yaml|sh)\n(.*?)^```/gms)].map(([, text]) => text!);
+    if (blocks.length === 0) return [];
+    const nameOf = (text: string): string => /^# (.*)/.exec(text)?.[1] ?? 'objects.yaml';
+    return {
+      code: section.split('\n', 1)[0]!,
+      isChart: section.includes('# templates/'),
+      files: Object.fromEntries(blocks.map((text) => [nameOf(text), text])),
+      repair: /^```diff\n(.*?)^```/ms.exec(section)?.[1],
+    };
+  });
+
+/** Fails unless exactly one file has the lines that the diff removes. */
+function repaired(files: Files, diff: string): Files {
+  const side = (other: RegExp): string => `\n${diff.replace(other, '').replace(/^[-+]/gm, '')}`;
+  const [wrong, right] = [side(/^\+.*\n/gm), side(/^-.*\n/gm)];
+  const changed = Object.entries(files).filter(([, text]) => text.includes(wrong));
+  expect(changed, diff).toHaveLength(1);
+  const [name, text] = changed[0]!;
+  return { ...files, [name]: text.replace(wrong, () => right) };
 }
 
 export async function clusterFlags(text: string): Promise<string[]> {
@@ -58,12 +66,11 @@ export async function clusterFlags(text: string): Promise<string[]> {
 
 /** With `helmFolder`, the files are those of a chart. */
 export async function checkExample(
-  code: string,
-  example: string,
+  { code, files: wrong, repair }: Example,
   helmFolder?: string,
 ): Promise<void> {
-  const lint = async (side: '-' | '+'): Promise<PlacedDiagnostic[]> => {
-    const { [STORED]: stored, ...files } = filesOf(example, side);
+  const lint = async (all: Files): Promise<PlacedDiagnostic[]> => {
+    const { [STORED]: stored, ...files } = all;
     if (helmFolder) files['Chart.yaml'] = 'apiVersion: v2\nname: web\nversion: 1.0.0\n';
     const flags = helmFolder ? ['--helm'] : stored ? await clusterFlags(stored) : [];
     const argv = ['lint', '-ojson', '--severity=hint', ...flags, write(files)];
@@ -71,7 +78,8 @@ export async function checkExample(
     return (JSON.parse(stdout) as { findings: PlacedDiagnostic[] }).findings;
   };
   const said = ({ code, message }: PlacedDiagnostic) => `${code}: ${message}`;
-  const found = await lint('-');
+  const found = await lint(wrong);
   expect(found.map(said).join('\n')).toContain(`${code}: `);
-  if (!/^!/m.test(example)) expect((await lint('+')).map(said)).toEqual([]);
+  if (repair === undefined) expect(Object.values(wrong).join()).toContain('# the cause');
+  else expect((await lint(repaired(wrong, repair))).map(said)).toEqual([]);
 }

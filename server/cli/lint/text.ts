@@ -5,7 +5,12 @@ import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
 import { clipped } from '../../common/text/shorten';
 import { wrapText } from '../../common/text/wrapText';
-import { type Diagnostic, type DiagnosticLevel, levelOf } from '../../language/diagnostics';
+import {
+  type Diagnostic,
+  type DiagnosticLevel,
+  levelName,
+  levelOf,
+} from '../../language/diagnostics';
 import { shownMessage } from '../../language/firstSentence';
 import { ruleOf } from '../../language/rules';
 import { LineIndex } from '../../common/sourceText/lines';
@@ -39,10 +44,10 @@ export function lintText(
       const { line, column } = lines.positionAt(found.span.start);
       const place = cellText(file.name) + (file.object ? ':' : `:${line}:${column}:`);
       const level = levelOf(found);
-      // A terminal also shows the closing lines, which name the cluster.
+      // A terminal also shows the summary, which names the cluster.
       const worded = columns === undefined ? found : { ...found, cluster: '' };
       const message = cellText(clipped(shownMessage(worded, file.text)));
-      const [head, code] = [`${place} ${level}:`, `[${found.code}]`];
+      const [head, code] = [`${place} ${levelName(level)}:`, `[${found.code}]`];
       // Colours come last, since they take no room.
       const wrapped = wrapText(` ${message} ${code}`, head, '  ', columns ?? Infinity).join('\n');
       const body = wrapped.slice(head.length, -code.length) + style.dim(code);
@@ -57,7 +62,7 @@ function moreLine(file: CheckedFile, least: DiagnosticLevel, style: Style): stri
   const more = moreText(file, least);
   if (more === '') return '';
   const place = style.bold(`${cellText(file.name)}:1:1:`);
-  return `${place} information: ${more} ${style.dim('[more-findings]')}\n`;
+  return `${place} remark: ${more} ${style.dim('[more-findings]')}\n`;
 }
 
 /** Such a line gets no excerpt: it may hold a whole Secret. */
@@ -82,7 +87,7 @@ function excerpt(lines: LineIndex, { code, span }: Diagnostic, longLines: Set<nu
 
 function coloured(severity: DiagnosticLevel, style: Style): string {
   if (severity === 'error') return style.red(severity);
-  return severity === 'warning' ? style.yellow(severity) : severity;
+  return severity === 'warning' ? style.yellow(severity) : levelName(severity);
 }
 
 export function gapLines(files: readonly LintedFile[]): string[] {
@@ -93,7 +98,7 @@ export function gapLines(files: readonly LintedFile[]): string[] {
       const name = clipped(selector || 'this selector');
       let text = `nothing here matches ${name}`;
       if (reason) text = `not checked, since ${WHY_NOT_CHECKED[reason]}`;
-      if (state === 'withFinding') text = `${name} has an error, a warning or a remark`;
+      if (state === 'withFinding') text = `${name} has a finding`;
       if (state === 'formOnly') text = `only the syntax of ${name} was checked`;
       return cellText(`${place}: ${text}`);
     });

@@ -226,9 +226,7 @@ describe('text output', () => {
       Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1, 0xff]),
     );
     expect(code).toBe(0);
-    expect(printed).toBe(
-      'stdin:1:1: information: Not checked: this is a binary file. [not-checked]\n',
-    );
+    expect(printed).toBe('stdin:1:1: remark: Not checked: this is a binary file. [not-checked]\n');
   });
 
   it.each([
@@ -433,7 +431,7 @@ describe('very many findings', () => {
     expect(code).toBe(1);
     expect(printed.match(/\[label-value\]/g)).toHaveLength(2_000);
     expect(printed.trimEnd().split('\n').at(-1)).toBe(
-      `stdin:1:1: information: ${sentence} [more-findings]`,
+      `stdin:1:1: remark: ${sentence} [more-findings]`,
     );
     expect(said).toBe('1 file, 0 selectors: 3,000 errors, 0 warnings');
   });

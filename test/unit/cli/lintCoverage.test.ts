@@ -73,7 +73,7 @@ describe('in files', () => {
     expect(plain.stderr).toContain('1 of 3 selectors matches; --verbose lists the rest\n');
     const { stdout, stderr } = await runCommand(['lint', '-ojson', '--verbose', folder]);
     expect(stderr.match(/(?<=a\.yaml:\d+:\d+: ).*/g)).toEqual([
-      'app=bakerry has an error, a warning or a remark',
+      'app=bakerry has a finding',
       'only the syntax of disk=ssd was checked',
     ]);
     expect((JSON.parse(stdout) as Report).gaps).toEqual([]);

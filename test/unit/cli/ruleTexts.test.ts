@@ -1,19 +1,28 @@
 /** The texts of the rules. `test/helm` checks the examples of charts. */
 import { expect, it } from 'vitest';
-import { ruleMarkdown } from '../../../server/language/ruleMarkdown';
-import type { DiagnosticCode } from '../../../server/language/rules';
+import { RULE_TEXTS } from '../../../server/language/ruleTexts';
 import { runCommand } from '../../cli/inProcess';
 import { checkExample, examples } from '../../support/ruleExamples';
 
+it('prints the example of each rule in the manual', () => {
+  const codes = Object.entries(RULE_TEXTS).flatMap(([code, { example }]) => (example ? code : []));
+  expect(examples.map(({ code }) => code).toSorted()).toEqual(codes.toSorted());
+});
+
+it('prints a template in the manual as Helm needs it', () => {
+  const { files } = examples.find(({ code }) => code === 'unset-value')!;
+  expect(files['templates/web.yaml']).toContain('team: {{ .Values.team }}\n');
+});
+
 it.each(examples.filter(({ isChart }) => !isChart))(
   'finds $code in its wrong example, and nothing in the right one',
-  ({ code, example }) => checkExample(code, example),
+  (example) => checkExample(example),
 );
 
-it.each(examples.filter(({ example }) => !/^ # /m.test(example)))(
+it.each(examples.filter(({ files }) => Object.keys(files).join() === 'objects.yaml'))(
   'shows YAML in which "lint -" finds $code, and no other error',
-  async ({ code }) => {
-    const input = /```yaml\n(.*?)```/s.exec(ruleMarkdown(code as DiagnosticCode))![1]!;
+  async ({ code, files }) => {
+    const input = files['objects.yaml']!;
     expect(input).toMatch(/^apiVersion: /);
     const { stdout } = await runCommand(['lint', '-ojson', '--severity=hint', '-'], { input });
     const { findings } = JSON.parse(stdout) as { findings: { code: string; severity: string }[] };

@@ -23,7 +23,7 @@ import { WorkspaceObjects } from '../../../server/lsp/language/workspaceObjects'
 import { runCommand } from '../../cli/inProcess';
 import { randomBuild } from '../../cluster/randomBuilds';
 import { type Files, write } from '../../support/overlayTrees';
-import { clusterFlags, examples, filesOf, STORED } from '../../support/ruleExamples';
+import { clusterFlags, examples, STORED } from '../../support/ruleExamples';
 import { bySize } from '../../support/testSize';
 import { inProcessWorker, storedIn } from '../lsp/language/support';
 import { indexOf } from './stored/support';
@@ -263,11 +263,7 @@ spec:
 `;
 
 it.each<[string, readonly Files[], readonly string[]]>([
-  [
-    'the example of each rule',
-    examples.map(({ example }) => filesOf(example, '-')),
-    ['Add quotes'],
-  ],
+  ['the example of each rule', examples.map(({ files }) => files), ['Add quotes']],
   [
     'the sample manifests',
     [...samples, { 'aliased.yaml': ALIASED }, { 'flat.yaml': FLAT }],
