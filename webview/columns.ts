@@ -114,7 +114,7 @@ const areEvents = (ids: readonly string[]): boolean => eventColumns.every((id) =
 /** Below this width, in pixels, a row has no room for READY beside STATUS. */
 const TWO_STATES_WIDTH = 400;
 
-/** The columns shown at any width: name, status, and a search's field or else namespace or age. */
+/** The columns shown at any width: name, status, a search's field, and namespace or age. */
 function essentialColumns(wanted: readonly string[], width: number): readonly string[] {
   const asked = askedColumns.filter((id) => wanted.includes(id));
   if (areEvents(wanted)) return [...eventColumns, ...asked];
@@ -122,7 +122,8 @@ function essentialColumns(wanted: readonly string[], width: number): readonly st
   const isWanted = (id: string): boolean => wanted.includes(id);
   const known = states.filter(isWanted).slice(0, isSearch || width < TWO_STATES_WIDTH ? 1 : 2);
   const status = known.length > 0 ? known : [wanted.find((id) => id.startsWith('='))];
-  const last = isSearch ? undefined : ['namespace', 'age'].find(isWanted);
+  const last =
+    isSearch && width < TWO_STATES_WIDTH ? undefined : ['namespace', 'age'].find(isWanted);
   return ['name', ...asked, ...status, last].filter((id) => id !== undefined);
 }
 

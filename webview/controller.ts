@@ -126,7 +126,8 @@ export class Controller {
   /** Applies the user's change to the query. */
   edit(patch: Partial<ListQuery>): void {
     const { query: before, intended } = this.store.state;
-    this.setQuery(patch);
+    const isOtherResource = (patch.resource ?? before.resource) !== before.resource;
+    this.setQuery({ ...(isOtherResource && this.trail.clearSelectors()), ...patch });
     // It is no longer the query that ran elsewhere.
     if (intended?.by === 'history' && !sameQuery(before, this.store.state.query))
       this.store.dispatch({ type: 'intended', intended: null });
@@ -264,6 +265,7 @@ export class Controller {
 
   private begin(start: Start): string {
     if (start.cause === 'fresh') this.watcher.stop();
+    this.trail.endUnlessAt(start.query);
     this.stop();
     this.listing = new CancellationTokenSource();
     const listId = `${this.session}-${++this.listNumber}`;
@@ -294,7 +296,9 @@ export class Controller {
     const { check, query, run } = this.store.state;
     // The list may have read the definition that a warning was about.
     if (check?.problems.length) this.checks.request(query, true);
-    if (!failure && run?.rowCount === 0) this.selectors.checkMatches(true);
+    // A Deployment gives its Pods the labels that it selects, so they cannot be misspelled.
+    const isOfDeployment = this.trail.stepOf(query)?.next?.name === 'replicaSets';
+    if (!failure && run?.rowCount === 0 && !isOfDeployment) this.selectors.checkMatches(true);
   }
 
   /** Acknowledges a batch. The server pauses a list when the page falls behind. */
@@ -375,6 +379,7 @@ export class Controller {
   showPast(entry: HistoryEntry): void {
     this.watcher.stop();
     this.stop();
+    this.trail.endUnlessAt(entry.query);
     this.store.dispatch({ type: 'past', entry });
     this.checks.request(this.store.state.query, true);
   }

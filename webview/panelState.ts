@@ -3,6 +3,7 @@ import type { Failure } from '../server/protocol/errors';
 import type { CheckResult, QueryProblem } from '../server/protocol/check';
 import type { ErrorAdvice } from '../server/protocol/errorAdvice';
 import type { KeptQuery } from '../server/protocol/keptQuery';
+import type { LinkName } from '../server/protocol/links';
 import type { HistoryEntry, ListQuery, ResourceEntry } from '../server/protocol/model';
 import type { ConnectionStatus } from '../server/protocol/status';
 import type { PanelStart, PanelTab, SourceChoice } from '../server/protocol/panel';
@@ -14,11 +15,17 @@ import type { ExplainState } from './explainState';
 import type { TokenState } from './tokenState';
 import type { WatchState } from './watchState';
 
-/** A list that the user left by a link. */
+/** A list that a link left or led to. */
 export interface TrailStep {
   readonly query: ListQuery;
   readonly follow: boolean;
   readonly filter: string;
+  /** The key of the row to select. Defaults to the first row. */
+  readonly selected?: string | undefined;
+  /** A link filled in the selectors. */
+  readonly isLink?: boolean;
+  /** The link to offer if the list is empty. */
+  readonly next?: { readonly name: LinkName; readonly query: ListQuery } | undefined;
 }
 
 export interface PanelState {

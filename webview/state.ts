@@ -145,7 +145,7 @@ export function reduce(state: PanelState, message: Message): PanelState {
     case 'tab':
       return { ...state, tab: message.tab };
     case 'trail':
-      return { ...state, trail: message.trail, tab: 'rows' };
+      return { ...state, trail: message.trail };
     case 'details':
       return { ...state, detailsOpen: message.open };
     case 'pin':

@@ -21,6 +21,8 @@ export interface QueryFix {
   readonly text: string;
   /** The whole field selector, if the fix moves something there. */
   readonly fieldSelector?: string;
+  /** The panel runs the query after the fix. */
+  readonly runs?: boolean;
 }
 
 export interface QueryProblem {

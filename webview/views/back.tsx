@@ -22,9 +22,9 @@ export function Back({ state, controller }: ViewProps): VNode | null {
   );
 }
 
-/** Gives the trail the grid's filter, and listens for Alt+Left. */
+/** Gives the trail the grid, and listens for Alt+Left. */
 export function connectTrail({ trail, store }: Controller, grid: Grid, signal: AbortSignal): void {
-  trail.filter = grid;
+  trail.grid = grid;
   const onKey = (event: KeyboardEvent): void => {
     const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
     if (key !== 'ArrowLeft' || !altKey || ctrlKey || metaKey || shiftKey) return;

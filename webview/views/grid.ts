@@ -38,7 +38,7 @@ export class Grid {
   sort: GridSort | null = null;
   /** The rows of the watch that the model has. */
   watchedRows: WatchState['rows'];
-  /** Called when the rows, the filter or the order have changed. */
+  /** Called when the rows, the filter, the order or the selection have changed. */
   onChange: (() => void) | undefined;
   onMenu: ((at: Point) => void) | undefined;
   private readonly body = h('div', { role: 'rowgroup', class: 'grid-body' });
@@ -79,7 +79,10 @@ export class Grid {
     const { controller } = this;
     return new GridKeys(this.element, this.body, this.model, {
       pageRows: () => this.rows?.pageRows ?? 1,
-      move: (position, cell, reveal) => this.rows?.setActive(position, cell, reveal),
+      move: (position, cell, reveal) => {
+        this.rows?.setActive(position, cell, reveal);
+        this.onChange?.();
+      },
       open: (row) => controller.open(row),
       columns: () => this.look.columns,
       copyCell: ({ copy, title }, row) => controller.outputs.copy(copy(row), title.toLowerCase()),
@@ -114,9 +117,12 @@ export class Grid {
     if (run === this.run && watch === this.watch) return;
     this.watch = watch;
     this.look = { ...this.look, isWatching: isOn(watch) };
+    const isListed = run?.rowsBefore === 0 && hasEnded(run, this.run);
     if (run !== this.run) this.takeRun(run);
     this.takeWatchedRows();
     this.refresh();
+    const step = isListed ? this.controller.trail.stepOf(run.query) : undefined;
+    if (step) this.keys.start(step.selected);
   }
 
   private takeRun(run: Run | null): void {
@@ -265,6 +271,7 @@ export class Grid {
 
   private refresh(): void {
     setAttribute(this.element, 'aria-rowcount', this.model.length + 1);
+    this.element.style.setProperty('--rows', String(this.model.length + 1));
     this.rows?.refresh();
     this.onChange?.();
   }

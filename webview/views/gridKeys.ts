@@ -67,6 +67,17 @@ export class GridKeys {
     this.showActive(false);
   }
 
+  get activeRow(): ListRow | undefined {
+    return this.rowAt(this.position);
+  }
+
+  /** Selects the row with this key, or else the first, unless the user has chosen one. */
+  start(key: string | undefined): void {
+    if (this.position >= 0) return;
+    const position = [...this.model.shown()].findIndex((row) => row.key === key);
+    this.go(position, -1);
+  }
+
   /** The selected rows, in the order of the grid. */
   selectedRows(): readonly ListRow[] {
     return this.selection.inOrder().flatMap((position) => this.rowAt(position) ?? []);
@@ -158,7 +169,7 @@ export class GridKeys {
   }
 
   private openActive(): boolean {
-    const row = this.rowAt(this.position);
+    const row = this.activeRow;
     if (row) this.actions.open(row);
     return row !== undefined;
   }

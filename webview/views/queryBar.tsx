@@ -54,6 +54,7 @@ export function QueryBar(view: ViewProps): VNode {
   const fix = (field: QueryField, chosen: QueryFix): void => {
     controller.edit(fixEdit(field, chosen));
     focusField(chosen.fieldSelector === undefined ? field : 'fieldSelector', controller);
+    if (chosen.runs) void controller.run();
   };
   const problems = (...fields: QueryField[]): VNode => (
     <Problems state={state} fields={fields} onFix={fix} />

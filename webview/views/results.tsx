@@ -1,8 +1,13 @@
 /** The grid with what surrounds it: the filter, the menus, and why it is empty. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { isKeyPrefix } from '../../server/common/text/keyPrefix';
 import { counted, thousands } from '../../server/common/text/numbers';
+import { linkTitles } from '../../server/protocol/links';
+import type { ListQuery } from '../../server/protocol/model';
+import { columnText } from '../columns';
 import type { Controller } from '../controller';
+import { emptyQuery } from '../query';
 import { isElsewhere, isRunning, type Run } from '../run';
 import { TextField } from '../toolkit';
 import { Actions, rootAction, type Action } from './failure';
@@ -35,6 +40,8 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
   const revisions = run?.snapshots.map(({ revision }) => revision) ?? [];
   const none = run && model.rowCount === 0 ? emptyText(run, model.rows.length, filter !== '') : '';
   const isOutdated = run && (isElsewhere(run, state.status) || watchProblem(state) !== undefined);
+  const message = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
+  const { activeRow } = grid.keys;
   return (
     <div class={isOutdated ? 'grid-box outdated' : 'grid-box'} hidden={run === null}>
       <div class="grid-tools">
@@ -59,12 +66,18 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
         <p class="later-caption">{`Marked rows were ${laterText(revisions)}`}</p>
       )}
       <div class="holder" ref={holder} />
+      {message && model.rowCount > 0 && (
+        <p class={activeRow ? 'row-message' : 'row-message quiet'}>
+          {activeRow ? columnText(message, activeRow, 0) : 'Select a row to read its message.'}
+        </p>
+      )}
       {run && none !== '' && (
         <div class="none">
           <p class="quiet">{none}</p>
           <Actions actions={searchActions(run, grid, controller)} />
         </div>
       )}
+      {run && <Actions actions={onwardActions(run, grid, controller)} />}
       <Actions
         actions={run?.otherRoots.map((root) => rootAction(controller, root)) ?? []}
         hasPrimary
@@ -92,14 +105,31 @@ function searchActions(run: Run, grid: Grid, controller: Controller): readonly A
   const isNew = contains !== '' && contains !== run.query.contains;
   if (!canSearch || excludes || !isNew || grid.model.rows.length === 0) return [];
   const act = (): void => {
-    // The filter would hide the rows that the search finds.
-    grid.setFilter('');
-    grid.applyFilter();
+    controller.trail.goTo({ ...run.query, contains, continueToken: '', named: undefined }, {});
     focusFilter();
-    controller.startAgain({ contains, continueToken: '' });
   };
   const tooltip = 'List again, and keep the objects that contain this exact text';
   return [{ text: 'Search inside objects', tooltip, act }];
+}
+
+/** The next step after an empty Show Pods, or after a search in one resource. */
+function onwardActions(run: Run, grid: Grid, { store, trail }: Controller): readonly Action[] {
+  const { status } = store.state;
+  if (status.state !== 'connected' || isElsewhere(run, status) || run.phase !== 'done') return [];
+  const offer = (text: string, query: ListQuery, isLink: boolean): readonly Action[] => {
+    const act = (): void => {
+      grid.element.focus();
+      trail.goTo(query, { isLink });
+    };
+    return [{ text, act }];
+  };
+  const next = grid.model.rows.length === 0 ? trail.stepOf(run.query)?.next : undefined;
+  if (next) return offer(linkTitles[next.name], next.query, true);
+  const { resource, namespace, contains, limit } = run.query;
+  if (!contains || isKeyPrefix(resource)) return [];
+  const root = `/${status.root}/`.replaceAll(/\/+/g, '/');
+  const text = namespace === '' ? 'Search everything' : `Search everything in ${namespace}`;
+  return offer(text, { ...emptyQuery, resource: root, namespace, contains, limit }, false);
 }
 
 function emptyText(run: Run, total: number, isFiltered: boolean): string {

@@ -6,7 +6,7 @@ import { linkTitles, type LinkName } from '../../server/protocol/links';
 import type { ListColumns, ListQuery, ListRow } from '../../server/protocol/model';
 import { isPlainValue } from '../columns';
 import type { Controller } from '../controller';
-import { emptyQuery } from '../query';
+import { emptyQuery, lacks } from '../query';
 import { isRunning } from '../run';
 import type { MenuEntry } from './menuList';
 
@@ -34,12 +34,13 @@ export function rowMenuEntries(
     },
   ];
   if (!row || rows.length > 1) return copies;
+  const history = { text: 'Show history', act: () => controller.showHistory(row) };
   return [
     {
       text: isPlainValue(row) ? 'Open value' : 'Open as YAML',
       act: () => controller.open(row),
     },
-    { text: 'Show history', act: () => controller.showHistory(row) },
+    ...(lacks(controller.store.state.status, 'history') ? [] : [history]),
     ...linksFor(row, controller),
     null,
     ...copies,

@@ -12,9 +12,8 @@ export function offerAllResources(
   connection: OpenConnection | undefined,
 ): CheckResult {
   if (resource.trim() !== 'all') return result;
-  const title =
-    namespace === '' ? 'Select everything' : `Select everything in ${cellText(namespace)}`;
-  const fix = { title, text: normalizeRoot(connection?.root ?? DEFAULT_ROOT) };
+  const title = namespace === '' ? 'List everything' : `List everything in ${cellText(namespace)}`;
+  const fix = { title, text: normalizeRoot(connection?.root ?? DEFAULT_ROOT), runs: true };
   const hasKeys = connection?.source.cannot.keys === undefined;
   const advice = hasKeys ? 'list one, or all keys' : 'list one at a time';
   const problem: QueryProblem = {

@@ -47,6 +47,67 @@ describe.skipIf(noBrowser)("a row's links", () => {
     expect(await panel.button('Back').count()).toBe(0);
   });
 
+  it('selects the first row after a link, and the earlier row after Back', async () => {
+    const active = () => panel.page.locator('.grid .row.active .name').allInnerTexts();
+    await panel.textbox('Filter').fill('nginx');
+    await panel.says('8 of 8 rows');
+    await panel.page.getByRole('grid').press('End');
+    await panel.page.keyboard.press('Shift+F10');
+    await panel.page.getByRole('menuitem', { name: 'Show Events' }).press('Enter');
+    await expect.poll(() => panel.host.called('list').length).toBe(2);
+    await panel.settled();
+    await expect.poll(active).toEqual(['nginx-000000']);
+    await panel.page.keyboard.press('Alt+ArrowLeft');
+    await expect.poll(active).toEqual(['nginx-000007']);
+  });
+
+  it('offers the next link after Show Pods finds none, also after Back', async () => {
+    const pods = { query: { ...defaultQuery, labelSelector: 'app=a' } };
+    const replicaSets = { query: { ...pods.query, resource: 'replicasets.apps' } };
+    const columns = { resource: 'jobs.batch', headers: [] };
+    panel.host.handlers.links = () => Promise.resolve({ pods, replicaSets });
+    panel.host.list = ({ query }, emit) => {
+      emit({ kind: 'columns', columns });
+      if (query.resource === 'jobs') emit({ kind: 'rows', rows: data.rows(0, 8) });
+      return Promise.resolve(data.done({ total: data.total({ continue: '' }) }));
+    };
+    panel.host.notify('runQuery', { query: { ...defaultQuery, resource: 'jobs' }, follow: false });
+    await expect.poll(() => panel.host.called('list').length).toBe(2);
+    await panel.settled();
+    await panel.page.getByRole('grid').press('Shift+F10');
+    await panel.page.getByRole('menuitem', { name: 'Show Pods' }).press('Enter');
+    await panel.button('Show ReplicaSets').click();
+    await expect.poll(resource).toBe('replicasets.apps');
+    await panel.button('Show ReplicaSets').waitFor({ state: 'detached' });
+    await panel.press('Back');
+    await panel.button('Show ReplicaSets').waitFor();
+  });
+
+  it('runs a fix that says so', async () => {
+    const fixes = [{ title: 'List everything', text: '/registry/', runs: true }];
+    const problem = {
+      field: 'resource',
+      severity: 'error',
+      message: 'No.',
+      start: 0,
+      end: 3,
+      fixes,
+    } as const;
+    panel.host.handlers.check = (query) =>
+      Promise.resolve({ unlimited: false, problems: query.resource === 'all' ? [problem] : [] });
+    await panel.textbox('resource').fill('all');
+    await panel.textbox('resource').blur();
+    await panel.page.getByRole('button', { name: 'List everything' }).click();
+    await expect.poll(() => panel.host.called('list')[1]?.query.resource).toBe('/registry/');
+  });
+
+  it('keeps a long selector and its remark inside the field', async () => {
+    await panel.textbox('labels').fill(`app=${'a'.repeat(60)},`.repeat(4) + 'b');
+    const remark = panel.page.locator('.labelSelector .remark');
+    await remark.waitFor({ state: 'attached' });
+    expect(await remark.evaluate((each) => each.getBoundingClientRect().width)).toBe(0);
+  });
+
   it('offers Back after a lens, even if its list fails, and leaves Alt+Left to a text field', async () => {
     const failure = { code: 'etcd', sentence: 'Events are forbidden.' } as const;
     const { list } = panel.host;

@@ -104,6 +104,32 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     expect(await marks()).toEqual(['Failed failing']);
     const grid = panel.page.getByRole('grid');
     expect(await grid.evaluate((each) => each.scrollWidth - each.clientWidth)).toBe(0);
+    const box = await grid.boundingBox();
+    await grid.press('ArrowDown');
+    const whole = panel.page.locator('.row-message');
+    await expect.poll(() => whole.innerText()).toBe(message);
+    await takePictures(`event-message-${width}`);
+    expect(await whole.evaluate((each) => each.scrollHeight - each.clientHeight)).toBe(0);
+    expect(await grid.boundingBox()).toEqual(box);
+    expect(box!.height).toBeLessThan(100);
+  });
+
+  it('gives a warning a readable colour between orange and yellow in every theme', async () => {
+    await show('pods', pods);
+    for (const theme of themes) {
+      await panel.setTheme(theme);
+      const [red = 0, green = 0, blue = 0] = await panel.page
+        .locator('[data-state=waiting]')
+        .evaluate((cell) => {
+          const canvas = document.createElement('canvas').getContext('2d')!;
+          canvas.fillStyle = getComputedStyle(cell).color;
+          canvas.fillRect(0, 0, 1, 1);
+          return [...canvas.getImageData(0, 0, 1, 1).data].map((part) => (part / 255) ** 2.2);
+        });
+      expect(red > green && green > blue, theme).toBe(true);
+      const light = 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05;
+      expect(theme.endsWith('light') ? 1.05 / light : light / 0.065, theme).toBeGreaterThan(4.5);
+    }
   });
 
   it('dims the rows of another connection', async () => {
@@ -166,5 +192,16 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     const copies = await panel.page.getByRole('menuitem').allInnerTexts();
     expect(copies).toContain('As etcd-list');
     expect(copies.join()).not.toMatch(/kubectl|path/i);
+    await panel.page.keyboard.press('Escape');
+    await panel.button('Search everything').click();
+    await expect
+      .poll(() => panel.host.called('list')[2])
+      .toMatchObject({ query: { resource: '/registry/', contains: 'Redis:7' } });
+    await panel.settled();
+    expect(await panel.button('Search everything').count()).toBe(0);
+    await panel.press('Back');
+    await panel.button('Search everything').waitFor();
+    await panel.press('Back');
+    await expect.poll(() => panel.textbox('Filter').inputValue()).toBe('Redis:7');
   });
 });

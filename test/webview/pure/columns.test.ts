@@ -70,10 +70,14 @@ describe('the columns of a list', () => {
     const wanted = wantedColumns(all, [data.row(0, { foundIn: 'spec.nodeName' })], false);
     const room = { width: 440, isNarrow: true, needs };
     expect(titles(layoutColumns(all, wanted, undefined, room))).toEqual([
+      'NAMESPACE',
       'NAME',
       'FOUND IN',
       'STATUS',
     ]);
+    expect(titles(layoutColumns(all, wanted, undefined, { ...room, width: 320 }))).not.toContain(
+      'NAMESPACE',
+    );
     const chosen = layoutColumns(
       all,
       wanted,

@@ -1,5 +1,5 @@
 /** The requests that user actions send to the host: real messages, in Node, without a DOM. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { readsRest } from '../../../server/protocol/unlimited';
 import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
 import type { ConnectionStatus } from '../../../server/protocol/status';
@@ -84,6 +84,44 @@ describe('links', () => {
     controller.trail.back();
     expect(await lists(3)).toMatchObject({ follow: true });
     expect(store.state).toMatchObject({ query, trail: [] });
+  });
+
+  it('ends the trail at a typed query, but not when the same list runs again', async () => {
+    const { controller, store, lists } = await listed();
+    controller.trail.goTo(events);
+    await lists(2);
+    await controller.run();
+    expect(store.state.trail).toHaveLength(1);
+    controller.edit({ resource: 'services' });
+    await controller.run();
+    expect(store.state.trail).toEqual([]);
+  });
+
+  it("clears only a link's selectors when the resource changes", async () => {
+    const { controller, store, lists } = await listed();
+    controller.trail.goTo(events);
+    await lists(2);
+    controller.edit({ labelSelector: 'mine' });
+    expect(store.state.query.fieldSelector).toBe(events.fieldSelector);
+    controller.edit({ resource: 'pods' });
+    expect(store.state.query).toMatchObject({ labelSelector: 'mine', fieldSelector: '' });
+    controller.trail.back();
+    await lists(3);
+    controller.edit({ resource: 'services' });
+    expect(store.state.query.labelSelector).toBe('app=a');
+  });
+
+  it.each(['replicaSets', 'events'])('keeps %s as the step after Show Pods', async (name) => {
+    const { controller, store, host, lists } = await listed();
+    const pods = { query: { ...emptyQuery, labelSelector: 'app=b' } };
+    const next = { query: { ...events, resource: name } };
+    host.handlers.links = () => Promise.resolve({ pods, events: { query: events }, [name]: next });
+    const checks = vi.spyOn(controller.selectors, 'checkMatches');
+    await controller.followLink('pods', data.row(1));
+    await lists(2);
+    await waitFor(() => store.state.run?.phase === 'done', { what: 'the end of the list' });
+    expect(controller.trail.stepOf(pods.query)?.next).toEqual({ name, ...next });
+    expect(checks).toHaveBeenCalledTimes(name === 'events' ? 1 : 0);
   });
 
   it('says why there is nothing to list, and keeps the rows', async () => {

@@ -4,12 +4,24 @@ import type { Controller } from '../../../webview/controller';
 import { rowMenuEntries } from '../../../webview/views/rowMenu';
 import * as data from '../support/data';
 
+function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): string[] {
+  const state = { status, run: { columns, query: defaultQuery } };
+  const entries = rowMenuEntries([row], { store: { state } } as Controller, () => undefined);
+  return entries.map((entry) => entry?.text ?? '');
+}
+
 function linksOf(row: ListRow, columns: ListColumns): string {
-  const controller = { store: { state: { run: { columns, query: defaultQuery } } } } as Controller;
-  return rowMenuEntries([row], controller, () => undefined)
-    .flatMap((entry) => /^Show (?!history)(.+)/.exec(entry?.text ?? '')?.[1] ?? [])
+  return menuOf(row, columns)
+    .flatMap((text) => /^Show (?!history)(.+)/.exec(text)?.[1] ?? [])
     .join(' ');
 }
+
+it('offers history only where the source has it', () => {
+  const columns = { resource: 'pods', headers: [] };
+  const without = Object.assign(data.connected(), { cannot: { history: 'it keeps none' } });
+  expect(menuOf(data.row(1), columns)).toContain('Show history');
+  expect(menuOf(data.row(1), columns, without)).not.toContain('Show history');
+});
 
 it.each([
   ['events', 'Event', 'object'],
