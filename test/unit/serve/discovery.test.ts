@@ -10,9 +10,9 @@ import { fakeEtcd } from '../lists/targets/fakeEtcd';
 const { signal } = new AbortController();
 const DEFINITIONS = 'apiextensions.k8s.io/customresourcedefinitions';
 
-function emptyCluster() {
+function emptyCluster(range?: EtcdReader['range']) {
   const stored = new Map<string, Uint8Array>();
-  const reader = { range: fakeEtcd(stored).range } as EtcdReader;
+  const reader = { range: range ?? fakeEtcd(stored).range } as EtcdReader;
   const features = createFeatureChecker(systemClock);
   const source = etcdSource({ reader, root: '/registry', encryption: undefined, features });
   const discovery = new Discovery(source);
@@ -205,4 +205,11 @@ it("reports the version of the API server's Pod, or says that it is unknown", as
   };
   put('pods/kube-system/kube-apiserver-a', 'v1', 'Pod', { containers: [container] });
   expect(await get('/version')).toMatchObject({ major: '1', minor: '31', gitVersion: 'v1.31.2' });
+});
+
+it('is live but not ready while etcd does not answer', async () => {
+  expect(await emptyCluster().get('/readyz')).toBe('ok');
+  const { get } = emptyCluster(() => Promise.reject(new Error('etcd is away')));
+  expect(await get('/livez')).toBe('ok');
+  await expect(get('/readyz')).rejects.toThrow('etcd is away');
 });

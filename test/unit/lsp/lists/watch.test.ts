@@ -1,0 +1,59 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { CancellationToken } from 'vscode-languageserver/node';
+import { utf8 } from '../../../../server/common/bytes';
+import { systemClock as clock } from '../../../../server/common/clock';
+import { silentLog } from '../../../../server/common/log';
+import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
+import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
+import { registerWatch } from '../../../../server/lsp/lists/watch';
+import { createRouter } from '../../../../server/lsp/router';
+import { ServerSettings } from '../../../../server/lsp/settings';
+import { createStoreMetrics } from '../../../../server/metrics/storeMetrics';
+import type { WatchStep, WatchUpdate } from '../../../../server/protocol/watch';
+import { startDemoEtcd } from '../../../../server/sources/demo/demoEtcd';
+import { openEtcd } from '../../../support/followedList';
+import { query } from '../../client/support';
+
+/** Starts the panel's watch at this revision. Returns a function that fetches the next steps. */
+async function startWatch(endpoint: string, revision: string): Promise<() => Promise<WatchStep[]>> {
+  const access = { endpoints: [endpoint] };
+  const source = await openEtcd(access);
+  const holder = new ConnectionHolder(() => undefined);
+  onTestFinished(() => holder.end());
+  holder.trust();
+  const id = { kind: 'etcd', id: 'x' } as const;
+  await holder.replace(
+    'x',
+    (_, onChange) =>
+      Promise.resolve(new EtcdConnection({ name: 'x', id, source, access, clock, onChange })),
+    new AbortController().signal,
+  );
+  const handlers = new Map<string, (...given: unknown[]) => Promise<unknown>>();
+  const router = createRouter(
+    { onRequest: (method, handler) => handlers.set(method, handler) },
+    { fault: () => undefined, failure: () => undefined },
+  );
+  const settings = new ServerSettings(() => undefined);
+  registerWatch(router, { holder, settings, clock, log: silentLog, metrics: createStoreMetrics() });
+  const send = (method: string, params: object) =>
+    handlers.get(method)!({ watchId: 'w', ...params }, CancellationToken.None);
+  const { connectionNumber } = holder;
+  // The request fails when the connection ends.
+  send('etcdList/watch', { query, revision, connectionNumber }).catch(() => undefined);
+  return async () => [...((await send('etcdList/watchUpdate', {})) as WatchUpdate).steps];
+}
+
+it('tells the panel when it lists again after a 410', async () => {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  for (const key of ['a', 'b', 'c']) etcd.store.put(utf8(key), utf8('1'));
+  etcd.store.compact(etcd.store.revision);
+  const nextSteps = await startWatch(etcd.endpoint, '1');
+  const steps: WatchStep[] = [];
+  while (!steps.some(({ kind }) => kind === 'listed')) steps.push(...(await nextSteps()));
+  expect(steps.filter(({ kind }) => kind !== 'watching')).toEqual([
+    { kind: 'expired', retryInMs: 0 },
+    { kind: 'listing' },
+    { kind: 'listed', revision: '4' },
+  ]);
+});
