@@ -17,7 +17,6 @@ import { etcdKey, storePathPrefix } from '../keys';
 import { createStore } from '../list';
 import { validateListOptions } from '../listOptions';
 import { ReceiptBuilder, recordedError } from '../receipt';
-import { parseResourceVersion } from '../resourceVersion';
 import {
   cachedResult,
   cachedTotals,
@@ -84,11 +83,7 @@ class CachedListRun<T> {
     });
     try {
       validateListOptions(keyPrefix, options);
-      return withPlainErrors(() => {
-        const delegation = shouldDelegateList(options, helper);
-        if (!delegation.toEtcd) parseResourceVersion(options.resourceVersion);
-        return delegation;
-      });
+      return withPlainErrors(() => shouldDelegateList(options, helper));
     } catch (error) {
       throw refuseList(this.receipt, options.predicate.limit, error);
     }
