@@ -6,7 +6,7 @@ import type { EtcdReader } from '../../server/etcd/interfaces';
 import { parseFieldSelector, parseLabelSelector } from '../../server/kube/selectors';
 import { createStoreMetrics, type StoreMetrics } from '../../server/metrics/storeMetrics';
 import type { ItemDecoder, ListOptions, ListStore } from '../../server/store/interfaces';
-import { createStore } from '../../server/store/list';
+import { createStore, type StoreConfig } from '../../server/store/list';
 import { testDecoder, type TestObject } from './testObjects';
 
 export interface TestStoreOptions {
@@ -29,11 +29,13 @@ export interface TestStore extends ListStore<TestObject> {
   readonly features: FeatureChecker;
 }
 
-export function testStore(options: TestStoreOptions): TestStore {
+export function testConfig(
+  options: TestStoreOptions,
+): StoreConfig<TestObject> & { metrics: StoreMetrics; streamSupport: FeatureChecker } {
   const metrics = createStoreMetrics();
   const clock = options.clock ?? systemClock;
   const features = options.features ?? createFeatureChecker(clock);
-  const store = createStore({
+  return {
     etcd: options.etcd,
     root: options.root ?? '/registry',
     resourcePrefix: options.resourcePrefix ?? '/pods/',
@@ -48,7 +50,13 @@ export function testStore(options: TestStoreOptions): TestStore {
       allowUnsafeMalformedObjectDeletion: options.aggregate ?? false,
     },
     guardUnlimitedReads: options.guard ?? false,
-  });
+  };
+}
+
+export function testStore(options: TestStoreOptions): TestStore {
+  const config = testConfig(options);
+  const { metrics, streamSupport: features } = config;
+  const store = createStore(config);
   return { getList: (list, hooks) => store.getList(list, hooks), metrics, features };
 }
 

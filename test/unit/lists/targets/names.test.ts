@@ -95,6 +95,14 @@ describe('resolving a resource name as kubectl does', () => {
     },
   );
 
+  it('keeps an unserved built-in plural without a custom namesake, and searches no definitions', async () => {
+    const without = new Map([...stored].filter(([key]) => !key.includes('/ipaddresses')));
+    expect(await resolved('ipaddresses', without)).toMatchObject({
+      name: 'ipaddresses.networking.k8s.io',
+      notices: [],
+    });
+  });
+
   // `ta` is a short name of tasks that the API server did not accept, since `tk` was taken.
   it.each(['ta', 'datas', 'lamps.v9.example.com', 'deployments.v1beta1.apps'])(
     'rejects %s',

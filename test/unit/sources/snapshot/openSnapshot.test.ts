@@ -49,6 +49,16 @@ describe('a snapshot', () => {
     ]);
   });
 
+  it('leaves out the keys that were written before minModRevision', async () => {
+    const reader = await open(file);
+    const all = (await reader.range(registry)).kvs;
+    const [, minModRevision = 0n] = all.map((kv) => kv.modRevision).sort((a, b) => Number(a - b));
+    const { kvs } = await reader.range({ ...registry, minModRevision });
+    reader.close();
+    expect(kvs).toHaveLength(2);
+    expect(kvs).toEqual(all.filter((kv) => kv.modRevision >= minModRevision));
+  });
+
   it('refuses a later revision, and a reply beyond the limit', async () => {
     const reader = await open(file);
     await expect(reader.range({ ...registry, revision: 8n })).rejects.toThrow(

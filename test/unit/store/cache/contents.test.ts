@@ -284,3 +284,10 @@ describe('Contents', () => {
     expect(key.buffer.byteLength).toBe(key.length);
   });
 });
+
+it('counts the memory of an object once if a fill sends it twice', () => {
+  const [once, twice] = [contentsOf().contents, contentsOf().contents];
+  twice.fill(item('a', 2n, 5000));
+  for (const contents of [once, twice]) contents.fill(item('a', 3n));
+  expect([twice.objects, twice.bytes]).toEqual([1, once.bytes]);
+});
