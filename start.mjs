@@ -2,7 +2,13 @@
 // or, without any, one LIST against the demo etcd, of which it shows the cost and not the rows.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBuilt, ensureInstalled, root, runNode, runNodeWithoutOutput } from './setup.mjs';
+import {
+  ensureBuilt,
+  ensureInstalled,
+  root,
+  runNode,
+  runNodeWithoutOutput,
+} from './scripts/setup.mjs';
 
 const cli = join(root, 'dist', 'cli', 'main.js');
 const demo = ['demo', '--', 'get', 'pods', '-l', 'app=nginx', '--limit=100'];

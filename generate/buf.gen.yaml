@@ -1,7 +1,7 @@
 # `npm run generate` writes the code for etcd's messages.
 version: v2
 inputs:
-  - directory: ../server/etcd/rpc/proto
+  - directory: ../server/engine/etcd/rpc/proto
 plugins:
   - local: [node, node_modules/@bufbuild/protoc-gen-es/bin/protoc-gen-es]
     out: .

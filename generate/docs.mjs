@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { root } from '../setup.mjs';
+import { root } from '../scripts/setup.mjs';
 
 function update(name, text) {
   writeFileSync(join(root, name), text);

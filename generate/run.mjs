@@ -3,7 +3,7 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../setup.mjs';
+import { root } from '../scripts/setup.mjs';
 
 const options = { cwd: import.meta.dirname, stdio: 'inherit' };
 const out = join(root, 'build', 'generated');
@@ -26,14 +26,14 @@ mkdirSync(out, { recursive: true });
 
 run('@bufbuild/buf/bin/buf', 'generate', '--output', out);
 for (const name of readdirSync(out))
-  update(`server/etcd/rpc/generated/${name}`, read(join(out, name)));
+  update(`server/engine/etcd/rpc/generated/${name}`, read(join(out, name)));
 
 const binary = join(out, 'scan.wasm');
 // The memory starts at 8 MiB, so that it rarely has to grow.
 const flags = ['-O3', '--initialMemory', '128', '--runtime', 'stub', '--outFile', binary];
-run('assemblyscript/bin/asc.js', '../server/kube/kinds/assembly/scan.ts', ...flags);
+run('assemblyscript/bin/asc.js', '../server/engine/kube/kinds/assembly/scan.ts', ...flags);
 update(
-  'server/kube/kinds/scanBinary.ts',
+  'server/engine/kube/kinds/scanBinary.ts',
   `/** WebAssembly, compiled from \`assembly/scan.ts\` by \`npm run generate\`. Do not edit. */
 export const SCAN_BINARY =
   '${readFileSync(binary, 'base64')}';

@@ -7,7 +7,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ensureInstalled, root } from '../setup.mjs';
+import { ensureInstalled, root } from '../scripts/setup.mjs';
 import { BREADTH, EACH_COMMIT, vsix } from './stages.mjs';
 import { closingLine, failureLines, secondTries, unexpectedSkips } from './support/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';

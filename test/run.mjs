@@ -2,7 +2,7 @@
 // etcd, except for the slowest files. Arguments go to vitest. `npm run check` runs the rest too.
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBuilt, ensureInstalled, root, runNode } from '../setup.mjs';
+import { ensureBuilt, ensureInstalled, root, runNode } from '../scripts/setup.mjs';
 import { closingLine, reportTo } from './support/reports.mjs';
 import { startStopwatch, timeLine, totalLine } from './support/stopwatch.mjs';
 import { v8Flags } from './support/v8Flags.mjs';

@@ -2,7 +2,7 @@
 // first what others need, then the longest. A stage starts when its `needs` have passed, and when the stages
 // in `after` have ended, if they are in the run. Without `--all`, a stage also gets the variables of `shortened`.
 import { join } from 'node:path';
-import { root } from '../setup.mjs';
+import { root } from '../scripts/setup.mjs';
 import { reportTo } from './support/reports.mjs';
 import { v8Flags } from './support/v8Flags.mjs';
 
@@ -93,7 +93,7 @@ export const BREADTH = [
   tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
     env: quick,
     // There is no Go on this PATH.
-    skips: ['test/unit/language/manifest/selectorFields.test.ts'],
+    skips: ['test/unit/selectors/language/manifest/selectorFields.test.ts'],
   }),
   vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
   vitest('cluster-newest', [...onOtherKubernetes, ...clients], projects('cluster-newest')),

@@ -1,11 +1,11 @@
 import { Hover, MarkdownString, type TextDocument } from 'vscode';
-import { traceIdOf } from '../../server/kube/logLines/traceLine';
+import { traceIdOf } from '../../server/engine/kube/logLines/traceLine';
 import { adviceParts, ADVICE_PAGES, type ErrorAdvice } from '../../server/protocol/errorAdvice';
 import {
   explainLoggedError,
   explainPaste,
   paragraphsOf,
-} from '../../server/reports/errorLines/explainErrors';
+} from '../../server/diagnosis/errorLines/explainErrors';
 import { lineOrTrace } from './lineOrTrace';
 
 /** `Log` is the language of the Output view. */

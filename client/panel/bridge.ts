@@ -17,7 +17,7 @@ import { MAX_PASTE_LENGTH } from '../../server/protocol/queryFiles';
 import type { QueryToExplain } from '../../server/protocol/queryToExplain';
 import type { TokenToInspect } from '../../server/protocol/token';
 import { sameQuery } from '../../server/protocol/sameQuery';
-import { explainPaste, paragraphsOf } from '../../server/reports/errorLines/explainErrors';
+import { explainPaste, paragraphsOf } from '../../server/diagnosis/errorLines/explainErrors';
 import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
 import { disposeAll, type Subscription } from '../common/emitter';

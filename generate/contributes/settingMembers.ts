@@ -1,5 +1,5 @@
 /** The schemas of what the larger settings contain. */
-import { DIAGNOSTICS } from '../../server/language/rules';
+import { DIAGNOSTICS } from '../../server/selectors/language/rules';
 import { FEATURE_GATES, type FeatureGate } from '../../server/protocol/kubernetes';
 import { SEVERITY_SETTINGS, type ConnectionSetting } from '../../server/protocol/settings';
 import { sentence } from '../docs/markdown';

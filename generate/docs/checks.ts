@@ -1,7 +1,7 @@
 /** The text and example of each rule, for docs/checks.md. */
-import { SEVERITIES, severityOf } from '../../server/language/diagnostics';
-import { DIAGNOSTICS, type DiagnosticCode } from '../../server/language/rules';
-import { ruleMarkdown } from '../../server/language/ruleMarkdown';
+import { SEVERITIES, severityOf } from '../../server/selectors/language/diagnostics';
+import { DIAGNOSTICS, type DiagnosticCode } from '../../server/selectors/language/rules';
+import { ruleMarkdown } from '../../server/selectors/language/ruleMarkdown';
 
 /** A message names a section in words, since a terminal has no links. */
 const SECTION = /"([^"]+)" in the manual \(docs\/([\w-]+\.md)\)/g;

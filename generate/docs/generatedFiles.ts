@@ -49,7 +49,7 @@ const FILES: Readonly<Record<string, () => string>> = {
   'package.nls.json': () => json(collectTexts(manifest)),
   'client/assets/etcdlist.project.schema.json': () => json(projectSchema()),
   'client/assets/etcdlist.query.schema.json': () => json(querySchema()),
-  'server/language/query/getFlags.ts': getFlags,
+  'server/selectors/language/query/getFlags.ts': getFlags,
 };
 
 const MARKED = /(<!-- generated: (\w+) -->\n).*?(<!-- end -->)/gs;

@@ -1,4 +1,4 @@
-import { MAY_IMPORT, MAY_NOT_IMPORT } from '../../oxlint.rules.mjs';
+import { MAY_IMPORT, MAY_NOT_IMPORT } from '../../scripts/oxlint.rules.mjs';
 
 /** Which folder may import which, as a list. Folders with the same rights share a line. */
 export function importRules(): string {

@@ -9,7 +9,7 @@ import { MAX_COMPARED_SELECTORS } from '../../server/lsp/language/documentDiagno
 import { MAX_QUERIES_WITH_LENSES as MAX_QUERIES } from '../../server/lsp/language/queryLenses';
 import { MAX_WITH_LENSES as MAX_SELECTORS } from '../../server/lsp/language/selectorFeatures';
 import { MAX_DELAY_MS, MIN_DELAY_MS } from '../../server/lsp/language/diagnosticsPublisher';
-import { MAX_NAMESPACES } from '../../server/sources/source';
+import { MAX_NAMESPACES } from '../../server/engine/sources/source';
 import { MAX_CELL_LENGTH } from '../../server/lsp/lists/rows';
 import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
 import { MAX_CLIENT_LISTS } from '../../server/protocol/serve';
@@ -20,36 +20,39 @@ import {
   MAX_YAML_LENGTH,
   MAX_BLOCKS,
   MAX_QUERY_DIAGNOSTICS,
-} from '../../server/language/query/options';
-import { MAX_REPAIRED_LENGTH } from '../../server/language/selectors/findRepairs';
-import { MAX_REQUIREMENTS } from '../../server/language/selectors/checkSelector';
-import { MAX_SCRIPT_DEPTH } from '../../server/language/shell/script';
+} from '../../server/selectors/language/query/options';
+import { MAX_REPAIRED_LENGTH } from '../../server/selectors/language/selectors/findRepairs';
+import { MAX_REQUIREMENTS } from '../../server/selectors/language/selectors/checkSelector';
+import { MAX_SCRIPT_DEPTH } from '../../server/selectors/language/shell/script';
 import {
   COST_OF_ALIASED_VALUE,
   COST_OF_DOCUMENT,
   MANIFEST_LIMITS,
-} from '../../server/language/manifest/limits';
-import { CLUSTER_LIMITS } from '../../server/checks/cluster/clusterReader';
+} from '../../server/selectors/language/manifest/limits';
+import { CLUSTER_LIMITS } from '../../server/selectors/checks/cluster/clusterReader';
 import {
   EXCLUDE_LIMITS,
   MAX_VALUES_MIB,
   OPEN_BRACKET_LIMITS,
-} from '../../server/checks/project/projectFile';
-import { MAX_PROJECT_BYTES } from '../../server/checks/project/yamlField';
-import { MAX_BUILT_OBJECTS } from '../../server/language/kustomize/builds';
-import { MAX_LEXEMES } from '../../server/language/yaml/parseYaml';
-import { MAX_INDEX_SIZE } from '../../server/language/across/objectIndex';
-import { MAX_LABELS_COMPARED } from '../../server/language/across/search';
+} from '../../server/selectors/checks/project/projectFile';
+import { MAX_PROJECT_BYTES } from '../../server/selectors/checks/project/yamlField';
+import { MAX_BUILT_OBJECTS } from '../../server/selectors/language/kustomize/builds';
+import { MAX_LEXEMES } from '../../server/selectors/language/yaml/parseYaml';
+import { MAX_INDEX_SIZE } from '../../server/selectors/language/across/objectIndex';
+import { MAX_LABELS_COMPARED } from '../../server/selectors/language/across/search';
 import {
   MAX_SELECTOR_LENGTH,
   MAX_SCRIPT_LENGTH,
-} from '../../server/language/manifest/textSelectors';
-import { MAX_MERGE_DEPTH, MAX_ALIASED_VALUES } from '../../server/language/yaml/yamlTree';
-import { MAX_YAML_DEPTH } from '../../server/kube/decode/yamlDepth';
-import { MAX_BUDGETS, MAX_WORKLOADS } from '../../server/language/across/rules/overlappingBudgets';
-import { MAX_FOLDERS } from '../../server/language/kustomize/kustomizeContext';
+} from '../../server/selectors/language/manifest/textSelectors';
+import { MAX_MERGE_DEPTH, MAX_ALIASED_VALUES } from '../../server/selectors/language/yaml/yamlTree';
+import { MAX_YAML_DEPTH } from '../../server/engine/kube/decode/yamlDepth';
+import {
+  MAX_BUDGETS,
+  MAX_WORKLOADS,
+} from '../../server/selectors/language/across/rules/overlappingBudgets';
+import { MAX_FOLDERS } from '../../server/selectors/language/kustomize/kustomizeContext';
 import { WORKSPACE_LIMITS } from '../../server/lsp/language/workspaceFiles';
-import { CHART_LIMITS } from '../../server/helm/model';
+import { CHART_LIMITS } from '../../server/selectors/helm/model';
 import { binarySize, count, table, type Row } from './markdown';
 
 const OF_FILES: readonly Row[] = [

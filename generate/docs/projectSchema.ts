@@ -1,6 +1,6 @@
 /** The JSON schema of `.etcd-list.yaml`, for completion. */
-import { LEVEL_NAMES } from '../../server/language/diagnostics';
-import { DIAGNOSTICS } from '../../server/language/rules';
+import { LEVEL_NAMES } from '../../server/selectors/language/diagnostics';
+import { DIAGNOSTICS } from '../../server/selectors/language/rules';
 import { sentence } from './markdown';
 
 // An empty key counts as a missing one.

@@ -1,6 +1,6 @@
 /** The reasons, for docs/diagnosis.md. */
-import type { Reason } from '../../server/reports/reasons/model';
-import { REASONS } from '../../server/reports/reasons/reasons';
+import type { Reason } from '../../server/diagnosis/reasons/model';
+import { REASONS } from '../../server/diagnosis/reasons/reasons';
 import { list } from './markdown';
 
 function sourcesOf(reason: Reason): string {

@@ -1,10 +1,10 @@
 /** What the manual says of the findings, from the figures that decide them. */
-import { BUCKET_SECONDS } from '../../server/metrics/scrape/families';
-import * as figures from '../../server/reports/diagnosis/tuning';
-import { FEW_BYTES, FEW_SECONDS, MUCH } from '../../server/reports/metrics/costs';
-import { MS_PER } from '../../server/reports/cost/workPrices';
-import * as verdict from '../../server/reports/metrics/verdict';
-import * as causes from '../../server/reports/usage/findCauses';
+import { BUCKET_SECONDS } from '../../server/engine/scrape/families';
+import * as figures from '../../server/diagnosis/questions/tuning';
+import { FEW_BYTES, FEW_SECONDS, MUCH } from '../../server/diagnosis/metrics/costs';
+import { MS_PER } from '../../server/explain/cost/workPrices';
+import * as verdict from '../../server/diagnosis/metrics/verdict';
+import * as causes from '../../server/diagnosis/usage/findCauses';
 import { count, list, megabytes, percent, seconds, table } from './markdown';
 
 const { AFFECTED, CALM_MS, MUCH_TIME, OBJECTIVE_MS, REPEATS, ROUTINE_RATE, TIME_SHARE } = figures;

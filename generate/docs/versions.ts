@@ -1,23 +1,23 @@
 /** What docs/rules.md says of the Kubernetes versions, as `etcd-list explain` decides for each. */
 import { utf8 } from '../../server/common/bytes';
-import { defaultGates, gatesInVersion } from '../../server/store/cache/versions/gates';
+import { defaultGates, gatesInVersion } from '../../server/engine/store/cache/versions/gates';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
-} from '../../server/store/cache/versions/version';
+} from '../../server/engine/store/cache/versions/version';
 import type { FeatureGate } from '../../server/protocol/kubernetes';
-import { openQueries } from '../../server/language/openDocument';
-import { explain } from '../../server/reports/explain/explain';
-import { explainRequestOfQuery } from '../../server/reports/serving/explainRequest';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../server/reports/facts/serverFacts';
+import { openQueries } from '../../server/selectors/language/openDocument';
+import { explain } from '../../server/explain/answer/explain';
+import { explainRequestOfQuery } from '../../server/explain/ways/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '../../server/explain/facts/serverFacts';
 import {
   isFork,
   type Explanation,
   type ServingOutcome,
   type Trail,
-} from '../../server/reports/serving/model';
-import { encodeContinue } from '../../server/store/continueToken';
+} from '../../server/explain/ways/model';
+import { encodeContinue } from '../../server/engine/store/continueToken';
 import { table, type Row } from './markdown';
 import { gateMeaning } from './settings';
 

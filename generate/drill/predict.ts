@@ -1,9 +1,9 @@
 /** The cost model's prediction for a client, given the true counts and stored sizes. */
 import { exactly } from '../../server/common/text/estimatedFigure';
-import { estimateCost } from '../../server/reports/cost/estimateCost';
-import type { KnownObjects, RequestCost } from '../../server/reports/cost/model';
-import { explainRequestOf, type ExplainRequest } from '../../server/reports/serving/explainRequest';
-import { gatherFacts } from '../../server/reports/facts/gatherFacts';
+import { estimateCost } from '../../server/explain/cost/estimateCost';
+import type { KnownObjects, RequestCost } from '../../server/explain/cost/model';
+import { explainRequestOf, type ExplainRequest } from '../../server/explain/ways/explainRequest';
+import { gatherFacts } from '../../server/explain/facts/gatherFacts';
 import type { Client } from './clients';
 import { clientOf, type Census, type Figures, type Measurement } from './measurements';
 

@@ -2,13 +2,13 @@
 import { decodeText } from '../common/decodedText';
 import { MAX_FILE_BYTES } from '../common/smallFile';
 import { cellText } from '../common/text/escape';
-import { connectionFromPath, fileExists } from '../sources/import/fromPath';
-import { ImportError, type ImportedConnection } from '../sources/import/importedConnection';
+import { connectionFromPath, fileExists } from '../engine/sources/import/fromPath';
+import { ImportError, type ImportedConnection } from '../engine/sources/import/importedConnection';
 import { connectionPlan, type ConnectionFlags, type ConnectionPlan } from './args/connection';
 import { note, type Context } from './context';
 import { StoppedError, usageError } from './exit';
 import { interruptibleSteps } from './interruptible';
-import { whyUnreadable } from '../notices/unreadableFile';
+import { whyUnreadable } from '../engine/notices/unreadableFile';
 
 /** Throws `CliError`. */
 export async function connectionFromManifest(

@@ -5,7 +5,7 @@ import { readAtMost, readPieces, readSmallFile } from '../common/smallFile';
 import { cellText } from '../common/text/escape';
 import { unpackGzip } from '../common/unpackGzip';
 import type { Context } from './context';
-import { whyUnreadable } from '../notices/unreadableFile';
+import { whyUnreadable } from '../engine/notices/unreadableFile';
 import { usageError } from './exit';
 
 export const MAX_TEXT_BYTES = 64 * 1024 * 1024;

@@ -6,10 +6,10 @@ import { elideMiddle } from '../common/text/shorten';
 import { alignRow } from '../common/text/table';
 import { duration } from '../common/text/time';
 import { textWidth } from '../common/text/width';
-import { keyText } from '../kube/print/keyText';
+import { keyText } from '../engine/kube/print/keyText';
 import { retryText } from '../protocol/costText';
-import type { RequestRecord } from '../store/interfaces';
-import type { CommandTotal } from '../lists/totals';
+import type { RequestRecord } from '../engine/store/interfaces';
+import type { CommandTotal } from '../engine/lists/totals';
 import type { Style } from './style';
 
 /** Widths are fixed, since lines are printed one by one. */

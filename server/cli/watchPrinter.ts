@@ -6,13 +6,13 @@ import {
   type FollowHandlers,
   type FollowState,
   type WatchCost,
-} from '../lists/followList';
-import type { ListNotice } from '../lists/notices';
-import type { ListEngine, PreparedList } from '../lists/prepare';
+} from '../engine/lists/followList';
+import type { ListNotice } from '../engine/lists/notices';
+import type { ListEngine, PreparedList } from '../engine/lists/prepare';
 import { watchCostText } from '../protocol/costText';
 import { catchUpText, replayCostText } from '../protocol/history';
-import type { Source } from '../sources/source';
-import { parseRequestedVersion } from '../store/resourceVersion';
+import type { Source } from '../engine/sources/source';
+import { parseRequestedVersion } from '../engine/store/resourceVersion';
 import type { GetPlan } from './args/plan';
 import { closedByReader, note, warn, type Context } from './context';
 import { describeError } from './describeError';

@@ -1,14 +1,14 @@
 import type { Clock } from '../common/clock';
 import { asSentence } from '../common/text/sentences';
-import { compareWays, type CompareHooks } from '../reports/compare/compare';
-import { forecastOf } from '../reports/compare/forecast';
-import { describeComparison } from '../reports/compare/describeComparison';
-import { describeForecast } from '../reports/compare/describeForecast';
-import { ComparisonFailedError, wayNames } from '../reports/compare/model';
-import { comparisonFailure, type ComparedSubject } from '../reports/compare/words';
-import { probeRangeStream } from '../etcd/probe';
-import { prepareList, storeConfig, type PreparedList } from '../lists/prepare';
-import { createStoreMetrics } from '../metrics/storeMetrics';
+import { compareWays, type CompareHooks } from '../explain/compare/compare';
+import { forecastOf } from '../explain/compare/forecast';
+import { describeComparison } from '../explain/compare/describeComparison';
+import { describeForecast } from '../explain/compare/describeForecast';
+import { ComparisonFailedError, wayNames } from '../explain/compare/model';
+import { comparisonFailure, type ComparedSubject } from '../explain/compare/words';
+import { probeRangeStream } from '../engine/etcd/probe';
+import { prepareList, storeConfig, type PreparedList } from '../engine/lists/prepare';
+import { createStoreMetrics } from '../engine/ownMetrics/storeMetrics';
 import type {
   CompareParams,
   CompareProgress,
@@ -16,9 +16,9 @@ import type {
   WaysForecast,
 } from '../protocol/compare';
 import type { Failure } from '../protocol/errors';
-import { sampleKeys } from '../reports/explain/measure';
-import { createStore } from '../store/list';
-import { isUnfiltered } from '../store/predicate';
+import { sampleKeys } from '../explain/answer/measure';
+import { createStore } from '../engine/store/list';
+import { isUnfiltered } from '../engine/store/predicate';
 import { engineGates } from './engineGates';
 import { failureOf, badRequest } from './failures';
 import { onConnection } from './connections/onConnection';

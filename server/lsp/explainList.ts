@@ -1,26 +1,26 @@
 /** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
 import { isKeyPrefix } from '../common/text/keyPrefix';
 import type { ListEstimate } from '../protocol/estimate';
-import { explainRequestOf, type ExplainRequest } from '../reports/serving/explainRequest';
-import { estimateOf } from '../reports/explain/estimate';
-import { parseStoredKeys } from '../reports/explain/parseStoredKeys';
-import { withoutPages, type Estimate, type StoredKeys } from '../reports/cost/estimateModel';
-import { pageSizeChart } from '../reports/explain/pageSizeChart';
-import { storedText } from '../reports/explain/estimateText';
-import { etcdVerdict } from '../reports/explain/etcdVerdict';
-import { explain } from '../reports/explain/explain';
-import { measureSource } from '../reports/explain/measureSource';
-import { likelyPath, type Explanation } from '../reports/serving/model';
-import { whyNoResource, whyNotServed } from '../reports/explain/notAList';
+import { explainRequestOf, type ExplainRequest } from '../explain/ways/explainRequest';
+import { estimateOf } from '../explain/answer/estimate';
+import { parseStoredKeys } from '../explain/answer/parseStoredKeys';
+import { withoutPages, type Estimate, type StoredKeys } from '../explain/cost/estimateModel';
+import { pageSizeChart } from '../explain/answer/pageSizeChart';
+import { storedText } from '../explain/answer/estimateText';
+import { etcdVerdict } from '../explain/answer/etcdVerdict';
+import { explain } from '../explain/answer/explain';
+import { measureSource } from '../explain/answer/measureSource';
+import { likelyPath, type Explanation } from '../explain/ways/model';
+import { whyNoResource, whyNotServed } from '../explain/answer/notAList';
 import { asSentence } from '../common/text/sentences';
-import { requestedResourceOf, type ServedResource } from '../reports/serving/parseRequest';
+import { requestedResourceOf, type ServedResource } from '../explain/ways/parseRequest';
 import {
   mostLikelyText,
   servedWords,
   notesOnSteps,
   chainsOf,
-} from '../reports/explain/explanationText';
-import { RequestError } from '../lists/errors';
+} from '../explain/answer/explanationText';
+import { RequestError } from '../engine/lists/errors';
 import type { ExplainedList, ExplainParams } from '../protocol/explain';
 import { badRequest } from './failures';
 import { listedTarget } from './knownTargets';

@@ -6,17 +6,21 @@ import {
   DEFAULT_ROOT,
   findResource,
   type Resource,
-} from '../kube/resources/resources';
-import type { CustomDefinition } from '../lists/targets/customDefinition';
-import { mayMatch, matchDefinitions, definitionName } from '../lists/targets/matchDefinitions';
-import { nearestResources } from '../lists/targets/resolveResource';
+} from '../engine/kube/resources/resources';
+import type { CustomDefinition } from '../engine/lists/targets/customDefinition';
+import {
+  mayMatch,
+  matchDefinitions,
+  definitionName,
+} from '../engine/lists/targets/matchDefinitions';
+import { nearestResources } from '../engine/lists/targets/resolveResource';
 import {
   builtInTarget,
   customTarget,
   prefixTarget,
   discoveredTarget,
   type ListTarget,
-} from '../lists/targets/target';
+} from '../engine/lists/targets/target';
 import type { OpenConnection } from './connections/openConnection';
 
 export type KnownTarget =

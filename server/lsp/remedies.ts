@@ -1,7 +1,7 @@
 /** The settings and controls that help against each error. */
 import { mebibytes } from '../common/text/numbers';
-import { plainMessage } from '../notices/failureText';
-import type { Remedies } from '../notices/remedies';
+import { plainMessage } from '../engine/notices/failureText';
+import type { Remedies } from '../engine/notices/remedies';
 import type { ConnectionSetting } from '../protocol/settings';
 import type { SourceId } from '../protocol/sources';
 

@@ -27,7 +27,7 @@ import type { StartDemo } from './connections/demoProcess';
 import { Editor } from './editor';
 import { engineGates } from './engineGates';
 import { registerHover } from './hover';
-import { MetricsPort } from './metrics/metricsPort';
+import { MetricsPort } from './ownMetricsPort';
 import { registerMetrics } from './metrics/readMetrics';
 import { registerCheckCluster } from './language/checkCluster';
 import { registerCheckWorkspace } from './language/checkWorkspace';
@@ -56,11 +56,11 @@ import { statusLogger } from './connections/statusLog';
 import { registerToken } from './tokens/token';
 import { registerUsage } from './usage';
 import { WatchCacheManager, registerWatchCaches } from './watchCaches/watchCacheManager';
-import { createStoreMetrics, type StoreMetrics } from '../metrics/storeMetrics';
+import { createStoreMetrics, type StoreMetrics } from '../engine/ownMetrics/storeMetrics';
 import type { LspNotification, LspNotifications } from '../protocol/lsp';
 import { Taken } from '../protocol/model';
 import { fits } from '../protocol/schema';
-import { etcdOpener } from '../sources/openSource';
+import { etcdOpener } from '../engine/sources/openSource';
 import type { Notify } from './services';
 
 export interface ServerParts {

@@ -1,7 +1,7 @@
 /** The settings that the extension sends. Invalid values fall back to their defaults. */
 import { nearest } from '../common/nearest';
-import { plainMessage } from '../notices/failureText';
-import { DIAGNOSTICS } from '../language/rules';
+import { plainMessage } from '../engine/notices/failureText';
+import { DIAGNOSTICS } from '../selectors/language/rules';
 import type { InitializationOptions } from '../protocol/lsp';
 import { checkSettings, defaultSettings, type Settings } from '../protocol/settings';
 

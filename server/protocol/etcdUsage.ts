@@ -1,5 +1,5 @@
 /**
- * What takes the space in an etcd: `sources/usage` reads it, and `reports/usage` judges it. Bytes
+ * What takes the space in an etcd: `sources/usage` reads it, and `diagnosis/usage` judges it. Bytes
  * are those of keys and values. All names come from stored data: they are untrusted.
  */
 

@@ -42,7 +42,7 @@ export const commands = {
   editConnection: 'etcdList.editConnection',
   renameConnection: 'etcdList.renameConnection',
   removeConnection: 'etcdList.removeConnection',
-  diagnoseConnection: 'etcdList.diagnoseConnection',
+  examineConnection: 'etcdList.examineConnection',
   refreshExplorer: 'etcdList.refreshExplorer',
   listStored: 'etcdList.listStored',
   listSelected: 'etcdList.listSelected',

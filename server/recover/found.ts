@@ -1,5 +1,5 @@
 /** What the user asks to recover, and the stored states that answer it. */
-import type { JsonObject } from '../kube/decode/jsonValue';
+import type { JsonObject } from '../engine/kube/decode/jsonValue';
 import type { HistoryCost, Unsearched } from '../protocol/history';
 
 export interface RecoveryQuery {

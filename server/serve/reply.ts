@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { cellText } from '../common/text/escape';
-import type { JsonObject } from '../kube/decode/jsonValue';
-import { compactJson } from '../kube/print/json';
+import type { JsonObject } from '../engine/kube/decode/jsonValue';
+import { compactJson } from '../engine/kube/print/json';
 import { MAX_HELD_BYTES, MAX_STALL_MS, MAX_WARNINGS } from './limits';
 import type { StatusError } from './status';
 

@@ -1,6 +1,6 @@
 // `npm run bench`: builds what is missing, then compares etcd-list with the floor and with its peers.
 import { join } from 'node:path';
-import { ensureBuilt, ensureInstalled, root } from '../../setup.mjs';
+import { ensureBuilt, ensureInstalled, root } from '../../scripts/setup.mjs';
 
 ensureInstalled();
 await ensureBuilt();

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import type { SavedAudit } from '../../server/protocol/auditPage';
-import { sampleAuditLog } from '../../server/sources/demo/sampleAuditLog';
+import { sampleAuditLog } from '../../server/engine/sources/demo/sampleAuditLog';
 import { cli } from './process';
 
 const folder = mkdtempSync(join(tmpdir(), 'acme-'));

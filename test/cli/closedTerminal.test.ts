@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '../../server/common/shellWord';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import { longDialTimeout } from '../support/longDialTimeout';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';

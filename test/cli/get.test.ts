@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
 import { utf8 } from '../../server/common/bytes';
 import { runCommand } from './inProcess';
 import { expectCalm, expectGolden, masked, receiptOf } from './process';

@@ -7,7 +7,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { etcdListWord, programWord, withoutBatchQuotes } from '../../server/common/shellWord';
 import type { Shell } from '../../server/common/userShell';
 import type { Cluster } from '../../server/protocol/etcdUsage';
-import { planMaintenance } from '../../server/reports/usage/maintenance';
+import { planMaintenance } from '../../server/diagnosis/usage/maintenance';
 import { findProgram } from '../support/findProgram';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { hostileWords, ordinaryWords } from '../support/shellWords';

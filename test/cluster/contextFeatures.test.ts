@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
 import type { ListQuery } from '../../server/protocol/model';
 import type { ServedTotal } from '../../server/protocol/served';
-import { derivePages } from '../../webview/derivedPages';
+import { derivePages } from '../../webview/panel/derivedPages';
 import {
   listOnAnySource,
   query,

@@ -1,11 +1,11 @@
 /** Compares the API server's table cells, which kubectl prints, with those of `-o wide`. */
 import { utf8 } from '../../server/common/bytes';
-import { decodeObject } from '../../server/kube/decode/object';
-import { metadataFields } from '../../server/kube/fields/selectableFields';
-import { builtInColumns } from '../../server/kube/columns/builtInColumns';
-import type { TableColumns } from '../../server/kube/columns/tableColumns';
-import { parseDefinition } from '../../server/lists/targets/customDefinition';
-import { customTarget } from '../../server/lists/targets/target';
+import { decodeObject } from '../../server/engine/kube/decode/object';
+import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
+import { builtInColumns } from '../../server/engine/kube/columns/builtInColumns';
+import type { TableColumns } from '../../server/engine/kube/columns/tableColumns';
+import { parseDefinition } from '../../server/engine/lists/targets/customDefinition';
+import { customTarget } from '../../server/engine/lists/targets/target';
 import type { ApiClient } from './apiServer';
 import { qualified, resourcePath, type ServedResource } from './discovery';
 

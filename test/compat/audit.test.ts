@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { reasonById } from '../../server/reports/reasons/findReason';
+import { reasonById } from '../../server/diagnosis/reasons/findReason';
 import { cli } from '../cli/process';
-import { event, tarOf, zipOf } from '../unit/reports/audit/log/support';
+import { event, tarOf, zipOf } from '../unit/diagnosis/audit/log/support';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import {

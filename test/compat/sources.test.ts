@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { cli } from '../cli/process';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
-import { zipOf } from '../unit/reports/audit/log/support';
+import { zipOf } from '../unit/diagnosis/audit/log/support';
 import { damagedShop } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
 import * as contract from './contract';
 import { each, expectShape } from './shape';

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { placedDiagnostics, type PlacedDiagnostic } from '../../server/cli/lint/report';
-import { ObjectIndex } from '../../server/language/across/objectIndex';
-import { openDocument } from '../../server/language/openDocument';
-import { splitYamlDocuments } from '../../server/language/yaml/splitDocuments';
+import { ObjectIndex } from '../../server/selectors/language/across/objectIndex';
+import { openDocument } from '../../server/selectors/language/openDocument';
+import { splitYamlDocuments } from '../../server/selectors/language/yaml/splitDocuments';
 import { yamlFilesOf } from './moduleFiles';
-import { EMPTY_ANALYSIS } from '../../server/language/documentAnalysis';
-import { runRules } from '../../server/language/across/runRules';
-import { Builds } from '../../server/language/kustomize/builds';
+import { EMPTY_ANALYSIS } from '../../server/selectors/language/documentAnalysis';
+import { runRules } from '../../server/selectors/language/across/runRules';
+import { Builds } from '../../server/selectors/language/kustomize/builds';
 
 export interface ModuleFigures {
   readonly files: number;

@@ -5,7 +5,7 @@
 // the table lacks. A module that cannot be downloaded is skipped; with REQUIRE_ALL=1 that is an error.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ensureInstalled, root } from '../../setup.mjs';
+import { ensureInstalled, root } from '../../scripts/setup.mjs';
 import { getModules } from './modules.mjs';
 
 ensureInstalled();

@@ -4,12 +4,12 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { applyEdits } from '../../server/common/sourceText/mappedText';
-import { ADVICE } from '../../server/language/advice';
-import type { Diagnostic } from '../../server/language/diagnostics';
-import { openDocument } from '../../server/language/openDocument';
+import { ADVICE } from '../../server/selectors/language/advice';
+import type { Diagnostic } from '../../server/selectors/language/diagnostics';
+import { openDocument } from '../../server/selectors/language/openDocument';
 import { InstalledApp, REPLICAS, soon, type Manifests } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
-import { runRules } from '../../server/language/across/runRules';
+import { runRules } from '../../server/selectors/language/across/runRules';
 
 const isMissing = liveClusterMissing();
 

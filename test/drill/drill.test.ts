@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { CLIENTS, requestPath } from '../../generate/drill/clients';
 import { clientOf } from '../../generate/drill/measurements';
 import type { Overview } from '../../server/protocol/overview';
-import type { RequestCost } from '../../server/reports/cost/model';
+import type { RequestCost } from '../../server/explain/cost/model';
 import { runCommand } from '../cli/inProcess';
 import {
   drillReleases,

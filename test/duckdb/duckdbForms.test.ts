@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AuditReport } from '../../server/protocol/audit';
-import { fromGkeEntry } from '../../server/reports/audit/log/forms/gkeEntry';
+import { fromGkeEntry } from '../../server/diagnosis/audit/log/forms/gkeEntry';
 import { runCommand } from '../cli/inProcess';
 import { INCIDENTS } from '../incidents/incidents';
 import { recordedLog } from '../incidents/recording';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { ensureInstalled, root, runNode } from '../../setup.mjs';
+import { ensureInstalled, root, runNode } from '../../scripts/setup.mjs';
 import { getEtcds } from '../programs/etcd/get.mjs';
 import { failedFiles, replaceResults, reportTo } from '../support/reports.mjs';
 import { v8Flags } from '../support/v8Flags.mjs';

@@ -2,9 +2,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { silentLog } from '../../server/common/log';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { connect, type ConnectionConfig } from '../../server/etcd/connect';
-import type { EtcdReader } from '../../server/etcd/interfaces';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { connect, type ConnectionConfig } from '../../server/engine/etcd/connect';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { follow } from '../support/followedFeed';
 import { testFeeds } from '../support/testFeed';

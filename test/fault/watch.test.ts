@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8, utf8Lossy } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { connect, type ConnectionConfig } from '../../server/etcd/connect';
-import { EtcdError } from '../../server/etcd/errors';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { StoreError } from '../../server/store/errors';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { connect, type ConnectionConfig } from '../../server/engine/etcd/connect';
+import { EtcdError } from '../../server/engine/etcd/errors';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { StoreError } from '../../server/engine/store/errors';
 import { makeCertificates } from '../support/certificates';
 import {
   allEtcdVersions,

@@ -1,7 +1,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import type { CompareProgress } from '../../server/protocol/compare';
 import type { Report } from '../../server/protocol/report';
 import { waitFor } from '../support/waitFor';

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import type { LspRequest } from '../../server/protocol/lsp';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import { makeCertificates } from '../support/certificates';

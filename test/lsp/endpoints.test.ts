@@ -3,14 +3,14 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import type { ConnectionStatus } from '../../server/protocol/status';
 import type { ConnectionSetting } from '../../server/protocol/settings';
 import { etcdMissing, etcdVersions } from '../support/etcdServer';
 import { deadEndpoint } from '../support/ports';
 import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
-import { noHost, startFakeEtcd } from '../unit/etcd/fakeEtcd';
+import { noHost, startFakeEtcd } from '../unit/engine/etcd/fakeEtcd';
 import {
   connectTo,
   expectInTenMinutes,

@@ -2,12 +2,12 @@
 import { expect, it } from 'vitest';
 import { exactly } from '../../server/common/text/estimatedFigure';
 import type { CostRow, ListEstimate } from '../../server/protocol/estimate';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import type { ListQuery, TotalEntry } from '../../server/protocol/model';
-import { givenByRun, withMeasuredRun } from '../../webview/estimateFromRun';
-import { freshRun, progressOf } from '../../webview/run';
-import { afterDone, afterEvents } from '../../webview/runEvents';
-import { whyRun } from '../../webview/whyRun';
+import { givenByRun, withMeasuredRun } from '../../webview/panel/estimateFromRun';
+import { freshRun, progressOf } from '../../webview/panel/run';
+import { afterDone, afterEvents } from '../../webview/panel/runEvents';
+import { whyRun } from '../../webview/panel/whyRun';
 import { connectTo, query, refusalOf, useServer } from './client';
 
 const server = useServer();

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import type { LinkName } from '../../server/protocol/links';
 import type { ListQuery } from '../../server/protocol/model';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
 import { connectTo, list, rowsOf, useServer } from './client';
 
 const server = useServer();

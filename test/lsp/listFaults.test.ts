@@ -349,7 +349,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
   });
 
   it('decrypts objects with the encryption config of the connection', async () => {
-    const vectors = new URL('../unit/kube/encryption.json', import.meta.url);
+    const vectors = new URL('../unit/engine/kube/encryption.json', import.meta.url);
     const { configs, reads } = JSON.parse(readFileSync(vectors, 'utf8')) as {
       readonly configs: { readonly cbc: string };
       readonly reads: readonly { readonly key: string; readonly stored: string }[];

@@ -1,6 +1,6 @@
 import { ErrorCodes } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import type { LspRequest } from '../../server/protocol/lsp';
 import { waitFor } from '../support/waitFor';
 import {

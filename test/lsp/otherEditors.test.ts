@@ -10,7 +10,7 @@ import {
   type InitializeResult,
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
-import { escapeMarkdown } from '../../server/language/tokenMarkdown';
+import { escapeMarkdown } from '../../server/selectors/language/tokenMarkdown';
 import { withPlainPunctuation } from '../../server/lsp/standalone';
 import { requestParams } from '../../server/protocol/lsp';
 import { programs } from '../support/programs';

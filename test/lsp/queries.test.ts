@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '../../server/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster, type SeedSummary } from '../../server/engine/sources/demo/seed';
 import type { ListQuery } from '../../server/protocol/model';
-import { encodeContinue } from '../../server/store/continueToken';
-import { QueryFile } from '../../server/language/query/queryFile';
+import { encodeContinue } from '../../server/engine/store/continueToken';
+import { QueryFile } from '../../server/selectors/language/query/queryFile';
 import { fileRequestOf } from '../../server/lsp/language/fileQueries';
 import { encodeEnvelope } from '../support/encode';
 import { pastedRequests } from '../support/pastedRequests';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { toHex, utf8 } from '../../server/common/bytes';
 import type { RecoverySubject } from '../../server/protocol/historyParams';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import { connectTo, refusalOf, useServer } from './client';
 
 const server = useServer();

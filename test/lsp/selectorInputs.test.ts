@@ -1,7 +1,7 @@
 /** Completion, errors and typos in the panel's selector inputs, as the language server answers them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
 import type { SelectorField } from '../../server/protocol/check';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { waitFor } from '../support/waitFor';

@@ -9,7 +9,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { HistoryEntry } from '../../server/protocol/model';
 import { fits } from '../../server/protocol/schema';
 import type { ClientRun, ServeStarted } from '../../server/protocol/serve';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import { damagedShop } from '../support/shopSnapshot';
 import { waitFor } from '../support/waitFor';
 import { connectTo, refusalOf, useServer, type Client } from './client';

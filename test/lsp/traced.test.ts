@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { Trace } from 'vscode-jsonrpc/node';
 import { redact } from '../../client/lsp/redact';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/sources/demo/seed';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import { connectTo, useServer, type Client } from './client';
 

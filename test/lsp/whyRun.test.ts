@@ -2,14 +2,14 @@
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { ListParams, ListQuery } from '../../server/protocol/model';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/sources/demo/seed';
-import { givenByRun } from '../../webview/estimateFromRun';
-import { continuedRun, freshRun, type Run } from '../../webview/run';
-import { runDetails } from '../../webview/runDetails';
-import { afterDone, afterEvents } from '../../webview/runEvents';
-import { pagesOf } from '../../webview/runPages';
-import { whyRun } from '../../webview/whyRun';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { givenByRun } from '../../webview/panel/estimateFromRun';
+import { continuedRun, freshRun, type Run } from '../../webview/panel/run';
+import { runDetails } from '../../webview/panel/runDetails';
+import { afterDone, afterEvents } from '../../webview/panel/runEvents';
+import { pagesOf } from '../../webview/panel/runPages';
+import { whyRun } from '../../webview/panel/whyRun';
 import { connectTo, query, useServer } from './client';
 
 const server = useServer();

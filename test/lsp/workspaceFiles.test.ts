@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { WorkspaceFiles, type WorkspaceFilesParts } from '../../server/lsp/language/workspaceFiles';
-import { customDefinitions } from '../../server/language/manifest/customDefinitions';
+import { customDefinitions } from '../../server/selectors/language/manifest/customDefinitions';
 import { waitFor } from '../support/waitFor';
 import { useServer } from './client';
 

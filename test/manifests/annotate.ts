@@ -9,8 +9,8 @@
  * spans several lines shows where it ends.
  */
 import { LineIndex } from '../../server/common/sourceText/lines';
-import type { SelectorInfo, SelectorRequirement } from '../../server/language/model';
-import type { DocumentAnalysis } from '../../server/language/documentAnalysis';
+import type { SelectorInfo, SelectorRequirement } from '../../server/selectors/language/model';
+import type { DocumentAnalysis } from '../../server/selectors/language/documentAnalysis';
 
 interface Mark {
   readonly start: number;

@@ -5,7 +5,7 @@ import type {
   KindRules,
   SelectorForm,
   SelectorRule,
-} from '../../server/language/manifest/selectorFields';
+} from '../../server/selectors/language/manifest/selectorFields';
 
 export function smallestManifest(
   { group, kind }: KindRules,

@@ -3,13 +3,13 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { parsers } from 'prettier/plugins/babel';
-import { root } from '../../setup.mjs';
+import { root } from '../../scripts/setup.mjs';
 
 const FOLDERS = [
-  'server/store',
-  'server/lists',
-  'server/sources/snapshot',
-  'server/sources/history',
+  'server/engine/store',
+  'server/engine/lists',
+  'server/engine/sources/snapshot',
+  'server/engine/sources/history',
   'server/serve',
   'server/recover',
 ];

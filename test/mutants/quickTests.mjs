@@ -2,7 +2,7 @@
 import { join, relative, sep } from 'node:path';
 import { loadConfigFromFile } from 'vite';
 import { BaseSequencer, createVitest } from 'vitest/node';
-import { root } from '../../setup.mjs';
+import { root } from '../../scripts/setup.mjs';
 import { addSwitches, sourceFiles } from './conditions.mjs';
 
 /** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */

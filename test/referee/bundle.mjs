@@ -2,9 +2,9 @@
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { decodedDescriptors } from '../../server/etcd/rpc/descriptorPlugin.mjs';
-import { ownStreamDecoder } from '../../server/etcd/streamDecoderPlugin.mjs';
-import { root } from '../../setup.mjs';
+import { decodedDescriptors } from '../../server/engine/etcd/rpc/descriptorPlugin.mjs';
+import { ownStreamDecoder } from '../../server/engine/etcd/streamDecoderPlugin.mjs';
+import { root } from '../../scripts/setup.mjs';
 
 /** Replaces `import.meta.dirname` with each module's original folder, which a bundle loses. */
 const dirnames = {

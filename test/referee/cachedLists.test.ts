@@ -3,7 +3,7 @@
  */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { encodeContinue } from '../../server/store/continueToken';
+import { encodeContinue } from '../../server/engine/store/continueToken';
 import { utf8 } from '../../server/common/bytes';
 import { etcdMissing } from '../support/etcdServer';
 import { CachedEngine, type CachedOutcome } from './cachedEngine';

@@ -3,11 +3,11 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { detectEncoding } from '../../server/kube/decode/encoding';
-import { DecodeError } from '../../server/kube/decode/errors';
-import { decodeObject } from '../../server/kube/decode/object';
-import { metadataFields } from '../../server/kube/fields/selectableFields';
-import { knownKinds } from '../../server/kube/kinds/shapes';
+import { detectEncoding } from '../../server/engine/kube/decode/encoding';
+import { DecodeError } from '../../server/engine/kube/decode/errors';
+import { decodeObject } from '../../server/engine/kube/decode/object';
+import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
+import { knownKinds } from '../../server/engine/kube/kinds/shapes';
 import { mustBeShare, tell } from './enough';
 import { decodeWidget } from './mutations/storedVerdict';
 import { Oracle, oracleMissing, type Shown } from './oracle';

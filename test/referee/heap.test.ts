@@ -2,11 +2,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
 import { exactly } from '../../server/common/text/estimatedFigure';
-import { estimateHeap } from '../../server/reports/cost/informerHeap';
-import { requestOf } from '../../server/reports/audit/count/requestShape';
-import { requestedResourceOf } from '../../server/reports/serving/parseRequest';
-import { MvccStore } from '../../server/sources/demo/mvcc';
-import { seedCluster } from '../../server/sources/demo/seed';
+import { estimateHeap } from '../../server/explain/cost/informerHeap';
+import { requestOf } from '../../server/diagnosis/audit/count/requestShape';
+import { requestedResourceOf } from '../../server/explain/ways/parseRequest';
+import { MvccStore } from '../../server/engine/sources/demo/mvcc';
+import { seedCluster } from '../../server/engine/sources/demo/seed';
 import { Oracle, oracleMissing } from './oracle';
 
 /** Of the measured heap, as docs/bench.md states it. */

@@ -1,7 +1,7 @@
 // `node test/referee/mutate.mjs [--count N] [--seed N] [--case N]` checks mutated tokens, selectors
 // and stored values, and compares some results with upstream's. `--case` repeats one input of a
 // seed.
-import { ensureInstalled, root, runNode } from '../../setup.mjs';
+import { ensureInstalled, root, runNode } from '../../scripts/setup.mjs';
 import { getOracle } from '../programs/oracle/binary.mjs';
 
 ensureInstalled();

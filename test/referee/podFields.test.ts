@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { etcdMissing } from '../support/etcdServer';
 import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
-import { objects } from '../unit/kube/fixtures';
+import { objects } from '../unit/engine/kube/fixtures';
 import { Oracle, oracleMissing } from './oracle';
 import { Place } from './place';
 import { listOf } from './plans/lists';

@@ -1,6 +1,6 @@
 // `npm run test:referee`: the comparison with upstream at any length. See USAGE.
 import { parseArgs } from 'node:util';
-import { ensureInstalled, runNode } from '../../setup.mjs';
+import { ensureInstalled, runNode } from '../../scripts/setup.mjs';
 import { getEtcds } from '../programs/etcd/get.mjs';
 import { getOracle } from '../programs/oracle/binary.mjs';
 import { readSetting } from './limits.mjs';

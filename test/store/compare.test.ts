@@ -4,11 +4,11 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../server/common/bytes';
-import { compareWays, type CompareHooks } from '../../server/reports/compare/compare';
-import { wayNames, type Comparison, type WayName } from '../../server/reports/compare/model';
-import { connect } from '../../server/etcd/connect';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/codecs';
+import { compareWays, type CompareHooks } from '../../server/explain/compare/compare';
+import { wayNames, type Comparison, type WayName } from '../../server/explain/compare/model';
+import { connect } from '../../server/engine/etcd/connect';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { oldestAndNewest, sharedSubject, type SharedSubject } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';

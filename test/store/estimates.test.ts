@@ -5,26 +5,26 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
 import { exactly, type Figure } from '../../server/common/text/estimatedFigure';
-import { connect } from '../../server/etcd/connect';
-import type { EtcdReader } from '../../server/etcd/interfaces';
+import { connect } from '../../server/engine/etcd/connect';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
 import {
   compareWithReceipt,
   actualCost,
   type ComparedFigure,
   type ActualCost,
 } from '../../server/protocol/compareWithReceipt';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../server/reports/facts/serverFacts';
-import type { ExplainRequest } from '../../server/reports/serving/explainRequest';
-import { estimateOf } from '../../server/reports/explain/estimate';
-import type { EstimateRow, StoredKeys } from '../../server/reports/cost/estimateModel';
-import { measuredKeys } from '../../server/reports/explain/estimateSample';
-import { explain } from '../../server/reports/explain/explain';
-import { decodeContinue } from '../../server/store/continueToken';
-import { nextOptions } from '../../server/lists/pages';
-import type { TotalRecord } from '../../server/store/interfaces';
-import { totalToJson } from '../../server/store/receiptForm';
-import { spreadSample } from '../../server/store/spreadSample';
-import { Totals } from '../../server/lists/totals';
+import { UNKNOWN_SERVER, type ServerFacts } from '../../server/explain/facts/serverFacts';
+import type { ExplainRequest } from '../../server/explain/ways/explainRequest';
+import { estimateOf } from '../../server/explain/answer/estimate';
+import type { EstimateRow, StoredKeys } from '../../server/explain/cost/estimateModel';
+import { measuredKeys } from '../../server/explain/answer/estimateSample';
+import { explain } from '../../server/explain/answer/explain';
+import { decodeContinue } from '../../server/engine/store/continueToken';
+import { nextOptions } from '../../server/engine/lists/pages';
+import type { TotalRecord } from '../../server/engine/store/interfaces';
+import { totalToJson } from '../../server/engine/store/receiptForm';
+import { spreadSample } from '../../server/engine/samples/spreadSample';
+import { Totals } from '../../server/engine/lists/totals';
 import { encodeTestObject, testDecoder } from '../support/testObjects';
 import { listOptions, testStore } from '../support/testStore';
 import {

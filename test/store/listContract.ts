@@ -4,8 +4,12 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { nextKey, utf8, utf8Lossy } from '../../server/common/bytes';
-import { decodeContinue, encodeContinue } from '../../server/store/continueToken';
-import { ListFailedError, type ListResult, type ListStore } from '../../server/store/interfaces';
+import { decodeContinue, encodeContinue } from '../../server/engine/store/continueToken';
+import {
+  ListFailedError,
+  type ListResult,
+  type ListStore,
+} from '../../server/engine/store/interfaces';
 import type { SubjectWriter } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';
 import { listOptions, type ListInput } from '../support/testStore';

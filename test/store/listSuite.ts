@@ -4,11 +4,11 @@
  */
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { nextKey, utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/etcd/connect';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/codecs';
-import { encodeContinue } from '../../server/store/continueToken';
-import type { ListResult } from '../../server/store/interfaces';
+import { connect } from '../../server/engine/etcd/connect';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
+import { encodeContinue } from '../../server/engine/store/continueToken';
+import type { ListResult } from '../../server/engine/store/interfaces';
 import { failureOf, listContract } from './listContract';
 import { startFaultProxy } from '../support/faultProxy';
 import { overriding } from '../support/readerOverride';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, onTestFinished } from 'vitest';
 import { systemClock as clock } from '../../server/common/clock';
-import { openSource } from '../../server/sources/openSource';
+import { openSource } from '../../server/engine/sources/openSource';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { testRecoveryStates, type WritableEtcd } from '../support/recoveryStates';
 import { saveSnapshot } from '../support/saveSnapshot';

@@ -1,7 +1,7 @@
 /** How far back watches go on a real etcd, and what works behind its gRPC proxy. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { progressIsSound } from '../../server/etcd/features';
-import { plainRequest } from '../../server/lists/request';
+import { progressIsSound } from '../../server/engine/etcd/features';
+import { plainRequest } from '../../server/engine/lists/request';
 import type { History } from '../../server/protocol/history';
 import { runCommand } from '../cli/inProcess';
 import { allEtcdVersions, etcdMissing, startEtcd } from '../support/etcdServer';

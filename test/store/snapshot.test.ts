@@ -5,10 +5,10 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
 import { systemClock } from '../../server/common/clock';
-import { connect } from '../../server/etcd/connect';
-import type { EtcdReader, RangeRequest } from '../../server/etcd/interfaces';
-import type { WireKeyValue } from '../../server/etcd/rpc/messages';
-import { openSnapshot } from '../../server/sources/snapshot/openSnapshot';
+import { connect } from '../../server/engine/etcd/connect';
+import type { EtcdReader, RangeRequest } from '../../server/engine/etcd/interfaces';
+import type { WireKeyValue } from '../../server/engine/etcd/rpc/messages';
+import { openSnapshot } from '../../server/engine/sources/snapshot/openSnapshot';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 

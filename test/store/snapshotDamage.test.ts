@@ -25,7 +25,7 @@ afterAll(() => {
 /** `RECORD_SNAPSHOTS=1` saves the snapshots of etcd 3.6 for the unit tests. */
 function saveForUnitTests(snapshots: readonly Buffer[]): void {
   const json = JSON.stringify(snapshots.map((bytes) => bytes.toString('latin1')));
-  const path = join(import.meta.dirname, '../unit/sources/snapshot/written.json.br');
+  const path = join(import.meta.dirname, '../unit/engine/sources/snapshot/written.json.br');
   writeFileSync(path, brotliCompressSync(json));
 }
 

@@ -2,12 +2,12 @@
 import { getEventListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../server/etcd/connect';
-import { createFeatureChecker } from '../../server/etcd/features';
-import type { EtcdReader } from '../../server/etcd/interfaces';
+import { connect } from '../../server/engine/etcd/connect';
+import { createFeatureChecker } from '../../server/engine/etcd/features';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
 import { systemClock } from '../../server/common/clock';
-import type { RequestRecord } from '../../server/store/interfaces';
-import type { FeedEvent, FeedOptions } from '../../server/store/watchInterfaces';
+import type { RequestRecord } from '../../server/engine/store/interfaces';
+import type { FeedEvent, FeedOptions } from '../../server/engine/store/watchInterfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { follow, type Following } from '../support/followedFeed';
 import { FoldedState } from '../support/foldedState';

@@ -1,11 +1,11 @@
 /** Checks on real etcds that the watch cache serves the stored data, with few requests. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/etcd/connect';
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { nextOptions } from '../../server/lists/pages';
-import type { ListResult, ListStore } from '../../server/store/interfaces';
+import { connect } from '../../server/engine/etcd/connect';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { nextOptions } from '../../server/engine/lists/pages';
+import type { ListResult, ListStore } from '../../server/engine/store/interfaces';
 import { cacheRig, longBlockMs, shortBlockMs, type CacheRig } from '../support/cacheRig';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { prefixEnd, utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/etcd/connect';
-import { Event_EventType as EventType } from '../../server/etcd/rpc/generated/kv_pb';
+import { connect } from '../../server/engine/etcd/connect';
+import { Event_EventType as EventType } from '../../server/engine/etcd/rpc/generated/kv_pb';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { FoldedState } from '../support/foldedState';
 import { RawEtcd } from '../support/rawEtcd';

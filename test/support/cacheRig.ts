@@ -1,15 +1,15 @@
 /** A watch cache with test defaults, on a given etcd and feed. */
 import { systemClock, type Clock } from '../../server/common/clock';
 import { silentLog, type Log } from '../../server/common/log';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { createFeatureChecker, type FeatureChecker } from '../../server/etcd/features';
-import type { CacheProgressSupport, WatchCache } from '../../server/store/cache/interfaces';
-import type { CacheGates } from '../../server/store/cache/serving';
-import { createWatchCache } from '../../server/store/cache/watchCache';
-import { createCacheMetrics } from '../../server/metrics/cacheMetrics';
-import { createStoreMetrics, type StoreMetrics } from '../../server/metrics/storeMetrics';
-import type { ItemDecoder } from '../../server/store/interfaces';
-import type { FeedSource } from '../../server/store/watchInterfaces';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
+import type { CacheProgressSupport, WatchCache } from '../../server/engine/store/cache/interfaces';
+import type { CacheGates } from '../../server/engine/store/cache/firstSource';
+import { createWatchCache } from '../../server/engine/store/cache/watchCache';
+import { createCacheMetrics } from '../../server/engine/ownMetrics/cacheMetrics';
+import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
+import type { ItemDecoder } from '../../server/engine/store/interfaces';
+import type { FeedSource } from '../../server/engine/store/watchInterfaces';
 import { testDecoder, type TestObject } from './testObjects';
 
 export interface CacheRigOptions {

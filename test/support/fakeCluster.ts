@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { pluralOf } from '../../server/common/groupResource';
-import { BUILT_IN } from '../../server/kube/resources/resources';
+import { BUILT_IN } from '../../server/engine/kube/resources/resources';
 import type { KubeJson } from './kubeObjects';
 import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
 

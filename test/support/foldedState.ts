@@ -3,8 +3,8 @@
  * out of order.
  */
 import { equalBytes, prefixEnd, startsWithBytes, utf8, utf8Lossy } from '../../server/common/bytes';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import type { WatchChange, FeedEvent } from '../../server/store/watchInterfaces';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import type { WatchChange, FeedEvent } from '../../server/engine/store/watchInterfaces';
 
 interface Stored {
   readonly modRevision: bigint;

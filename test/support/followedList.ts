@@ -2,22 +2,22 @@
 import { expect, onTestFinished } from 'vitest';
 import { utf8Lossy } from '../../server/common/bytes';
 import { systemClock as clock } from '../../server/common/clock';
-import type { ConnectionConfig } from '../../server/etcd/connect';
-import type { Encryption } from '../../server/kube/encryption/encryption';
+import type { ConnectionConfig } from '../../server/engine/etcd/connect';
+import type { Encryption } from '../../server/engine/kube/encryption/encryption';
 import {
   followList,
   type FollowOptions,
   type FollowState,
   type WatchCost,
-} from '../../server/lists/followList';
-import { plainRequest, type ListRequest } from '../../server/lists/request';
-import { runList } from '../../server/lists/run';
-import type { StoredValue } from '../../server/lists/targets/target';
-import type { ClientOptions } from '../../server/sources/apiServer/client/contextClient';
-import { openSource, type SourceAddress } from '../../server/sources/openSource';
-import type { Source } from '../../server/sources/source';
-import type { ListItem } from '../../server/store/interfaces';
-import type { ListChange } from '../../server/store/watchList';
+} from '../../server/engine/lists/followList';
+import { plainRequest, type ListRequest } from '../../server/engine/lists/request';
+import { runList } from '../../server/engine/lists/run';
+import type { StoredValue } from '../../server/engine/lists/targets/target';
+import type { ClientOptions } from '../../server/engine/sources/apiServer/client/contextClient';
+import { openSource, type SourceAddress } from '../../server/engine/sources/openSource';
+import type { Source } from '../../server/engine/sources/source';
+import type { ListItem } from '../../server/engine/store/interfaces';
+import type { ListChange } from '../../server/engine/store/watchList';
 import { eventually } from './eventually';
 
 export async function openForTest(address: SourceAddress): Promise<Source> {

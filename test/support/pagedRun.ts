@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { ListQuery } from '../../server/protocol/model';
-import { afterPageTexts } from '../../webview/afterPage';
-import { continuedRun, freshRun, type Run } from '../../webview/run';
-import { afterDone, afterEvents } from '../../webview/runEvents';
+import { afterPageTexts } from '../../webview/panel/afterPage';
+import { continuedRun, freshRun, type Run } from '../../webview/panel/run';
+import { afterDone, afterEvents } from '../../webview/panel/runEvents';
 import type { Client } from '../lsp/client';
 
 export interface PagedObject {

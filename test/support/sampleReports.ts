@@ -2,11 +2,11 @@
 import { exactly } from '../../server/common/text/estimatedFigure';
 import type { WayId, WaysCompared, WaysForecast } from '../../server/protocol/compare';
 import type { DiagnosedEndpoint } from '../../server/protocol/connections';
-import { describeComparison } from '../../server/reports/compare/describeComparison';
-import { describeForecast } from '../../server/reports/compare/describeForecast';
-import type { Forecast } from '../../server/reports/compare/forecast';
-import type { ComparedWay, RunFigures } from '../../server/reports/compare/model';
-import type { StoredKeys } from '../../server/reports/cost/estimateModel';
+import { describeComparison } from '../../server/explain/compare/describeComparison';
+import { describeForecast } from '../../server/explain/compare/describeForecast';
+import type { Forecast } from '../../server/explain/compare/forecast';
+import type { ComparedWay, RunFigures } from '../../server/explain/compare/model';
+import type { StoredKeys } from '../../server/explain/cost/estimateModel';
 
 const costs: readonly (readonly [way: WayId, requests: number, keys: number])[] = [
   ['pages', 7, 12_700],

@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import { latin1, prefixEnd, utf8 } from '../../server/common/bytes';
 import { systemClock } from '../../server/common/clock';
-import type { KeyValue } from '../../server/etcd/interfaces';
+import type { KeyValue } from '../../server/engine/etcd/interfaces';
 import type { LostRevisions } from '../../server/protocol/snapshotHealth';
-import { BoltFile } from '../../server/sources/snapshot/boltFile';
-import { SnapshotFileError } from '../../server/sources/snapshot/errors';
-import { openSnapshot } from '../../server/sources/snapshot/openSnapshot';
-import type { SnapshotReader } from '../../server/sources/snapshot/snapshotReader';
+import { BoltFile } from '../../server/engine/sources/snapshot/boltFile';
+import { SnapshotFileError } from '../../server/engine/sources/snapshot/errors';
+import { openSnapshot } from '../../server/engine/sources/snapshot/openSnapshot';
+import type { SnapshotReader } from '../../server/engine/sources/snapshot/snapshotReader';
 import type { EtcdWriter } from './etcdWriter';
 import { saveSnapshot } from './saveSnapshot';
 

@@ -1,5 +1,5 @@
 /** The etcds that the engine's tests run over: the embedded one and real ones. */
-import { startDemoEtcd } from '../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
 import { prefixEnd, utf8 } from '../../server/common/bytes';
 import {
   allEtcdVersions,

@@ -2,12 +2,12 @@
 import { systemClock, type Clock } from '../../server/common/clock';
 import { silentLog, type Log } from '../../server/common/log';
 import { utf8Lossy } from '../../server/common/bytes';
-import { createFeatureChecker, type FeatureChecker } from '../../server/etcd/features';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { createStoreMetrics, type StoreMetrics } from '../../server/metrics/storeMetrics';
-import { createFeedSource } from '../../server/store/watch';
-import type { RetryTiming } from '../../server/store/watchBackoff';
-import type { FeedEvent, FeedSource } from '../../server/store/watchInterfaces';
+import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
+import { createFeedSource } from '../../server/engine/store/watch';
+import type { RetryTiming } from '../../server/engine/store/watchBackoff';
+import type { FeedEvent, FeedSource } from '../../server/engine/store/watchInterfaces';
 
 export interface TestFeedOptions {
   readonly etcd: EtcdReader;

@@ -1,14 +1,14 @@
 /** Four times the input takes about four times the steps, in every reader. */
 import { describe, expect, it } from 'vitest';
-import type * as Pods from '../../server/sources/import/podFlags';
-import type * as Encryption from '../../server/kube/encryption/encryption';
-import type * as Ignore from '../../server/language/ignoreComments';
-import type * as Definitions from '../../server/language/manifest/customDefinitions';
-import type * as Manifest from '../../server/language/manifest/manifestFile';
-import type * as Queries from '../../server/language/query/yamlQueryFile';
-import type * as Report from '../../server/reports/metrics/report';
-import { diagnostic } from '../../server/language/diagnostics';
-import { ScrapeReader } from '../../server/metrics/scrape/scrapeReader';
+import type * as Pods from '../../server/engine/sources/import/podFlags';
+import type * as Encryption from '../../server/engine/kube/encryption/encryption';
+import type * as Ignore from '../../server/selectors/language/ignoreComments';
+import type * as Definitions from '../../server/selectors/language/manifest/customDefinitions';
+import type * as Manifest from '../../server/selectors/language/manifest/manifestFile';
+import type * as Queries from '../../server/selectors/language/query/yamlQueryFile';
+import type * as Report from '../../server/diagnosis/metrics/report';
+import { diagnostic } from '../../server/selectors/language/diagnostics';
+import { ScrapeReader } from '../../server/engine/scrape/scrapeReader';
 import { stepCounter } from '../support/countSteps';
 
 const repeat = (count: number, part: (i: number) => string): string =>
@@ -18,11 +18,11 @@ const repeat = (count: number, part: (i: number) => string): string =>
 const growth = (steps: (count: number) => number): number => steps(600) / steps(150);
 const MAX_GROWTH = 4.6;
 
-const inEncryption = stepCounter<typeof Encryption>('server/kube/encryption/encryption.ts');
-const inPods = stepCounter<typeof Pods>('server/sources/import/podFlags.ts');
-const inQueries = stepCounter<typeof Queries>('server/language/query/yamlQueryFile.ts');
+const inEncryption = stepCounter<typeof Encryption>('server/engine/kube/encryption/encryption.ts');
+const inPods = stepCounter<typeof Pods>('server/engine/sources/import/podFlags.ts');
+const inQueries = stepCounter<typeof Queries>('server/selectors/language/query/yamlQueryFile.ts');
 const inDefinitions = stepCounter<typeof Definitions>(
-  'server/language/manifest/customDefinitions.ts',
+  'server/selectors/language/manifest/customDefinitions.ts',
 );
 
 const keys = (count: number): string => repeat(count, (i) => `k${i}: 1, `);
@@ -84,7 +84,7 @@ resources:
 it.each(['\n', '\\\n'])(
   'matches ignore comments in linear time, with lines that end in %j',
   (end) => {
-    const inIgnore = stepCounter<typeof Ignore>('server/language/ignoreComments.ts');
+    const inIgnore = stepCounter<typeof Ignore>('server/selectors/language/ignoreComments.ts');
     const block = `# etcd-list-ignore syntax #${end}a${end}`;
     const steps = (count: number): number => {
       const found = Array.from({ length: count }, (_, i) => {
@@ -100,7 +100,9 @@ it.each(['\n', '\\\n'])(
 );
 
 it('finds the definitions for many field selectors in linear time', () => {
-  const inManifest = stepCounter<typeof Manifest>('server/language/manifest/manifestFile.ts');
+  const inManifest = stepCounter<typeof Manifest>(
+    'server/selectors/language/manifest/manifestFile.ts',
+  );
   const resource = { group: 'a.io', otherNames: [], namespaced: true, selectablePaths: [] };
   const steps = (count: number): number => {
     const known = Array.from({ length: 10 * count }, (_, i) => ({ ...resource, plural: `a${i}` }));
@@ -114,7 +116,7 @@ it('finds the definitions for many field selectors in linear time', () => {
 });
 
 describe('a report on metrics', () => {
-  const inReport = stepCounter<typeof Report>('server/reports/metrics/report.ts');
+  const inReport = stepCounter<typeof Report>('server/diagnosis/metrics/report.ts');
   const options = { sort: 'fetched', byServer: false, top: 1, seconds: undefined } as const;
   const scrape = (count: number, line: (i: number) => string) => {
     const reader = new ScrapeReader('metrics.txt');

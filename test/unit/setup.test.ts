@@ -34,15 +34,20 @@ describe('--build', () => {
   }
 
   const builds = (): boolean =>
-    execFileSync(process.execPath, [join(project, 'setup.mjs'), '--build']).includes('esbuild ran');
+    execFileSync(process.execPath, [join(project, 'scripts/setup.mjs'), '--build']).includes(
+      'esbuild ran',
+    );
 
   const inputs = ['client/a.ts', 'server/a.ts', 'webview/a.ts', 'package.json'];
   inputs.push('generate/notices.mjs', 'tsconfig.base.json', 'node_modules/.package-lock.json');
 
   beforeEach(() => {
     for (const file of [...inputs, 'package-lock.json']) write(file, builtAt - 1);
-    write('esbuild.mjs', builtAt - 1, 'console.log("esbuild ran")');
-    copyFileSync(join(import.meta.dirname, '../../setup.mjs'), join(project, 'setup.mjs'));
+    write('scripts/esbuild.mjs', builtAt - 1, 'console.log("esbuild ran")');
+    copyFileSync(
+      join(import.meta.dirname, '../../scripts/setup.mjs'),
+      join(project, 'scripts/setup.mjs'),
+    );
     write('dist/main.js', builtAt + 5);
     write('build/bundles.json', builtAt + 10, record(true));
   });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../server/kube/decode/jsonValue';
+import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
 import { runCommand } from '../cli/inProcess';
 import { qualified, type ServedResource } from '../cluster/discovery';
 import { kubectl, kubectlOutput } from '../cluster/kubectl';
@@ -12,7 +12,7 @@ import {
   minorOf,
   upgradeReleases,
 } from '../cluster/programs.mjs';
-import { startServing } from '../cluster/serving';
+import { startServing } from '../cluster/startServe';
 import { changedColumns } from '../cluster/tables';
 import { makeCertificates } from '../support/certificates';
 import { etcdMissing } from '../support/etcdServer';

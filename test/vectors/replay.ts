@@ -1,11 +1,16 @@
 /** Replays writes and lists of the vectors against one etcd, and answers in the vectors' columns. */
 import { toHex, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/etcd/connect';
-import type { EtcdReader } from '../../server/etcd/interfaces';
-import { rangeRequest } from '../../server/etcd/rpc/codecs';
-import { encodeContinue } from '../../server/store/continueToken';
-import type { ItemContext, ListHooks, ListItem, ListOptions } from '../../server/store/interfaces';
-import { ListFailedError } from '../../server/store/interfaces';
+import { connect } from '../../server/engine/etcd/connect';
+import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
+import { encodeContinue } from '../../server/engine/store/continueToken';
+import type {
+  ItemContext,
+  ListHooks,
+  ListItem,
+  ListOptions,
+} from '../../server/engine/store/interfaces';
+import { ListFailedError } from '../../server/engine/store/interfaces';
 import { overriding } from '../support/readerOverride';
 import {
   startRecordingProxy,

@@ -1,5 +1,5 @@
 /** Maps the engine's errors to the vectors' names. */
-import { StoreError, type StoreErrorCode } from '../../server/store/errors';
+import { StoreError, type StoreErrorCode } from '../../server/engine/store/errors';
 
 const kinds: Readonly<Partial<Record<StoreErrorCode, string>>> = {
   badRequest: 'BadRequest',

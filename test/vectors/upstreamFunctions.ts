@@ -27,10 +27,10 @@ import {
   type RawLabelRequirement,
   type Span,
   type StringSet,
-} from '../../server/kube/selectors';
-import { StoreError } from '../../server/store/errors';
-import type { ObjectAttributes, Selectors } from '../../server/store/interfaces';
-import { isUnfiltered, matchesAttributes } from '../../server/store/predicate';
+} from '../../server/engine/kube/selectors';
+import { StoreError } from '../../server/engine/store/errors';
+import type { ObjectAttributes, Selectors } from '../../server/engine/store/interfaces';
+import { isUnfiltered, matchesAttributes } from '../../server/engine/store/predicate';
 
 /**
  * Demands exactly these fields, in the order of their names; null selects everything. Upstream

@@ -12,7 +12,7 @@ import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { longDialTimeout } from '../support/longDialTimeout';
 import { connectMcp } from '../support/mcpClient';
 import { saveSnapshot } from '../support/saveSnapshot';
-import { line } from '../unit/reports/audit/log/support';
+import { line } from '../unit/diagnosis/audit/log/support';
 
 /** A real etcd on Linux, which `run.mjs` starts. */
 const etcd = process.env['WINE_ETCD_URL']!;

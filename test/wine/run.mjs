@@ -6,7 +6,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runnerImport } from 'vite';
-import { root } from '../../setup.mjs';
+import { root } from '../../scripts/setup.mjs';
 import { findEtcd } from '../programs/etcd/binaries.mjs';
 import { startStopwatch, timeLine } from '../support/stopwatch.mjs';
 import { chosenFiles } from './chosen.mjs';

@@ -2,7 +2,7 @@
 import { parseBool } from '../../common/goText';
 import { splitList } from '../../common/splitList';
 import { cellText } from '../../common/text/escape';
-import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { parseDuration, parseSize } from '../quantities';

@@ -8,7 +8,7 @@ import type { Environment } from '../context';
 import { shellWord } from '../../common/shellWord';
 import { usageError } from '../exit';
 import { parseSize } from '../quantities';
-import type { ListRequest } from '../../lists/request';
+import type { ListRequest } from '../../engine/lists/request';
 import { CONNECTION_FLAGS } from './connection';
 import { contextFlags, refuseEngineFlags, sourcePlan } from './contextFlags';
 import {

@@ -6,7 +6,7 @@ import {
   kubernetesVersion,
   NEWEST_VERSION,
   NOT_OFFERED,
-} from '../../store/cache/versions/version';
+} from '../../engine/store/cache/versions/version';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { namesEtcd, type ConnectionPlan } from './connection';

@@ -6,9 +6,9 @@ import type { AuditReport } from '../../protocol/audit';
 import { chooseCards, chooseEntries } from '../../protocol/auditMeasures';
 import { MARKS } from '../../protocol/cardText';
 import { entryTexts, hiddenEntriesText } from '../../protocol/entryText';
-import type { TerminalLayout } from '../../reports/audit/auditTables';
-import { logCoverageText, terminalReport } from '../../reports/audit/layOutAudit';
-import { printReport } from '../../reports/layout/printReport';
+import type { TerminalLayout } from '../../diagnosis/audit/auditTables';
+import { logCoverageText, terminalReport } from '../../diagnosis/audit/layOutAudit';
+import { printReport } from '../../protocol/reportLayout/printReport';
 import { chartLines } from './chartLines';
 
 export function auditText(audit: AuditReport, layout: TerminalLayout): string {

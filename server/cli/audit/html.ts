@@ -2,8 +2,8 @@
 import { basename } from 'node:path';
 import { auditTitle, clusterName } from '../../common/auditNames';
 import type { SavedAudit } from '../../protocol/auditPage';
-import type { Audit } from '../../reports/audit/buildReport';
-import { pageReport } from '../../reports/audit/layOutAudit';
+import type { Audit } from '../../diagnosis/audit/buildReport';
+import { pageReport } from '../../diagnosis/audit/layOutAudit';
 import type { AuditPlan } from '../args/audit';
 import { pageHtml } from '../pageHtml';
 import { shownName } from '../readText';

@@ -2,9 +2,9 @@
 import { htmlText } from '../../common/savedPage';
 import { keepSlashes, untrustedShellWord } from '../../common/shellWord';
 import { csvText } from '../../common/text/csv';
-import { compactJson } from '../../kube/print/json';
-import type { ListedRequest } from '../../reports/audit/requests/listRequests';
-import { requestTable } from '../../reports/audit/requests/requestTable';
+import { compactJson } from '../../engine/kube/print/json';
+import type { ListedRequest } from '../../diagnosis/audit/requests/listRequests';
+import { requestTable } from '../../diagnosis/audit/requests/requestTable';
 import type { AuditPlan } from '../args/audit';
 import type { Invocation } from '../shell';
 import type { RequestFilter } from '../../protocol/requestFilter';

@@ -2,8 +2,12 @@
 import { shellWord } from '../../common/shellWord';
 import { alignRow, columnWidths } from '../../common/text/table';
 import type { DiagnosedEndpoint } from '../../protocol/connections';
-import type { ConnectionWords, DiagnosedConnection, OwnConfig } from '../../sources/doctor/model';
-import { diagnoseConnection } from '../../sources/doctor/diagnose';
+import type {
+  ConnectionWords,
+  DiagnosedConnection,
+  OwnConfig,
+} from '../../engine/sources/doctor/model';
+import { examineConnection } from '../../engine/sources/doctor/examineConnection';
 import type { SourcePlan } from '../args/plan';
 import { connectionConfig } from '../connectionConfig';
 import type { Context } from '../context';
@@ -21,7 +25,7 @@ const WORDS: ConnectionWords = {
 /** Fails when a check of any endpoint fails. */
 export async function runDoctor({ connection }: SourcePlan, context: Context): Promise<ExitCode> {
   const { tls, auth, ...config } = await connectionConfig(connection, context);
-  const { connect } = await import('../../etcd/connect');
+  const { connect } = await import('../../engine/etcd/connect');
   const subject: DiagnosedConnection = {
     endpoints: config.endpoints,
     tls,
@@ -32,7 +36,7 @@ export async function runDoctor({ connection }: SourcePlan, context: Context): P
     words: WORDS,
   };
   let exitCode: ExitCode = ExitCode.done;
-  for await (const found of diagnoseConnection(subject, context.signal, context.clock.now())) {
+  for await (const found of examineConnection(subject, context.signal, context.clock.now())) {
     await context.rows.write(textOf(found));
     if (found.fix !== undefined) exitCode = ExitCode.failed;
   }

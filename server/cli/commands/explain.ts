@@ -2,12 +2,12 @@
 import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { mapInTurns } from '../../common/turns';
 import { withoutWebTokens } from '../../common/webTokens';
-import { TargetError } from '../../lists/targets/errors';
-import type { ExplainRequest } from '../../reports/serving/explainRequest';
-import { estimateOf } from '../../reports/explain/estimate';
-import type { StoredKeys } from '../../reports/cost/estimateModel';
-import type { SampledList } from '../../reports/explain/measure';
-import { measureSource } from '../../reports/explain/measureSource';
+import { TargetError } from '../../engine/lists/targets/errors';
+import type { ExplainRequest } from '../../explain/ways/explainRequest';
+import { estimateOf } from '../../explain/answer/estimate';
+import type { StoredKeys } from '../../explain/cost/estimateModel';
+import type { SampledList } from '../../explain/answer/measure';
+import { measureSource } from '../../explain/answer/measureSource';
 import type { ExplainPlan } from '../args/explain';
 import { ClusterInputs } from '../clusterInputs';
 import { warn, type Context } from '../context';

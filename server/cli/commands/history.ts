@@ -7,8 +7,8 @@ import { cellText } from '../../common/text/escape';
 import { bytesText } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { mapInTurns } from '../../common/turns';
-import { isPrefix } from '../../lists/request';
-import { TargetError } from '../../lists/targets/errors';
+import { isPrefix } from '../../engine/lists/request';
+import { TargetError } from '../../engine/lists/targets/errors';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -18,9 +18,9 @@ import {
   type Change,
   type History,
 } from '../../protocol/history';
-import { keysOf, readHistory } from '../../sources/history/readHistory';
-import { findKnownRoots } from '../../sources/kubernetesRoots';
-import type { Source } from '../../sources/source';
+import { keysOf, readHistory } from '../../engine/sources/history/readHistory';
+import { findKnownRoots } from '../../engine/sources/kubernetesRoots';
+import type { Source } from '../../engine/sources/source';
 import type { HistoryPlan } from '../args/history';
 import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';

@@ -2,18 +2,18 @@
 import { compareBytes, equalBytes, utf8 } from '../../common/bytes';
 import { cellText } from '../../common/text/escape';
 import { lowerFirst } from '../../common/text/sentences';
-import { keyText } from '../../kube/print/keyText';
+import { keyText } from '../../engine/kube/print/keyText';
 import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
 import {
   decodeContinue,
   encodeContinue,
   TokenError,
   type DecodedToken,
-} from '../../store/continueToken';
-import { decodeRawUrlBase64 } from '../../store/goBase64';
-import { pastedToken } from '../../language/continueTokens';
-import { repairToken, tokenAdvice } from '../../language/query/repairToken';
-import { describeTokenOnEtcd } from '../../lists/targets/tokenOnEtcd';
+} from '../../engine/store/continueToken';
+import { decodeRawUrlBase64 } from '../../engine/store/goBase64';
+import { pastedToken } from '../../selectors/language/continueTokens';
+import { repairToken, tokenAdvice } from '../../selectors/language/query/repairToken';
+import { describeTokenOnEtcd } from '../../engine/lists/targets/tokenOnEtcd';
 import type { TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';

@@ -2,8 +2,8 @@
 import { cellText } from '../../common/text/escape';
 import { bytesText, thousands } from '../../common/text/numbers';
 import type { EtcdUsage } from '../../protocol/etcdUsage';
-import { etcdReport, outsideText, readCostText } from '../../reports/usage/etcdReport';
-import type { Source } from '../../sources/source';
+import { etcdReport, outsideText, readCostText } from '../../diagnosis/usage/etcdReport';
+import type { Source } from '../../engine/sources/source';
 import type { UsagePlan } from '../args/usage';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';

@@ -3,21 +3,25 @@ import { isKeyPrefix } from '../../common/text/keyPrefix';
 import { cellText, truncate } from '../../common/text/escape';
 import { wrapText } from '../../common/text/wrapText';
 import { withoutWebTokens } from '../../common/webTokens';
-import { indentedJson } from '../../kube/print/json';
-import { findBasis } from '../../reports/explain/basis';
-import type { Estimate, StoredKeys } from '../../reports/cost/estimateModel';
+import { indentedJson } from '../../engine/kube/print/json';
+import { findBasis } from '../../explain/answer/basis';
+import type { Estimate, StoredKeys } from '../../explain/cost/estimateModel';
 import type { ErrorAdvice } from '../../protocol/errorAdvice';
-import { DENIALS, paragraphsOf, type ExplainedPaste } from '../../reports/errorLines/explainErrors';
-import type { ServerFacts } from '../../reports/facts/serverFacts';
-import { explanationText, notesOnSteps } from '../../reports/explain/explanationText';
-import { likelyPath } from '../../reports/serving/model';
-import { summarize, type Summary } from '../../reports/explain/summary';
-import { MAX_SUMMARY_LINES, summaryLines } from '../../reports/explain/summaryText';
-import { originText } from '../../reports/facts/origin';
-import { knownGates } from '../../store/cache/versions/gates';
+import {
+  DENIALS,
+  paragraphsOf,
+  type ExplainedPaste,
+} from '../../diagnosis/errorLines/explainErrors';
+import type { ServerFacts } from '../../explain/facts/serverFacts';
+import { explanationText, notesOnSteps } from '../../explain/answer/explanationText';
+import { likelyPath } from '../../explain/ways/model';
+import { summarize, type Summary } from '../../explain/answer/summary';
+import { MAX_SUMMARY_LINES, summaryLines } from '../../explain/answer/summaryText';
+import { originText } from '../../explain/facts/origin';
+import { knownGates } from '../../engine/store/cache/versions/gates';
 import type { ExplainPlan } from '../args/explain';
 import type { Explained } from './explainQueries';
-import type { JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonValue } from '../../engine/kube/decode/jsonValue';
 
 export interface Estimated extends Explained {
   readonly stored: StoredKeys | undefined;

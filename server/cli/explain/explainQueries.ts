@@ -3,32 +3,32 @@ import { findFailedChecks } from '../../common/findFailedChecks';
 import { maskMessage, maskSecrets } from '../../common/maskSecrets';
 import { mapInTurns } from '../../common/turns';
 import { withPlainCharacters } from '../../common/typography';
-import { isPrefix, type ListRequest } from '../../lists/request';
+import { isPrefix, type ListRequest } from '../../engine/lists/request';
 import {
   explainRequestOfQuery,
   explainRequestOf,
   type ExplainRequest,
-} from '../../reports/serving/explainRequest';
-import { withoutMarkup } from '../../reports/errorLines/cleanPaste';
+} from '../../explain/ways/explainRequest';
+import { withoutMarkup } from '../../diagnosis/errorLines/cleanPaste';
 import {
   explainPaste,
   paragraphsOf,
   type ExplainedPaste,
-} from '../../reports/errorLines/explainErrors';
-import { pasteEvidence } from '../../reports/facts/evidence';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../reports/facts/serverFacts';
-import { explain } from '../../reports/explain/explain';
-import type { Explanation } from '../../reports/serving/model';
-import { notAList, whyNoResource, whyNotServed } from '../../reports/explain/notAList';
-import { requestLine } from '../../reports/serving/requestText';
-import { listSurprises } from '../../notices/listSurprises';
-import { refusedQuery } from '../../reports/explain/refusedQuery';
-import { isCopiedRequest } from '../../language/query/copiedRequest';
-import { MAX_REQUEST_LENGTH } from '../../language/query/options';
-import { openQueries } from '../../language/openDocument';
-import type { Diagnostic } from '../../language/diagnostics';
-import { DIAGNOSTICS } from '../../language/rules';
-import type { Query, QueryDocument, QueryRequest } from '../../language/query/model';
+} from '../../diagnosis/errorLines/explainErrors';
+import { pasteEvidence } from '../../explain/facts/evidence';
+import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/facts/serverFacts';
+import { explain } from '../../explain/answer/explain';
+import type { Explanation } from '../../explain/ways/model';
+import { notAList, whyNoResource, whyNotServed } from '../../explain/answer/notAList';
+import { requestLine } from '../../explain/ways/requestText';
+import { listSurprises } from '../../engine/notices/listSurprises';
+import { refusedQuery } from '../../explain/answer/refusedQuery';
+import { isCopiedRequest } from '../../selectors/language/query/copiedRequest';
+import { MAX_REQUEST_LENGTH } from '../../selectors/language/query/options';
+import { openQueries } from '../../selectors/language/openDocument';
+import type { Diagnostic } from '../../selectors/language/diagnostics';
+import { DIAGNOSTICS } from '../../selectors/language/rules';
+import type { Query, QueryDocument, QueryRequest } from '../../selectors/language/query/model';
 import { splitShell } from '../../common/shell/splitCommand';
 import { listOfWords, type ExplainPlan } from '../args/explain';
 import type { ClusterInputs } from '../clusterInputs';

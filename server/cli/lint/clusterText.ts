@@ -1,5 +1,5 @@
 /** The closing lines about a cluster: what was not checked. */
-import { undecidedLines, unreadLines } from '../../checks/cluster/clusterText';
+import { undecidedLines, unreadLines } from '../../selectors/checks/cluster/clusterText';
 import { groupBy } from '../../common/groupBy';
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';

@@ -8,7 +8,7 @@ import { MAX_FILE_BYTES } from '../../common/smallFile';
 import type { Context } from '../context';
 import { usageError } from '../exit';
 import { MAX_TEXT_BYTES, readText, STDIN, UnreadableFileError } from '../readText';
-import { whyUnreadable } from '../../notices/unreadableFile';
+import { whyUnreadable } from '../../engine/notices/unreadableFile';
 
 export interface FoundFile {
   readonly path: string;

@@ -2,9 +2,9 @@
 import { lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { isBelow } from '../../common/localPath';
-import type { ObjectIndex } from '../../language/across/objectIndex';
-import { foldersAbove } from '../../language/kustomize/repository';
-import { isKustomization } from '../../language/manifest/kubeObject';
+import type { ObjectIndex } from '../../selectors/language/across/objectIndex';
+import { foldersAbove } from '../../selectors/language/kustomize/repository';
+import { isKustomization } from '../../selectors/language/manifest/kubeObject';
 import { UnreadableFileError } from '../readText';
 import { findFiles, unreadable, type FoundFile } from './files';
 

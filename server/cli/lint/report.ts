@@ -13,13 +13,13 @@ import {
   chosenLevel,
   type Severities,
   SEVERITIES,
-} from '../../language/diagnostics';
-import type { Uncertainty } from '../../checks/cluster/appliedFiles';
-import type { ReadCost } from '../../checks/cluster/clusterReader';
-import type { Unread } from '../../checks/cluster/storedObjects';
-import { countStates, type CoveredSelector } from '../../checks/coverage';
+} from '../../selectors/language/diagnostics';
+import type { Uncertainty } from '../../selectors/checks/cluster/appliedFiles';
+import type { ReadCost } from '../../selectors/checks/cluster/clusterReader';
+import type { Unread } from '../../selectors/checks/cluster/storedObjects';
+import { countStates, type CoveredSelector } from '../../selectors/checks/coverage';
 import type { Coverage } from '../../common/text/coverageText';
-import { shownMessage } from '../../language/firstSentence';
+import { shownMessage } from '../../selectors/language/firstSentence';
 import { sum } from '../../common/sum';
 import { LineIndex, type LinePosition } from '../../common/sourceText/lines';
 

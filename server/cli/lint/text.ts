@@ -1,5 +1,5 @@
 /** Prints diagnostics as `file:line:column: message`, which editors and CI systems recognize. */
-import { WHY_NOT_CHECKED } from '../../checks/coverage';
+import { WHY_NOT_CHECKED } from '../../selectors/checks/coverage';
 import { coverageText } from '../../common/text/coverageText';
 import { cellText } from '../../common/text/escape';
 import { counted } from '../../common/text/numbers';
@@ -10,9 +10,9 @@ import {
   type DiagnosticLevel,
   levelName,
   levelOf,
-} from '../../language/diagnostics';
-import { shownMessage } from '../../language/firstSentence';
-import { ruleOf } from '../../language/rules';
+} from '../../selectors/language/diagnostics';
+import { shownMessage } from '../../selectors/language/firstSentence';
+import { ruleOf } from '../../selectors/language/rules';
 import { LineIndex } from '../../common/sourceText/lines';
 import { codeFrame } from '../codeFrame';
 import type { Style } from '../style';

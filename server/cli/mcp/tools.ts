@@ -3,7 +3,7 @@ import type { StandardSchemaWithJSON } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { mebibytes } from '../../common/text/numbers';
 import { DEFAULT_OVERVIEW_SECONDS } from '../../protocol/names';
-import { listLogFiles } from '../../reports/audit/log/logFiles';
+import { listLogFiles } from '../../diagnosis/audit/log/logFiles';
 import { tokenFields } from '../commands/token';
 import { isFile } from '../recognize/inputs';
 import { FILE, isArgumentLine, mayBeListName } from '../recognize/pastedText';

@@ -5,8 +5,8 @@ import { cellText } from '../../common/text/escape';
 import { counted, thousands } from '../../common/text/numbers';
 import { asSentence } from '../../common/text/sentences';
 import { alignTable } from '../../common/text/table';
-import { formCells } from '../../lists/targets/storedForm';
-import type { NamedKeys, ResourceStorage, StoredCount } from '../../sources/countStorage';
+import { formCells } from '../../engine/lists/targets/storedForm';
+import type { NamedKeys, ResourceStorage, StoredCount } from '../../engine/sources/countStorage';
 
 type Counts = readonly StoredCount[];
 

@@ -5,7 +5,7 @@ import { getInSession } from '../commands/get';
 import { note, type Context } from '../context';
 import { describeError, reportError } from '../describeError';
 import { ExitCode } from '../exit';
-import { compactJson } from '../../kube/print/json';
+import { compactJson } from '../../engine/kube/print/json';
 import type { CommandSession } from '../session';
 import type { SelectedQuery } from './selectQueries';
 import { queryOutput, type QueryOutput } from './queryOutput';

@@ -5,7 +5,7 @@ import { cellText } from '../../common/text/escape';
 import { bytesText, counted, thousands } from '../../common/text/numbers';
 import { alignTable } from '../../common/text/table';
 import { duration } from '../../common/text/time';
-import { filterArgs } from '../../lists/request';
+import { filterArgs } from '../../engine/lists/request';
 import type { ClientList } from '../../serve/model';
 import type { ReceiptForm } from '../args/plan';
 import type { Context } from '../context';

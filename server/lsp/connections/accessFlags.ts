@@ -1,6 +1,6 @@
 /** Flags and variables that connect etcdctl and etcd-list to the same etcd. */
 import { programWord } from '../../common/shellWord';
-import type { EtcdReader } from '../../etcd/interfaces';
+import type { EtcdReader } from '../../engine/etcd/interfaces';
 import type { AccessVariables } from '../../protocol/model';
 import type { ConnectionSetting } from '../../protocol/settings';
 

@@ -1,6 +1,6 @@
 /** How the extension reads a context: without a terminal, and within the settings' limits. */
-import type { ClientOptions } from '../../sources/apiServer/client/contextClient';
-import type { ShowLogin } from '../../sources/apiServer/client/loginWait';
+import type { ClientOptions } from '../../engine/sources/apiServer/client/contextClient';
+import type { ShowLogin } from '../../engine/sources/apiServer/client/loginWait';
 import type { Clock } from '../../common/clock';
 import type { ServerSettings } from '../settings';
 

@@ -2,14 +2,14 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { decodeText, toPlainUtf8, whyNotText } from '../../common/decodedText';
-import { plainMessage } from '../../notices/failureText';
-import { EncryptionConfigError } from '../../kube/encryption/configFile';
-import { Encryption } from '../../kube/encryption/encryption';
+import { plainMessage } from '../../engine/notices/failureText';
+import { EncryptionConfigError } from '../../engine/kube/encryption/configFile';
+import { Encryption } from '../../engine/kube/encryption/encryption';
 import { FailureError } from '../../protocol/errors';
 import type { ConnectParams } from '../../protocol/model';
 import { badRequest } from '../failures';
-import type { ConnectionConfig } from '../../etcd/connect';
-import type { TlsConfig } from '../../etcd/secureContext';
+import type { ConnectionConfig } from '../../engine/etcd/connect';
+import type { TlsConfig } from '../../engine/etcd/secureContext';
 import type { TlsSetting } from '../remedies';
 
 type TlsFiles = { -readonly [K in keyof TlsConfig]: TlsConfig[K] };

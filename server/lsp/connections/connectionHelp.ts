@@ -1,12 +1,18 @@
 /** Requests that help to describe a connection: imports, and the diagnosis of one that fails. */
 import type { Clock } from '../../common/clock';
-import { plainMessage } from '../../notices/failureText';
-import { connectionFromCommand, connectionFromEnvironment } from '../../sources/import/fromEtcdctl';
-import { connectionFromPath } from '../../sources/import/fromPath';
-import { ImportError, type ImportedConnection } from '../../sources/import/importedConnection';
-import { diagnoseConnection } from '../../sources/doctor/diagnose';
-import type { ConnectionWords } from '../../sources/doctor/model';
-import { DEFAULT_ROOT } from '../../kube/resources/resources';
+import { plainMessage } from '../../engine/notices/failureText';
+import {
+  connectionFromCommand,
+  connectionFromEnvironment,
+} from '../../engine/sources/import/fromEtcdctl';
+import { connectionFromPath } from '../../engine/sources/import/fromPath';
+import {
+  ImportError,
+  type ImportedConnection,
+} from '../../engine/sources/import/importedConnection';
+import { examineConnection } from '../../engine/sources/doctor/examineConnection';
+import type { ConnectionWords } from '../../engine/sources/doctor/model';
+import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
 import type {
   ConnectionField,
   DiagnosedEndpoint,
@@ -102,7 +108,7 @@ async function diagnoseEndpoints(
   signal: AbortSignal,
 ): Promise<DiagnosedEndpoint[]> {
   const { endpoints, tls, auth } = await readerConfig(params, readSmallFile, signal);
-  const { connect: open } = await import('../../etcd/connect');
+  const { connect: open } = await import('../../engine/etcd/connect');
   const subject = {
     endpoints,
     tls,
@@ -113,6 +119,6 @@ async function diagnoseEndpoints(
     root: params.connection.root ?? DEFAULT_ROOT,
   };
   const results: DiagnosedEndpoint[] = [];
-  for await (const each of diagnoseConnection(subject, signal, clock.now())) results.push(each);
+  for await (const each of examineConnection(subject, signal, clock.now())) results.push(each);
   return results;
 }

@@ -1,5 +1,5 @@
 /** The one connection that is used, its status, and the workspace's trust. */
-import { plainMessage } from '../../notices/failureText';
+import { plainMessage } from '../../engine/notices/failureText';
 import { cancelled, failureOf } from '../failures';
 import { FailureError, type Failure } from '../../protocol/errors';
 import type { ConnectionStatus } from '../../protocol/status';

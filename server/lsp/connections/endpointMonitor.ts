@@ -4,9 +4,14 @@
  */
 import type { Clock } from '../../common/clock';
 import { cellText } from '../../common/text/escape';
-import { describeEtcdError } from '../../etcd/describe';
-import { isEtcdError, type EtcdError } from '../../etcd/errors';
-import type { CallOptions, EtcdReader, PingOptions, ReplyHeader } from '../../etcd/interfaces';
+import { describeEtcdError } from '../../engine/etcd/describe';
+import { isEtcdError, type EtcdError } from '../../engine/etcd/errors';
+import type {
+  CallOptions,
+  EtcdReader,
+  PingOptions,
+  ReplyHeader,
+} from '../../engine/etcd/interfaces';
 import type { MemberInfo, Outage, OutageCause } from '../../protocol/status';
 import {
   findChange,

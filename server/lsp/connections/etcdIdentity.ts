@@ -3,7 +3,7 @@
  * the peer URLs, so all etcds with default flags share one, and kine has none.
  */
 import { copyBytes, equalBytes } from '../../common/bytes';
-import type { KeyValue, RangeReply, ReplyHeader } from '../../etcd/interfaces';
+import type { KeyValue, RangeReply, ReplyHeader } from '../../engine/etcd/interfaces';
 
 /** The Namespace `kube-system` as etcd stores it. It cannot be deleted, and its UID is unique. */
 export interface SystemNamespace {

@@ -1,5 +1,5 @@
 import type { Log } from '../../common/log';
-import { plainMessage } from '../../notices/failureText';
+import { plainMessage } from '../../engine/notices/failureText';
 import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../../protocol/status';
 
 /** Call with every status. Skips repeated lines. */

@@ -1,7 +1,7 @@
 /** Advice for TLS errors that names the file and the setting at fault. */
-import { ConnectionConfigError, type TlsPart } from '../../etcd/configError';
-import { isEtcdError } from '../../etcd/errors';
-import { messageText, plainMessage } from '../../notices/failureText';
+import { ConnectionConfigError, type TlsPart } from '../../engine/etcd/configError';
+import { isEtcdError } from '../../engine/etcd/errors';
+import { messageText, plainMessage } from '../../engine/notices/failureText';
 import { FailureError } from '../../protocol/errors';
 import { failureOf } from '../failures';
 import { remediesWithTls, type TlsSetting } from '../remedies';

@@ -2,10 +2,10 @@
 import { dirname, relative } from 'node:path';
 import { LineIndex } from '../../common/sourceText/lines';
 import { contains, type Span } from '../../common/sourceText/span';
-import type { CheckedTemplate, Finding, RenderedSelector } from '../../helm/model';
-import { ruleOf } from '../../language/rules';
-import { selectsText } from '../../language/stored/selectorHover';
-import { escapeMarkdown } from '../../language/tokenMarkdown';
+import type { CheckedTemplate, Finding, RenderedSelector } from '../../selectors/helm/model';
+import { ruleOf } from '../../selectors/language/rules';
+import { selectsText } from '../../selectors/language/stored/selectorHover';
+import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
 
 /** Of the selectors that one line of a template renders. */
 const MAX_SHOWN = 5;

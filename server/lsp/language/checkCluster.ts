@@ -1,18 +1,18 @@
 /** "Check selectors in cluster": checks the objects that the connected cluster stores. */
-import { appliedFiles } from '../../checks/cluster/appliedFiles';
-import { CLUSTER_LIMITS, type ClusterReader } from '../../checks/cluster/clusterReader';
-import { costText, undecidedLines, unreadLines } from '../../checks/cluster/clusterText';
-import { readCluster, type ClusterView } from '../../checks/cluster/clusterView';
-import { ALL } from '../../checks/cluster/storedObjects';
-import { countStates, type CoveredSelector } from '../../checks/coverage';
+import { appliedFiles } from '../../selectors/checks/cluster/appliedFiles';
+import { CLUSTER_LIMITS, type ClusterReader } from '../../selectors/checks/cluster/clusterReader';
+import { costText, undecidedLines, unreadLines } from '../../selectors/checks/cluster/clusterText';
+import { readCluster, type ClusterView } from '../../selectors/checks/cluster/clusterView';
+import { ALL } from '../../selectors/checks/cluster/storedObjects';
+import { countStates, type CoveredSelector } from '../../selectors/checks/coverage';
 import { systemClock } from '../../common/clock';
 import { coverageText } from '../../common/text/coverageText';
 import { counted } from '../../common/text/numbers';
 import { Turns } from '../../common/turns';
-import { ObjectIndex } from '../../language/across/objectIndex';
-import { storedName } from '../../language/across/places';
-import { chosenLevel, type Severities } from '../../language/diagnostics';
-import { shownMessage } from '../../language/firstSentence';
+import { ObjectIndex } from '../../selectors/language/across/objectIndex';
+import { storedName } from '../../selectors/language/across/places';
+import { chosenLevel, type Severities } from '../../selectors/language/diagnostics';
+import { shownMessage } from '../../selectors/language/firstSentence';
 import type { CheckedCluster, StoredProblem } from '../../protocol/check';
 import { objectUri } from '../../protocol/storedObject';
 import { onConnection } from '../connections/onConnection';

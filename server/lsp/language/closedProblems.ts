@@ -4,13 +4,18 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import { checkFile, withComments, type Known } from '../../checks/checkFile';
-import { isProjectFile, projectProblems } from '../../checks/project/projectFile';
-import { chosenLevel, totalCount, withoutCodes, type Classified } from '../../language/diagnostics';
-import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../language/documentAnalysis';
-import { withoutIgnored } from '../../language/ignoreComments';
-import { isKubeObject } from '../../language/manifest/prefilter';
-import { hasSelections } from '../../language/manifest/summary';
+import { checkFile, withComments, type Known } from '../../selectors/checks/checkFile';
+import { isProjectFile, projectProblems } from '../../selectors/checks/project/projectFile';
+import {
+  chosenLevel,
+  totalCount,
+  withoutCodes,
+  type Classified,
+} from '../../selectors/language/diagnostics';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../selectors/language/documentAnalysis';
+import { withoutIgnored } from '../../selectors/language/ignoreComments';
+import { isKubeObject } from '../../selectors/language/manifest/prefilter';
+import { hasSelections } from '../../selectors/language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import type { DocumentWorker, After } from './documentWorker';
 import type { OpenCharts } from './openCharts';

@@ -6,17 +6,21 @@ import {
   type Range,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { projectProblems } from '../../checks/project/projectFile';
+import { projectProblems } from '../../selectors/checks/project/projectFile';
 import { localPath } from '../../common/localPath';
 import type { Edit, Span } from '../../common/sourceText/span';
-import { chosenLevel, type Diagnostic, type CodeAction } from '../../language/diagnostics';
-import { shownMessage } from '../../language/firstSentence';
-import { ignoreAction, withoutIgnored } from '../../language/ignoreComments';
-import type { Builds } from '../../language/kustomize/builds';
-import { similarLabelFixes } from '../../language/stored/similarLabels';
-import { narrowestAt } from '../../language/manifest/selectorInfo';
-import type { SelectorInfo } from '../../language/model';
-import { copyChoices } from '../../language/selectors/copySelector';
+import {
+  chosenLevel,
+  type Diagnostic,
+  type CodeAction,
+} from '../../selectors/language/diagnostics';
+import { shownMessage } from '../../selectors/language/firstSentence';
+import { ignoreAction, withoutIgnored } from '../../selectors/language/ignoreComments';
+import type { Builds } from '../../selectors/language/kustomize/builds';
+import { similarLabelFixes } from '../../selectors/language/stored/similarLabels';
+import { narrowestAt } from '../../selectors/language/manifest/selectorInfo';
+import type { SelectorInfo } from '../../selectors/language/model';
+import { copyChoices } from '../../selectors/language/selectors/copySelector';
 import { commands } from '../../protocol/names';
 import { SOURCE } from './diagnosticsPublisher';
 import { diagnosticsAt, touches } from './documentDiagnostics';

@@ -7,8 +7,8 @@ import {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { localPath } from '../../common/localPath';
-import { withComments } from '../../checks/checkFile';
-import { projectProblems } from '../../checks/project/projectFile';
+import { withComments } from '../../selectors/checks/checkFile';
+import { projectProblems } from '../../selectors/checks/project/projectFile';
 import {
   diagnostic,
   type Diagnostic,
@@ -21,10 +21,10 @@ import {
   limitDiagnostics,
   omittedText,
   type LimitedDiagnostics,
-} from '../../language/diagnostics';
-import { ruleOf } from '../../language/rules';
-import { shownMessage } from '../../language/firstSentence';
-import type { StoredLabels } from '../../language/stored/storedLabels';
+} from '../../selectors/language/diagnostics';
+import { ruleOf } from '../../selectors/language/rules';
+import { shownMessage } from '../../selectors/language/firstSentence';
+import type { StoredLabels } from '../../selectors/language/stored/storedLabels';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';

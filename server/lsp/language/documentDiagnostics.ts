@@ -5,15 +5,15 @@ import {
   type Diagnostic,
   type LimitedDiagnostics,
   type Severities,
-} from '../../language/diagnostics';
-import { isMissExplained } from '../../language/across/rules/probablyMisspelled';
-import type { StoredLabels } from '../../language/stored/storedLabels';
-import { whyNoMatch } from '../../language/stored/whyNoMatch';
-import type { SelectorInfo } from '../../language/model';
+} from '../../selectors/language/diagnostics';
+import { isMissExplained } from '../../selectors/language/across/rules/probablyMisspelled';
+import type { StoredLabels } from '../../selectors/language/stored/storedLabels';
+import { whyNoMatch } from '../../selectors/language/stored/whyNoMatch';
+import type { SelectorInfo } from '../../selectors/language/model';
 import type { AnalysisResult } from './analysisCache';
 import type { NoResultReason } from './documentWorker';
 import { storedIndex, type MatchCounts } from './matchCounts';
-import type { DocumentAnalysis } from '../../language/documentAnalysis';
+import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
 
 export const FIRST_CHARACTER: Span = { start: 0, end: 1 };
 

@@ -1,6 +1,6 @@
 /** Carries a query file's `{{name.continue}}` and watch through the panel to the explanation. */
-import type { ExplainRequest } from '../../reports/serving/explainRequest';
-import type { QueryRequest } from '../../language/query/model';
+import type { ExplainRequest } from '../../explain/ways/explainRequest';
+import type { QueryRequest } from '../../selectors/language/query/model';
 import type { FileContext } from '../../protocol/queryToExplain';
 
 export function fileContextOf({ continue: from, watch }: QueryRequest): FileContext {

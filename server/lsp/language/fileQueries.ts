@@ -1,7 +1,7 @@
 /** The queries of an open document, for the extension to run. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { Query, QueryRequest } from '../../language/query/model';
-import { hasLimit } from '../../language/query/paging';
+import type { Query, QueryRequest } from '../../selectors/language/query/model';
+import { hasLimit } from '../../selectors/language/query/paging';
 import type { ListQuery } from '../../protocol/model';
 import type { FileQueries, FileQuery, FileRequest } from '../../protocol/queryFiles';
 import type { HoverDocuments } from '../hover';

@@ -1,9 +1,12 @@
 /** How many stored objects each selector matches. */
-import type { LabelIndex } from '../../store/labelIndex/labelIndex';
-import { countMatches } from '../../language/stored/selectorHover';
-import { isAboutOpenCluster, type StoredLabels } from '../../language/stored/storedLabels';
-import type { SelectorInfo, SelectorTarget } from '../../language/model';
-import { cached } from '../../language/cached';
+import type { LabelIndex } from '../../engine/labelIndex/labelIndex';
+import { countMatches } from '../../selectors/language/stored/selectorHover';
+import {
+  isAboutOpenCluster,
+  type StoredLabels,
+} from '../../selectors/language/stored/storedLabels';
+import type { SelectorInfo, SelectorTarget } from '../../selectors/language/model';
+import { cached } from '../../selectors/language/cached';
 import { Turns } from '../../common/turns';
 import { systemClock } from '../../common/clock';
 

@@ -5,13 +5,13 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isBelow, localPath } from '../../common/localPath';
-import { atOrigins } from '../../helm/atOrigins';
-import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../helm/find';
-import { type CheckedChart, type CheckedTemplate, failedChart } from '../../helm/model';
-import type { IndexedPath } from '../../language/across/checkAcross';
-import { ObjectIndex } from '../../language/across/objectIndex';
-import { forAnyRelease } from '../../language/across/places';
-import type { DocumentAnalysis } from '../../language/documentAnalysis';
+import { atOrigins } from '../../selectors/helm/atOrigins';
+import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../selectors/helm/find';
+import { type CheckedChart, type CheckedTemplate, failedChart } from '../../selectors/helm/model';
+import type { IndexedPath } from '../../selectors/language/across/checkAcross';
+import { ObjectIndex } from '../../selectors/language/across/objectIndex';
+import { forAnyRelease } from '../../selectors/language/across/places';
+import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
 import type { Settings } from '../../protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
 import type { ProjectSettings } from './projectSettings';
@@ -198,7 +198,7 @@ export class OpenCharts {
         path: name,
         text: unsaved.get(name) ?? decodeText(readFileSync(name)),
       }));
-    const { checkRelease } = await import('../../helm/checkRelease');
+    const { checkRelease } = await import('../../selectors/helm/checkRelease');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     const { env } = process;
     const release = setup?.release;

@@ -4,7 +4,7 @@ import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '../../pr
 import type { Router } from '../router';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 import { fileRequestOf } from './fileQueries';
-import { isError } from '../../language/diagnostics';
+import { isError } from '../../selectors/language/diagnostics';
 
 export function registerPastedRequest(router: Router, worker: DocumentWorker): void {
   let count = 0;

@@ -9,9 +9,9 @@ import {
   type TextEdit,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { WorkerMethod, WorkerRequests } from '../../language/worker/messages';
-import type { Span } from '../../kube/selectors';
-import type { SemanticTokenType } from '../../language/query/model';
+import type { WorkerMethod, WorkerRequests } from '../../selectors/language/worker/messages';
+import type { Span } from '../../engine/kube/selectors';
+import type { SemanticTokenType } from '../../selectors/language/query/model';
 import type { DocumentWorker } from './documentWorker';
 import type { HoverText } from '../../protocol/hover';
 

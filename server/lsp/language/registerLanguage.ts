@@ -7,10 +7,10 @@ import type {
   TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { isProjectFile } from '../../checks/project/projectFile';
-import { NOT_READ } from '../../checks/project/projectFiles';
-import { HAS_FIELD_SELECTOR } from '../../language/knownResources';
-import { isKubeObject } from '../../language/manifest/prefilter';
+import { isProjectFile } from '../../selectors/checks/project/projectFile';
+import { NOT_READ } from '../../selectors/checks/project/projectFiles';
+import { HAS_FIELD_SELECTOR } from '../../selectors/language/knownResources';
+import { isKubeObject } from '../../selectors/language/manifest/prefilter';
 import type { Settings } from '../../protocol/settings';
 import type { ConnectionStatus } from '../../protocol/status';
 import type { Editor } from '../editor';
@@ -24,7 +24,7 @@ import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
 import { complete, TRIGGERS, type CompletionParts, waitForWorkspace } from './completion';
 import { DiagnosticsPublisher } from './diagnosticsPublisher';
-import type { Severities } from '../../language/diagnostics';
+import type { Severities } from '../../selectors/language/diagnostics';
 import { queryLenses } from './queryLenses';
 import { documentSymbols, foldingRanges, formatting, semanticTokens } from './queryFeatures';
 import { MatchCounts } from './matchCounts';

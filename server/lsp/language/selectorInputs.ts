@@ -1,18 +1,21 @@
 /** The editor's checks and completion for the selector inputs of the panel. */
 import { qualifiedName } from '../../common/groupResource';
-import { findResource } from '../../kube/resources/resources';
-import type { Diagnostic } from '../../language/diagnostics';
-import { DIAGNOSTICS } from '../../language/rules';
-import { shownMessage } from '../../language/firstSentence';
-import { isTarget } from '../../language/manifest/summary';
-import type { SelectorInfo, SelectorTarget } from '../../language/model';
-import { completionContext } from '../../language/query/completion';
-import { checkSelectorText, type CheckedSelector } from '../../language/selectors/checkSelector';
+import { findResource } from '../../engine/kube/resources/resources';
+import type { Diagnostic } from '../../selectors/language/diagnostics';
+import { DIAGNOSTICS } from '../../selectors/language/rules';
+import { shownMessage } from '../../selectors/language/firstSentence';
+import { isTarget } from '../../selectors/language/manifest/summary';
+import type { SelectorInfo, SelectorTarget } from '../../selectors/language/model';
+import { completionContext } from '../../selectors/language/query/completion';
+import {
+  checkSelectorText,
+  type CheckedSelector,
+} from '../../selectors/language/selectors/checkSelector';
 import {
   builtInSelectableFields,
   type KnownSelectableFields,
-} from '../../language/selectors/selectableFields';
-import { whyNoMatch } from '../../language/stored/whyNoMatch';
+} from '../../selectors/language/selectors/selectableFields';
+import { whyNoMatch } from '../../selectors/language/stored/whyNoMatch';
 import { applyEdits, verbatimText } from '../../common/sourceText/mappedText';
 import {
   selectorFields,

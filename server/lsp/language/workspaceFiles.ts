@@ -9,9 +9,9 @@ import {
   readAtOnce,
   SKIPPED_FOLDERS,
 } from '../../common/manifestFiles';
-import type { FileSummary } from '../../language/manifest/summary';
-import { HAS_DEFINITION, mergeDefinitions } from '../../language/knownResources';
-import type { KnownCustomResource } from '../../language/query/options';
+import type { FileSummary } from '../../selectors/language/manifest/summary';
+import { HAS_DEFINITION, mergeDefinitions } from '../../selectors/language/knownResources';
+import type { KnownCustomResource } from '../../selectors/language/query/options';
 import type { FileTest } from './neededFirst';
 
 const MIB = 1024 * 1024;

@@ -3,7 +3,7 @@
  * requests would flood the client and delay a stop.
  */
 import type { Clock } from '../../common/clock';
-import { plainMessage } from '../../notices/failureText';
+import { plainMessage } from '../../engine/notices/failureText';
 import { FailureError } from '../../protocol/errors';
 import type {
   ListColumns,

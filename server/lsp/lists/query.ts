@@ -1,7 +1,7 @@
 /** Converts the query bar's inputs to a list request. */
-import { plainMessage } from '../../notices/failureText';
-import { parseInt64, unescapeFieldValue } from '../../kube/selectors';
-import { activeFilters, READ_MODES, withName, type ListRequest } from '../../lists/request';
+import { plainMessage } from '../../engine/notices/failureText';
+import { parseInt64, unescapeFieldValue } from '../../engine/kube/selectors';
+import { activeFilters, READ_MODES, withName, type ListRequest } from '../../engine/lists/request';
 import type { ListParams, ListQuery } from '../../protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';

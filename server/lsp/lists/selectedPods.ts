@@ -5,13 +5,13 @@ import {
   printedValueAt,
   selectorObjectAt,
   textsAt,
-} from '../../kube/columns/values';
-import { EMPTY_BUDGET_KEY } from '../../kube/convert/betaKinds';
-import type { JsonObject } from '../../kube/decode/jsonValue';
-import { labelSelectorOfObject, SelectorError } from '../../kube/selectors';
-import type { LabelSelectorObject } from '../../kube/selectors';
-import { findKind, type SelectorRule } from '../../language/manifest/selectorFields';
-import { textAt } from '../../lists/targets/jsonFields';
+} from '../../engine/kube/columns/values';
+import { EMPTY_BUDGET_KEY } from '../../engine/kube/convert/betaKinds';
+import type { JsonObject } from '../../engine/kube/decode/jsonValue';
+import { labelSelectorOfObject, SelectorError } from '../../engine/kube/selectors';
+import type { LabelSelectorObject } from '../../engine/kube/selectors';
+import { findKind, type SelectorRule } from '../../selectors/language/manifest/selectorFields';
+import { textAt } from '../../engine/lists/targets/jsonFields';
 
 /** Cilium derives these labels, so no Pod has them. */
 const CILIUM_KEY = /^io\.(?:kubernetes\.pod\.namespace$|cilium\.k8s\.)/;

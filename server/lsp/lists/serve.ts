@@ -8,7 +8,7 @@ import { valueIfValid } from '../../protocol/schema';
 import { MAX_CLIENT_LISTS, type ServeParams } from '../../protocol/serve';
 import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '../../serve/kubeconfig';
 import type { ClientList } from '../../serve/model';
-import { requestToJson, totalToJson } from '../../store/receiptForm';
+import { requestToJson, totalToJson } from '../../engine/store/receiptForm';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';

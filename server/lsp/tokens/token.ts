@@ -1,14 +1,18 @@
 /** Requests about continue tokens: decode, encode, hover. */
 import { parseRawPrefix } from '../../common/rawPrefix';
 import { equalBytes } from '../../common/bytes';
-import { plainMessage } from '../../notices/failureText';
+import { plainMessage } from '../../engine/notices/failureText';
 import { hasWebToken } from '../../common/webTokens';
-import { pastedToken, resourceBeforeToken, type FoundToken } from '../../language/continueTokens';
+import {
+  pastedToken,
+  resourceBeforeToken,
+  type FoundToken,
+} from '../../selectors/language/continueTokens';
 import {
   encodeTokenFields,
   explainToken,
   unescapeTokenText,
-} from '../../language/explainContinueToken';
+} from '../../selectors/language/explainContinueToken';
 import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '../../protocol/token';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';

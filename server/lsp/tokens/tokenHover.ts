@@ -1,6 +1,6 @@
 /** The hover of a continue token. */
 import { findWebTokens, WEB_TOKEN_WARNING } from '../../common/webTokens';
-import { findResource } from '../../kube/resources/resources';
+import { findResource } from '../../engine/kube/resources/resources';
 import {
   findCutTokens,
   listKindIn,
@@ -9,9 +9,13 @@ import {
   tokenAt,
   type FoundToken,
   type TokenResource,
-} from '../../language/continueTokens';
-import { explainToken } from '../../language/explainContinueToken';
-import { cutTokenMarkdown, tokenMarkdown, type TokenContext } from '../../language/tokenMarkdown';
+} from '../../selectors/language/continueTokens';
+import { explainToken } from '../../selectors/language/explainContinueToken';
+import {
+  cutTokenMarkdown,
+  tokenMarkdown,
+  type TokenContext,
+} from '../../selectors/language/tokenMarkdown';
 import * as names from '../../protocol/names';
 import type { HoverToken, HoverTokenParams, TokenOrigin } from '../../protocol/token';
 import type { OpenConnection } from '../connections/openConnection';

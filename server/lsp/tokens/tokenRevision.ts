@@ -5,7 +5,7 @@ import {
   type TokenOnEtcd,
   type TokenPosition,
   type TokenSearch,
-} from '../../lists/targets/tokenOnEtcd';
+} from '../../engine/lists/targets/tokenOnEtcd';
 import { failureOf } from '../failures';
 import type { OpenConnection } from '../connections/openConnection';
 

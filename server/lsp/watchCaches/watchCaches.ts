@@ -1,5 +1,5 @@
 /** The watch caches of one connection, by resource. They share one memory limit. */
-import type { CacheStatus, WatchCache } from '../../store/cache/interfaces';
+import type { CacheStatus, WatchCache } from '../../engine/store/cache/interfaces';
 import type { WatchCacheInfo } from '../../protocol/watchCache';
 import { failureOf, badRequest, unlessAborted } from '../failures';
 

@@ -5,16 +5,21 @@
 import { latin1, prefixEnd } from '../../common/bytes';
 import { systemClock } from '../../common/clock';
 import { Turns } from '../../common/turns';
-import type { EtcdReader, KeyValue } from '../../etcd/interfaces';
-import { rootBytes } from '../../kube/resources/resources';
+import type { EtcdReader, KeyValue } from '../../engine/etcd/interfaces';
+import { rootBytes } from '../../engine/kube/resources/resources';
 import type { HistoryCost } from '../../protocol/history';
-import { keyBytes, type RawKey } from '../../sources/history/keyPlaces';
-import { PastReader, type RevisionWindow } from '../../sources/history/pastReader';
-import type { FoundWrites, HistoryOptions, Search, Write } from '../../sources/history/search';
-import { countingReader, searchLive } from '../../sources/history/searchLive';
-import { searchSnapshot } from '../../sources/history/searchSnapshot';
-import type { EtcdAccess } from '../../sources/source';
-import { readValuePages } from '../../store/readPages';
+import { keyBytes, type RawKey } from '../../engine/sources/history/keyPlaces';
+import { PastReader, type RevisionWindow } from '../../engine/sources/history/pastReader';
+import type {
+  FoundWrites,
+  HistoryOptions,
+  Search,
+  Write,
+} from '../../engine/sources/history/search';
+import { countingReader, searchLive } from '../../engine/sources/history/searchLive';
+import { searchSnapshot } from '../../engine/sources/history/searchSnapshot';
+import type { EtcdAccess } from '../../engine/sources/source';
+import { readValuePages } from '../../engine/store/readPages';
 
 export type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
 

@@ -1,4 +1,4 @@
-// `node test/programs/oracle/describe.mjs` generates server/kube/kinds/descriptor.ts, and `--print` prints
+// `node test/programs/oracle/describe.mjs` generates server/engine/kube/kinds/descriptor.ts, and `--print` prints
 // its table uncompressed. The data comes from the Go types of the pinned modules by reflection, and
 // must agree with the generated.proto of every release in versions/.
 import { spawnSync } from 'node:child_process';
@@ -24,7 +24,10 @@ const OWN_FORMS = new Map([
 ]);
 const FORM_NAMES = new Set(OWN_FORMS.values());
 
-const descriptorPath = resolve(import.meta.dirname, '../../../server/kube/kinds/descriptor.ts');
+const descriptorPath = resolve(
+  import.meta.dirname,
+  '../../../server/engine/kube/kinds/descriptor.ts',
+);
 
 /** The table of kinds and messages, or undefined where the oracle or Go is missing. */
 export function descriptorTable() {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { utf8 } from '../../../server/common/bytes';
-import { knownKinds } from '../../../server/kube/kinds/shapes';
+import { knownKinds } from '../../../server/engine/kube/kinds/shapes';
 import type { Oracle } from '../oracle';
 import { fieldText } from '../texts/fields';
 import type { Given } from '../texts/given';
@@ -61,7 +61,7 @@ const bytes = (base64: string): Uint8Array => Uint8Array.from(Buffer.from(base64
 
 /** Only Secrets: one of the configurations covers other resources. */
 function encryptedSamples(): EncryptedSample[] {
-  const file = 'test/unit/kube/encryption.json';
+  const file = 'test/unit/engine/kube/encryption.json';
   const { configs, reads } = JSON.parse(readFileSync(file, 'utf8')) as Vectors;
   return reads.flatMap(({ config, resource, key, stored, plain }) =>
     plain === undefined || resource !== 'secrets'

@@ -1,12 +1,15 @@
 /** Builds each mutated input from a seed and a number, so that any input can be repeated. */
 import { isDeepStrictEqual } from 'node:util';
 import { equalBytes, utf8, utf8Lossy } from '../../../server/common/bytes';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
-import { parseJsonValue } from '../../../server/kube/decode/jsonText';
-import { DecodeError } from '../../../server/kube/decode/errors';
-import { Encryption } from '../../../server/kube/encryption/encryption';
-import { TransformFailure, type Transformer } from '../../../server/kube/encryption/transformer';
-import { encodeContinue } from '../../../server/store/continueToken';
+import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { parseJsonValue } from '../../../server/engine/kube/decode/jsonText';
+import { DecodeError } from '../../../server/engine/kube/decode/errors';
+import { Encryption } from '../../../server/engine/kube/encryption/encryption';
+import {
+  TransformFailure,
+  type Transformer,
+} from '../../../server/engine/kube/encryption/transformer';
+import { encodeContinue } from '../../../server/engine/store/continueToken';
 import type { Oracle, Pairs } from '../oracle';
 import { Random } from '../random';
 import {

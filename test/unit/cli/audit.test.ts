@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const event = (more: object = {}) => ({

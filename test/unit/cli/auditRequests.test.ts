@@ -5,7 +5,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import type { ListedRequest } from '../../../server/reports/audit/requests/listRequests';
+import type { ListedRequest } from '../../../server/diagnosis/audit/requests/listRequests';
 import { keptContext } from './support';
 
 const START = Date.UTC(2026, 2, 9, 10);

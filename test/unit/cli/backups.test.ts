@@ -7,13 +7,13 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { StoppedError } from '../../../server/cli/exit';
 import { systemClock } from '../../../server/common/clock';
-import { judgeEtcd } from '../../../server/reports/usage/etcdVerdict';
+import { judgeEtcd } from '../../../server/diagnosis/usage/etcdVerdict';
 import { snapshotNotes } from '../../../server/serve/snapshotNotes';
-import { etcdSource } from '../../../server/sources/etcdSource';
-import { openSource } from '../../../server/sources/openSource';
+import { etcdSource } from '../../../server/engine/sources/etcdSource';
+import { openSource } from '../../../server/engine/sources/openSource';
 import { etcdUsage, resourceUsage } from '../../support/etcdUsage';
 import { openEtcd } from '../../support/followedList';
-import { serve } from '../serve/served';
+import { serve } from '../serve/smallServer';
 import { keptContext } from './support';
 
 /** The snapshot of the guides. Its ConfigMap `settings` was changed at the revisions 33 and 34. */

@@ -5,9 +5,9 @@ import { runApp } from '../../../server/cli/app';
 import { StoppedError } from '../../../server/cli/exit';
 import { systemClock } from '../../../server/common/clock';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/sources/demo/calls';
-import { CallFailure } from '../../../server/sources/demo/failures';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import type { CallRecord } from '../../../server/engine/sources/demo/calls';
+import { CallFailure } from '../../../server/engine/sources/demo/failures';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext, type KeptContext } from './support';
 

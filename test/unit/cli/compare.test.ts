@@ -6,8 +6,8 @@ import { askYes } from '../../../server/cli/prompt';
 import type { Context } from '../../../server/cli/context';
 import { systemClock } from '../../../server/common/clock';
 import { utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/sources/demo/calls';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import type { CallRecord } from '../../../server/engine/sources/demo/calls';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { EventEmitter } from 'node:events';
 import { keptContext } from './support';
 

@@ -6,9 +6,9 @@ import { connectionConfig } from '../../../server/cli/connectionConfig';
 import { readText, streamText } from '../../../server/cli/readText';
 import { loadEncryption } from '../../../server/cli/session';
 import { utf8 } from '../../../server/common/bytes';
-import { connectionFromPath } from '../../../server/sources/import/fromPath';
+import { connectionFromPath } from '../../../server/engine/sources/import/fromPath';
 import * as languageServer from '../../../server/lsp/connections/connectionConfig';
-import { etcdManifest } from '../sources/import/manifests';
+import { etcdManifest } from '../engine/sources/import/manifests';
 import { keptContext } from './support';
 
 const PEM = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const secret = Buffer.alloc(32, 7);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { pod } from '../lsp/labelIndexes/support';
 import { utf8 } from '../../../server/common/bytes';
 import { deadEndpoint } from '../../support/ports';

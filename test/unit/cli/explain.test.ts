@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import type { Context } from '../../../server/cli/context';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
-import { likelyPath, type Explanation } from '../../../server/reports/serving/model';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { likelyPath, type Explanation } from '../../../server/explain/ways/model';
 import { deadEndpoint } from '../../support/ports';
 import { keptContext } from './support';
 

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 async function run(words: readonly string[], input = '', file = '') {

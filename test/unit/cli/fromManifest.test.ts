@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { parseArgs } from '../../../server/cli/args/parse';
 import { connectionFromManifest } from '../../../server/cli/connectionFromManifest';
-import { apiServerManifest, etcdManifest } from '../sources/import/manifests';
+import { apiServerManifest, etcdManifest } from '../engine/sources/import/manifests';
 import { keptContext } from './support';
 import type { ConnectionPlan } from '../../../server/cli/args/connection';
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
 import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 let etcd: DemoEtcd;

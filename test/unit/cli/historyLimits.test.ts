@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { MAX_REPLAYED, type History } from '../../../server/protocol/history';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 /** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites `/busy/key`. */

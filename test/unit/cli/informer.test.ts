@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import type { CheaperWay, InformerHeap } from '../../../server/reports/cost/model';
+import type { CheaperWay, InformerHeap } from '../../../server/explain/cost/model';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-informer-'));

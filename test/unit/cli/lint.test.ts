@@ -9,7 +9,7 @@ import { runApp } from '../../../server/cli/app';
 import { StoppedError } from '../../../server/cli/exit';
 import { findFiles } from '../../../server/cli/lint/files';
 import { MAX_TEXT_BYTES, readText, UnreadableFileError } from '../../../server/cli/readText';
-import { DIAGNOSTICS } from '../../../server/language/rules';
+import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
 import { sarifFaults } from '../../support/sarif';
 import { keptContext, type KeptContext } from './support';
 

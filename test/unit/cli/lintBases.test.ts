@@ -11,7 +11,7 @@ import {
   type Files,
   type LintResult,
 } from '../../support/overlayTrees';
-import { deployment, object, service } from '../language/across/support';
+import { deployment, object, service } from '../selectors/language/across/support';
 
 const REFUSED = deployment('oven', 'app: oven', 'app: stove');
 const repair = (name: string): string => `patches:

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { CLUSTER_LIMITS } from '../../../server/checks/cluster/clusterReader';
+import { CLUSTER_LIMITS } from '../../../server/selectors/checks/cluster/clusterReader';
 import type { ClusterReport, PlacedDiagnostic } from '../../../server/cli/lint/report';
 import { runCommand } from '../../cli/inProcess';
 import {

@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { lintText } from '../../../server/cli/lint/text';
 import { makeStyle } from '../../../server/cli/style';
 import { sum } from '../../../server/common/sum';
-import { diagnostic } from '../../../server/language/diagnostics';
+import { diagnostic } from '../../../server/selectors/language/diagnostics';
 import { runCommand } from '../../cli/inProcess';
 import {
   budget,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { systemClock } from '../../../server/common/clock';
-import { event } from '../reports/audit/log/support';
+import { event } from '../diagnosis/audit/log/support';
 import { keptContext } from './support';
 
 const home = mkdtempSync(join(tmpdir(), 'etcd-list-no-context-'));

@@ -9,17 +9,17 @@ import {
   yamlWriter,
 } from '../../../server/cli/output/documents';
 import { textWidth } from '../../../server/common/text/width';
-import { keyText } from '../../../server/kube/print/keyText';
-import { compactJson, indentedJson } from '../../../server/kube/print/json';
-import { yamlText } from '../../../server/kube/print/yaml';
+import { keyText } from '../../../server/engine/kube/print/keyText';
+import { compactJson, indentedJson } from '../../../server/engine/kube/print/json';
+import { yamlText } from '../../../server/engine/kube/print/yaml';
 import { nameLine } from '../../../server/cli/output/name';
 import { plainConverter } from '../../../server/cli/output/plain';
 import type { PrintedItem } from '../../../server/cli/output/rows';
 import { tableWriter } from '../../../server/cli/output/table';
 import { makeStyle } from '../../../server/cli/style';
 import { utf8 } from '../../../server/common/bytes';
-import { decodeObject } from '../../../server/kube/decode/object';
-import { metadataFields } from '../../../server/kube/fields/selectableFields';
+import { decodeObject } from '../../../server/engine/kube/decode/object';
+import { metadataFields } from '../../../server/engine/kube/fields/selectableFields';
 import { encodeEnvelope } from '../../support/encode';
 
 const NOW = Date.parse('2026-01-02T00:00:00Z');

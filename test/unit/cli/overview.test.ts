@@ -9,9 +9,9 @@ import { StoppedError } from '../../../server/cli/exit';
 import { rowOutput } from '../../../server/cli/outputStreams';
 import { systemClock } from '../../../server/common/clock';
 import type { Overview } from '../../../server/protocol/overview';
-import { reasonOfCheck } from '../../../server/reports/reasons/findReason';
+import { reasonOfCheck } from '../../../server/diagnosis/reasons/findReason';
 // Loaded now, so that compiling it does not use up the time limit of a reading.
-import '../../../server/sources/apiServer/reportedUsage';
+import '../../../server/engine/sources/apiServer/reportedUsage';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { readyzText } from '../../support/readyzText';
 import { requestDump } from '../../support/requestDump';

@@ -3,11 +3,11 @@ import { jsonKey, requestJson, totalJson } from '../../../server/cli/receiptJson
 import { receiptHeader, roundTripLine } from '../../../server/cli/receiptText';
 import { Reporter } from '../../../server/cli/reporter';
 import { textWidth } from '../../../server/common/text/width';
-import { Totals } from '../../../server/lists/totals';
+import { Totals } from '../../../server/engine/lists/totals';
 import { makeStyle } from '../../../server/cli/style';
 import { StoppedError } from '../../../server/cli/exit';
 import { utf8 } from '../../../server/common/bytes';
-import type { RequestRecord, TotalRecord } from '../../../server/store/interfaces';
+import type { RequestRecord, TotalRecord } from '../../../server/engine/store/interfaces';
 import { keptContext } from './support';
 
 const request: RequestRecord = {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { shellWord } from '../../../server/common/shellWord';
-import { listSurprises } from '../../../server/notices/listSurprises';
+import { listSurprises } from '../../../server/engine/notices/listSurprises';
 import { runCommand } from '../../cli/inProcess';
 
 const folder = mkdtempSync(join(tmpdir(), 'recognize-'));

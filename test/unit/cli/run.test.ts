@@ -13,10 +13,10 @@ import { planForQuery, continueArgs } from '../../../server/cli/run/planForQuery
 import { queryHeading } from '../../../server/cli/run/heading';
 import { systemClock } from '../../../server/common/clock';
 import { utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/sources/demo/calls';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/sources/demo/demoEtcd';
-import { openQueries } from '../../../server/language/openDocument';
-import type { WireRangeRequest } from '../../../server/etcd/rpc/messages';
+import type { CallRecord } from '../../../server/engine/sources/demo/calls';
+import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { openQueries } from '../../../server/selectors/language/openDocument';
+import type { WireRangeRequest } from '../../../server/engine/etcd/rpc/messages';
 import { keptContext, type KeptContext } from './support';
 
 let etcd: DemoEtcd;

@@ -4,8 +4,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '../../../server/cli/app';
 import { concatBytes, utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { encryptionKeyOf } from '../../../server/kube/decode/encoding';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { encryptionKeyOf } from '../../../server/engine/kube/decode/encoding';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const ALL_CLEAR = 'No resource mixes';

@@ -8,9 +8,9 @@ import type { Context } from '../../../server/cli/context';
 import { describeError } from '../../../server/cli/describeError';
 import { utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { connect, type ConnectionConfig } from '../../../server/etcd/connect';
+import { connect, type ConnectionConfig } from '../../../server/engine/etcd/connect';
 import { makeCertificates, type Certificates } from '../../support/certificates';
-import { startFakeEtcd } from '../etcd/fakeEtcd';
+import { startFakeEtcd } from '../engine/etcd/fakeEtcd';
 
 describe('a TLS failure', () => {
   let files: Certificates;

@@ -8,9 +8,9 @@ import { runApp } from '../../../server/cli/app';
 import { messageOutput } from '../../../server/cli/outputStreams';
 import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '../../../server/common/webTokens';
 import { hoverToken } from '../../../server/lsp/tokens/tokenHover';
-import { pastedToken } from '../../../server/language/continueTokens';
-import { explainToken } from '../../../server/language/explainContinueToken';
-import { emptyToken, reduceToken } from '../../../webview/tokenState';
+import { pastedToken } from '../../../server/selectors/language/continueTokens';
+import { explainToken } from '../../../server/selectors/language/explainContinueToken';
+import { emptyToken, reduceToken } from '../../../webview/panel/tokenState';
 import { keptContext } from './support';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseArgs, type Parsed } from '../../../server/cli/args/parse';
 import { scriptWord, shellWord } from '../../../server/common/shellWord';
-import { whyUnreadable } from '../../../server/notices/unreadableFile';
+import { whyUnreadable } from '../../../server/engine/notices/unreadableFile';
 import { runCommand } from '../../cli/inProcess';
 
 const parse = (line: string): Parsed =>

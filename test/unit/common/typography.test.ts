@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { typographic } from '../../../server/common/typography';
-import { shownMessage } from '../../../server/language/firstSentence';
-import { openDocument } from '../../../server/language/openDocument';
+import { shownMessage } from '../../../server/selectors/language/firstSentence';
+import { openDocument } from '../../../server/selectors/language/openDocument';
 import { applyEdits } from '../../../server/common/sourceText/mappedText';
 
 it('names typographic characters and their plain equivalents', () => {

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { unpackGzip } from '../../../server/common/unpackGzip';
 import { UnpackLimit, UnpackLimitError } from '../../../server/common/unpackLimit';
-import { line, read, tarOf, zipOf } from '../reports/audit/log/support';
+import { line, read, tarOf, zipOf } from '../diagnosis/audit/log/support';
 
 const MIB = 1024 * 1024;
 const spaces = Buffer.alloc(10 * MIB, ' ');

@@ -1,12 +1,12 @@
 import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { cacheFull } from '../../../server/store/cache/contents';
-import { EtcdError } from '../../../server/etcd/errors';
-import type { EtcdErrorCode } from '../../../server/etcd/errors';
-import { translateFailure } from '../../../server/etcd/translate';
+import { cacheFull } from '../../../server/engine/store/cache/contents';
+import { EtcdError } from '../../../server/engine/etcd/errors';
+import type { EtcdErrorCode } from '../../../server/engine/etcd/errors';
+import { translateFailure } from '../../../server/engine/etcd/translate';
 import { failureOf, isUnreachable } from '../../../server/lsp/failures';
-import { StoreError } from '../../../server/store/errors';
-import type { StoreErrorCode } from '../../../server/store/errors';
+import { StoreError } from '../../../server/engine/store/errors';
+import type { StoreErrorCode } from '../../../server/engine/store/errors';
 
 const etcdError = (code: 'unavailable' | 'permissionDenied'): EtcdError =>
   new EtcdError({ code, message: 'as etcd says it', endpoint: 'a:1' });

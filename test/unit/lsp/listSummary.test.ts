@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { listSummary } from '../../../server/lsp/listSummary';
 import type { ServedTotal } from '../../../server/protocol/served';
-import type { StoredKeys } from '../../../server/reports/cost/estimateModel';
-import { explain } from '../../../server/reports/explain/explain';
-import { explainRequestOfQuery } from '../../../server/reports/serving/explainRequest';
-import { gatherFacts } from '../../../server/reports/facts/gatherFacts';
-import { request } from '../language/query/support';
+import type { StoredKeys } from '../../../server/explain/cost/estimateModel';
+import { explain } from '../../../server/explain/answer/explain';
+import { explainRequestOfQuery } from '../../../server/explain/ways/explainRequest';
+import { gatherFacts } from '../../../server/explain/facts/gatherFacts';
+import { request } from '../selectors/language/query/support';
 
 const NGINX = 'list pods -l app=nginx --limit=100 --follow';
 const cache = { watchCache: { evaluated: 20_000, returned: 100 }, otherLists: 0 };

@@ -13,7 +13,7 @@ it('advises no setting of an etcd connection for a snapshot', async () => {
     rmSync(folder, { recursive: true });
   });
   const path = join(folder, 'small.db');
-  const packed = readFileSync(join(import.meta.dirname, '../sources/snapshot/small.db.gz'));
+  const packed = readFileSync(join(import.meta.dirname, '../engine/sources/snapshot/small.db.gz'));
   // Only a snapshot without any known root gets the general advice.
   const moved = gunzipSync(packed).toString('latin1').replaceAll('/registry/', 'not-a-k8s:');
   writeFileSync(path, moved, 'latin1');

@@ -1,5 +1,5 @@
-import { objectOf } from '../../../server/kube/convert/edit';
-import type { JsonObject } from '../../../server/kube/decode/jsonValue';
+import { objectOf } from '../../../server/engine/kube/convert/edit';
+import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
 import type { FoundObject } from '../../../server/recover/found';
 
 /** An object of the namespace `shop`, as `findObjects` gives it. */

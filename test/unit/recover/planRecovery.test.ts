@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../server/kube/decode/jsonValue';
+import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
 import type { FoundObject } from '../../../server/recover/found';
 import { planRecovery } from '../../../server/recover/planRecovery';
 import { found } from './foundObjects';

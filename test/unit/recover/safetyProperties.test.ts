@@ -1,9 +1,9 @@
 /** The five rules that make any output of `recover` safe to create. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../server/kube/decode/jsonValue';
+import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
 import type { FoundObject } from '../../../server/recover/found';
-import { valueAt } from '../../../server/lists/targets/jsonFields';
+import { valueAt } from '../../../server/engine/lists/targets/jsonFields';
 import { objectAt } from '../../../server/recover/manifests/fields';
 import { planRecovery } from '../../../server/recover/planRecovery';
 import { found } from './foundObjects';

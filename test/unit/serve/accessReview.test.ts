@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
-import { DecodeError } from '../../../server/kube/decode/errors';
+import { DecodeError } from '../../../server/engine/kube/decode/errors';
 import { reviewAccess } from '../../../server/serve/accessReview';
 
 const PATH = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { utf8 } from '../../../server/common/bytes';
 import { systemClock } from '../../../server/common/clock';
-import { createFeatureChecker } from '../../../server/etcd/features';
-import type { EtcdReader } from '../../../server/etcd/interfaces';
+import { createFeatureChecker } from '../../../server/engine/etcd/features';
+import type { EtcdReader } from '../../../server/engine/etcd/interfaces';
 import { Discovery } from '../../../server/serve/discovery';
-import { etcdSource } from '../../../server/sources/etcdSource';
-import { fakeEtcd } from '../lists/targets/fakeEtcd';
+import { etcdSource } from '../../../server/engine/sources/etcdSource';
+import { fakeEtcd } from '../engine/lists/targets/fakeEtcd';
 
 const { signal } = new AbortController();
 const DEFINITIONS = 'apiextensions.k8s.io/customresourcedefinitions';

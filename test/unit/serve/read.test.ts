@@ -1,8 +1,8 @@
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { startDemoEtcd } from '../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
 import { openEtcd } from '../../support/followedList';
-import { serve } from './served';
+import { serve } from './smallServer';
 
 it('sends bookmarks only to a client that allows them', async () => {
   const etcd = await startDemoEtcd();

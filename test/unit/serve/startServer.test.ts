@@ -4,7 +4,7 @@ import { utf8 } from '../../../server/common/bytes';
 import * as limits from '../../../server/serve/limits';
 import { eventually } from '../../support/eventually';
 import { storedPods } from '../../support/storedPods';
-import { METADATA, names, secret, serve, TABLE, type Body } from './served';
+import { METADATA, names, secret, serve, TABLE, type Body } from './smallServer';
 
 const MAPS = '/api/v1/namespaces/shop/configmaps';
 const SECRETS = '/api/v1/namespaces/shop/secrets';

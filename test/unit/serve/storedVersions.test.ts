@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ServeOptions } from '../../../server/serve/model';
 import { openEtcd } from '../../support/followedList';
-import { METADATA, names, serve, TABLE } from './served';
+import { METADATA, names, serve, TABLE } from './smallServer';
 
 describe('built-in objects in several versions', () => {
   async function serveCronJobs(...versions: string[]) {

@@ -3,10 +3,10 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   SelectorError,
-} from '../../../server/kube/selectors';
-import { placeholderTest } from '../../../server/language/shell/kubectlSelectors';
-import { hasPlaceholder } from '../../../server/language/yaml/templates';
-import { isProse } from '../../../server/language/manifest/textSelectors';
+} from '../../../server/engine/kube/selectors';
+import { placeholderTest } from '../../../server/selectors/language/shell/kubectlSelectors';
+import { hasPlaceholder } from '../../../server/selectors/language/yaml/templates';
+import { isProse } from '../../../server/selectors/language/manifest/textSelectors';
 import {
   percentAll,
   percentLittle,

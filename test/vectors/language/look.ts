@@ -9,15 +9,15 @@ import {
   type FieldRequirement,
   type LabelRequirement,
   type Span,
-} from '../../../server/kube/selectors';
-import type { Diagnostic } from '../../../server/language/diagnostics';
-import { DIAGNOSTICS } from '../../../server/language/rules';
-import type { SelectorInfo, SelectorRequirement } from '../../../server/language/model';
-import { openDocument } from '../../../server/language/openDocument';
+} from '../../../server/engine/kube/selectors';
+import type { Diagnostic } from '../../../server/selectors/language/diagnostics';
+import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
+import type { SelectorInfo, SelectorRequirement } from '../../../server/selectors/language/model';
+import { openDocument } from '../../../server/selectors/language/openDocument';
 import type { Form, SelectorKind } from './forms';
 import { charactersAt, placeOf, scalarOf, Unwritten, type Encoded } from './pieces';
 import { fieldErrorPlace, labelErrorPlace } from './places';
-import type { LanguageDocument } from '../../../server/language/languageDocument';
+import type { LanguageDocument } from '../../../server/selectors/language/languageDocument';
 
 export interface Seen {
   /** The message of the only error. */

@@ -1,8 +1,8 @@
 /** Runs the topics about selector objects through every object form. */
 import { goQuote } from '../../../server/common/goText';
-import type { Span } from '../../../server/kube/selectors';
-import { DIAGNOSTICS } from '../../../server/language/rules';
-import type { SelectorInfo } from '../../../server/language/model';
+import type { Span } from '../../../server/engine/kube/selectors';
+import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
+import type { SelectorInfo } from '../../../server/selectors/language/model';
 import { flag, has, list, text, textMap, texts } from '../read';
 import type { Columns, VectorCase } from '../harness';
 import { openedIn } from './look';

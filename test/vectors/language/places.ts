@@ -11,7 +11,11 @@
  *   order, which is how upstream parses them
  */
 import { goQuote } from '../../../server/common/goText';
-import { parseLabelSelector, SelectorError, type Span } from '../../../server/kube/selectors';
+import {
+  parseLabelSelector,
+  SelectorError,
+  type Span,
+} from '../../../server/engine/kube/selectors';
 
 export interface Token extends Span {
   readonly text: string;

@@ -1,10 +1,10 @@
 /** Runs the topics about a request's other options through every query form. */
 import { goQuote } from '../../../server/common/goText';
-import type { Span } from '../../../server/kube/selectors';
-import type { Diagnostic } from '../../../server/language/diagnostics';
-import { DIAGNOSTICS } from '../../../server/language/rules';
-import type { Query } from '../../../server/language/query/model';
-import { explainToken } from '../../../server/language/explainContinueToken';
+import type { Span } from '../../../server/engine/kube/selectors';
+import type { Diagnostic } from '../../../server/selectors/language/diagnostics';
+import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
+import type { Query } from '../../../server/selectors/language/query/model';
+import { explainToken } from '../../../server/selectors/language/explainContinueToken';
 import { hexOf, utf8Of } from '../bytes';
 import type { VectorCase } from '../harness';
 import { text, texts } from '../read';

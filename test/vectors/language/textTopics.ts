@@ -6,12 +6,12 @@ import {
   requirementErrors,
   type Operator,
   type RawLabelRequirement,
-} from '../../../server/kube/selectors';
+} from '../../../server/engine/kube/selectors';
 import { requirementsText } from '../upstreamFunctions';
 import { goQuote } from '../../../server/common/goText';
-import { LabelIndexBuilder } from '../../../server/store/labelIndex/labelIndex';
-import { countMatches } from '../../../server/language/stored/selectorHover';
-import type { SelectorInfo } from '../../../server/language/model';
+import { LabelIndexBuilder } from '../../../server/engine/labelIndex/labelIndex';
+import { countMatches } from '../../../server/selectors/language/stored/selectorHover';
+import type { SelectorInfo } from '../../../server/selectors/language/model';
 import type { Columns, VectorCase } from '../harness';
 import { has, list, text, textMap, texts } from '../read';
 import { rawRequirement } from '../selectors';

@@ -1,28 +1,28 @@
-import type { ConsistentReadOutcome } from '../../../server/metrics/cacheMetrics';
+import type { ConsistentReadOutcome } from '../../../server/engine/ownMetrics/cacheMetrics';
 import type { ServingWay } from '../../../server/protocol/estimate';
 import {
   cacheHelper,
   shouldDelegateList,
   type CacheFacts,
   type DelegationHelper,
-} from '../../../server/store/cache/delegation';
+} from '../../../server/engine/store/cache/delegation';
 import {
   cacheLimit,
   canDelegateWhenNotReady,
   serveList,
   notReadyError,
   notReadyRetrySeconds,
-} from '../../../server/store/cache/serving';
-import { connect } from '../../../server/etcd/connect';
-import { UNKNOWN_SERVER } from '../../../server/reports/facts/serverFacts';
-import type { ExplainRequest } from '../../../server/reports/serving/explainRequest';
-import { decide } from '../../../server/reports/serving/decide';
-import type { Question } from '../../../server/reports/serving/decisionTree';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
-import { encodeContinue, TokenError } from '../../../server/store/continueToken';
-import { expired, tooLargeResourceVersion } from '../../../server/store/errorTexts';
-import { StoreError } from '../../../server/store/errors';
-import type { ListOptions } from '../../../server/store/interfaces';
+} from '../../../server/engine/store/cache/firstSource';
+import { connect } from '../../../server/engine/etcd/connect';
+import { UNKNOWN_SERVER } from '../../../server/explain/facts/serverFacts';
+import type { ExplainRequest } from '../../../server/explain/ways/explainRequest';
+import { decide } from '../../../server/explain/ways/decide';
+import type { Question } from '../../../server/explain/ways/decisionTree';
+import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { encodeContinue, TokenError } from '../../../server/engine/store/continueToken';
+import { expired, tooLargeResourceVersion } from '../../../server/engine/store/errorTexts';
+import { StoreError } from '../../../server/engine/store/errors';
+import type { ListOptions } from '../../../server/engine/store/interfaces';
 import { embeddedName, startSubject } from '../../support/storeSubjects';
 import { encodeTestObject } from '../../support/testObjects';
 import { listOptions, testStore } from '../../support/testStore';

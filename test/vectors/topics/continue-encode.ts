@@ -1,6 +1,6 @@
-import { encodeContinue, prepareContinue } from '../../../server/store/continueToken';
-import { isUnfiltered } from '../../../server/store/predicate';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
+import { encodeContinue, prepareContinue } from '../../../server/engine/store/continueToken';
+import { isUnfiltered } from '../../../server/engine/store/predicate';
+import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
 import { bytes, integer, utf8Of } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, flag, text } from '../read';

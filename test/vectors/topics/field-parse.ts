@@ -1,4 +1,4 @@
-import type { FieldSelector, FieldTransform } from '../../../server/kube/selectors';
+import type { FieldSelector, FieldTransform } from '../../../server/engine/kube/selectors';
 import {
   escapeFieldValue,
   parseFieldSelector,
@@ -6,7 +6,7 @@ import {
   splitFieldTerm,
   splitFieldTerms,
   unescapeFieldValue,
-} from '../../../server/kube/selectors';
+} from '../../../server/engine/kube/selectors';
 import { fieldSelectorFromSet, stringSetText } from '../upstreamFunctions';
 import type { Columns } from '../harness';
 import { defineTopic } from '../harness';

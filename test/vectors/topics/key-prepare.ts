@@ -1,11 +1,11 @@
 import { prefixEnd } from '../../../server/common/bytes';
-import { isStoreError } from '../../../server/store/errors';
+import { isStoreError } from '../../../server/engine/store/errors';
 import {
   checkResourcePrefix,
   etcdKeyText,
   prepareKey,
   storePathPrefix,
-} from '../../../server/store/keys';
+} from '../../../server/engine/store/keys';
 import { hexOf } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, flag, text } from '../read';

@@ -1,4 +1,4 @@
-import { lexLabelSelector } from '../../../server/kube/selectors';
+import { lexLabelSelector } from '../../../server/engine/kube/selectors';
 import { defineTopic } from '../harness';
 import { text } from '../read';
 

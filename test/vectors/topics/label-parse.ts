@@ -1,4 +1,4 @@
-import { parseLabelSelector } from '../../../server/kube/selectors';
+import { parseLabelSelector } from '../../../server/engine/kube/selectors';
 import { requirementsText } from '../upstreamFunctions';
 import { defineTopic } from '../harness';
 import { text } from '../read';

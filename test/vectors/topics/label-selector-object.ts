@@ -1,10 +1,10 @@
-import type { LabelSelectorObject } from '../../../server/kube/selectors';
+import type { LabelSelectorObject } from '../../../server/engine/kube/selectors';
 import {
   formatLabelSelectorObject,
   labelSelectorOfObject,
   matchesNothing,
   parseLabelSelectorObject,
-} from '../../../server/kube/selectors';
+} from '../../../server/engine/kube/selectors';
 import { labelSelectorMap, validateLabelSelectorObject } from '../upstreamFunctions';
 import type { Columns } from '../harness';
 import { defineTopic } from '../harness';

@@ -1,4 +1,4 @@
-import type { LabelSelector, Operator } from '../../../server/kube/selectors';
+import type { LabelSelector, Operator } from '../../../server/engine/kube/selectors';
 import {
   addRequirements,
   everythingLabels,
@@ -6,7 +6,7 @@ import {
   matchesNothing,
   nothingLabels,
   parseLabelSelector,
-} from '../../../server/kube/selectors';
+} from '../../../server/engine/kube/selectors';
 import {
   convertToLabels,
   equalLabels,

@@ -1,6 +1,10 @@
 import { utf8Lossy } from '../../../server/common/bytes';
-import { TransformError } from '../../../server/kube/decode/errors';
-import { ListFailedError, type ItemContext, type ListItem } from '../../../server/store/interfaces';
+import { TransformError } from '../../../server/engine/kube/decode/errors';
+import {
+  ListFailedError,
+  type ItemContext,
+  type ListItem,
+} from '../../../server/engine/store/interfaces';
 import { subjectNames } from '../../support/storeSubjects';
 import { encodeTestObject, testDecoder } from '../../support/testObjects';
 import { listOptions, testStore } from '../../support/testStore';

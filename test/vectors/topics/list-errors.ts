@@ -1,10 +1,10 @@
-import type { EtcdError } from '../../../server/etcd/errors';
-import { createStoreMetrics } from '../../../server/metrics/storeMetrics';
+import type { EtcdError } from '../../../server/engine/etcd/errors';
+import { createStoreMetrics } from '../../../server/engine/ownMetrics/storeMetrics';
 import { systemClock } from '../../../server/common/clock';
-import { listReadError } from '../../../server/store/readErrors';
-import { StoreError } from '../../../server/store/errors';
-import { storageErrorText } from '../../../server/store/errorTexts';
-import { ReceiptBuilder } from '../../../server/store/receipt';
+import { listReadError } from '../../../server/engine/store/readErrors';
+import { StoreError } from '../../../server/engine/store/errors';
+import { storageErrorText } from '../../../server/engine/store/errorTexts';
+import { ReceiptBuilder } from '../../../server/engine/store/receipt';
 import { scriptedError, scriptedEtcd } from '../../support/scriptedEtcd';
 import { integer, utf8Of } from '../bytes';
 import { defineTopic, type Columns } from '../harness';

@@ -1,10 +1,10 @@
-import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
+import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
 import {
   isUnfiltered,
   matcherIndex,
   singleName,
   singleNamespace,
-} from '../../../server/store/predicate';
+} from '../../../server/engine/store/predicate';
 import { defaultFields, matches } from '../upstreamFunctions';
 import { defineTopic, UnknownShape, type Columns } from '../harness';
 import { columns, flag, has, text, textMap, texts } from '../read';

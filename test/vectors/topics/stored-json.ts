@@ -1,8 +1,8 @@
 import { utf8 } from '../../../server/common/bytes';
-import { attributesOf, decodeObject, readFields } from '../../../server/kube/decode/object';
-import { selectableFieldsOf } from '../../../server/kube/fields/selectableFields';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/kube/selectors';
-import { matchesAttributes } from '../../../server/store/predicate';
+import { attributesOf, decodeObject, readFields } from '../../../server/engine/kube/decode/object';
+import { selectableFieldsOf } from '../../../server/engine/kube/fields/selectableFields';
+import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { matchesAttributes } from '../../../server/engine/store/predicate';
 import { defineTopic } from '../harness';
 import { text } from '../read';
 

@@ -4,7 +4,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../server/protocol/errors';
 import type { HistoryEntry } from '../../../server/protocol/model';
-import { emptyQuery } from '../../../webview/query';
+import { emptyQuery } from '../../../webview/panel/query';
 import { launch, noBrowser, openPanel, patienceMs, root } from '../support/browser';
 import type { OpenOptions, Panel } from '../support/browser';
 import {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { metricsRead } from '../../../server/lsp/metrics/readMetrics';
-import { ScrapeReader } from '../../../server/metrics/scrape/scrapeReader';
+import { ScrapeReader } from '../../../server/engine/scrape/scrapeReader';
 import type { MetricsPageReport } from '../../../server/protocol/metrics';
 import { accessibilityFaults } from '../../e2e/support/axe';
 import { busyLoads, quietLoads, scrapeText } from '../../support/sampleScrape';

@@ -2,7 +2,10 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Emitter } from '../../../client/common/emitter';
-import { encodeTokenFields, explainToken } from '../../../server/language/explainContinueToken';
+import {
+  encodeTokenFields,
+  explainToken,
+} from '../../../server/selectors/language/explainContinueToken';
 import { FailureError } from '../../../server/protocol/errors';
 import type { RevisionCheck } from '../../../server/protocol/token';
 import { launch, noBrowser, openPanel, type OpenOptions, type Panel } from '../support/browser';

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { defaultQuery } from '../../../server/protocol/model';
 import type { EncodeTokenParams } from '../../../server/protocol/token';
 import { FailureError } from '../../../server/protocol/errors';
-import { maxSavedText } from '../../../webview/savedState';
+import { maxSavedText } from '../../../webview/panel/savedState';
 import { waitFor } from '../../support/waitFor';
 import {
   launch,

@@ -2,11 +2,11 @@
 import { expect, it } from 'vitest';
 import type { Failure } from '../../../server/protocol/errors';
 import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
-import { afterPageTexts } from '../../../webview/afterPage';
-import { estimateRest } from '../../../webview/estimateFromRun';
-import { emptyQuery } from '../../../webview/query';
-import { continuedRun, freshRun, type Run, type RunCause } from '../../../webview/run';
-import { afterDone } from '../../../webview/runEvents';
+import { afterPageTexts } from '../../../webview/panel/afterPage';
+import { estimateRest } from '../../../webview/panel/estimateFromRun';
+import { emptyQuery } from '../../../webview/panel/query';
+import { continuedRun, freshRun, type Run, type RunCause } from '../../../webview/panel/run';
+import { afterDone } from '../../../webview/panel/runEvents';
 import * as data from '../support/data';
 
 function firstPage(over: Partial<TotalEntry>, query: Partial<ListQuery> = {}): Run {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ListRow } from '../../../server/protocol/model';
-import { arrange, type GridSort } from '../../../webview/arrange';
-import { RowModel } from '../../../webview/rowModel';
+import { arrange, type GridSort } from '../../../webview/panel/arrange';
+import { RowModel } from '../../../webview/panel/rowModel';
 import * as data from '../support/data';
 
 function arranged(rows: readonly ListRow[], filter: string, sort: GridSort | null) {

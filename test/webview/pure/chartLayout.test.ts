@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_PAGE_KEYS } from '../../../server/protocol/doublingPages';
 import type { PageRead } from '../../../server/protocol/estimate';
-import { BARS_HEIGHT, findCutPages, layoutChart } from '../../../webview/chartLayout';
-import { scaleFor, sizesText } from '../../../webview/chartLayout';
+import { BARS_HEIGHT, findCutPages, layoutChart } from '../../../webview/panel/chartLayout';
+import { scaleFor, sizesText } from '../../../webview/panel/chartLayout';
 
 const page = (asked: number, over: Partial<PageRead> = {}): PageRead => ({
   asked,

@@ -1,10 +1,10 @@
 import 'vscode-jsonrpc/node';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Controller } from '../../../webview/controller';
+import { Controller } from '../../../webview/panel/controller';
 import type { PanelClient } from '../../../server/protocol/panelRpc';
-import { connectHost } from '../../../webview/host';
-import { initialState } from '../../../webview/state';
-import { Store } from '../../../webview/store';
+import { connectHost } from '../../../webview/panel/host';
+import { initialState } from '../../../webview/panel/state';
+import { Store } from '../../../webview/panel/store';
 
 /** A window that counts its listeners. */
 class FakeWindow {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { compareOf } from '../../../webview/arrange';
+import { compareOf } from '../../../webview/panel/arrange';
 import {
   allColumns,
   layoutColumns,
   wantedColumns,
   withFoundInColumn,
   type GridColumn,
-} from '../../../webview/columns';
-import { copiedTable } from '../../../webview/tableText';
+} from '../../../webview/panel/columns';
+import { copiedTable } from '../../../webview/panel/tableText';
 import * as data from '../support/data';
 
 const pods = allColumns({ resource: 'pods', headers: data.headers, wide: data.wide });

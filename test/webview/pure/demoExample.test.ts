@@ -2,11 +2,11 @@
 import { expect, it } from 'vitest';
 import type { ListQuery } from '../../../server/protocol/model';
 import type { ConnectionStatus } from '../../../server/protocol/status';
-import { emptyQuery } from '../../../webview/query';
-import { initialState, reduce } from '../../../webview/state';
+import { emptyQuery } from '../../../webview/panel/query';
+import { initialState, reduce } from '../../../webview/panel/state';
 import * as data from '../support/data';
 import { onContext } from '../support/served';
-import type { PanelState } from '../../../webview/panelState';
+import type { PanelState } from '../../../webview/panel/panelState';
 
 const off: ConnectionStatus = { state: 'disconnected' };
 const demo = data.connected('demo', true);

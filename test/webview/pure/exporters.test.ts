@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { fileName, toCsv, rowsToJson, toNdjson, toReceipt } from '../../../webview/exporters';
-import { freshRun } from '../../../webview/run';
-import { afterEvents } from '../../../webview/runEvents';
-import { emptyQuery } from '../../../webview/query';
+import { fileName, toCsv, rowsToJson, toNdjson, toReceipt } from '../../../webview/panel/exporters';
+import { freshRun } from '../../../webview/panel/run';
+import { afterEvents } from '../../../webview/panel/runEvents';
+import { emptyQuery } from '../../../webview/panel/query';
 import * as data from '../support/data';
 
 const csvCells = (name: string): string => toCsv([data.row(1, { name })]).split('\r\n')[1] ?? '';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { emptyQuery } from '../../../webview/query';
-import { shortExcerpt, smallerQuery, suggestedLimit } from '../../../webview/texts';
+import { emptyQuery } from '../../../webview/panel/query';
+import { shortExcerpt, smallerQuery, suggestedLimit } from '../../../webview/panel/texts';
 
 describe('texts', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { queryText } from '../../../server/protocol/queryText';
-import { outcome } from '../../../webview/views/history';
+import { outcome } from '../../../webview/panel/views/history';
 import * as data from '../support/data';
 
 const [entry] = data.history;

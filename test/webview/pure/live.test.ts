@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { emptyQuery } from '../../../webview/query';
-import { freshRun, type Run } from '../../../webview/run';
-import { announcement } from '../../../webview/views/live';
+import { emptyQuery } from '../../../webview/panel/query';
+import { freshRun, type Run } from '../../../webview/panel/run';
+import { announcement } from '../../../webview/panel/views/live';
 import * as data from '../support/data';
 
 it('announces one key in the singular', () => {

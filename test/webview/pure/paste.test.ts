@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { looksLikeMessage, looksLikeRequest } from '../../../webview/paste';
+import { looksLikeMessage, looksLikeRequest } from '../../../webview/panel/paste';
 import { pastedRequests } from '../../support/pastedRequests';
 
 it.each([

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import type { TotalEntry } from '../../../server/protocol/model';
 import type { ServerCounts } from '../../../server/protocol/served';
-import { chartContent } from '../../../webview/chartContent';
-import { cautions, figuresOf } from '../../../webview/pinnedRun';
-import { emptyQuery } from '../../../webview/query';
-import { freshRun, type Run } from '../../../webview/run';
-import { afterDone } from '../../../webview/runEvents';
+import { chartContent } from '../../../webview/panel/chartContent';
+import { cautions, figuresOf } from '../../../webview/panel/pinnedRun';
+import { emptyQuery } from '../../../webview/panel/query';
+import { freshRun, type Run } from '../../../webview/panel/run';
+import { afterDone } from '../../../webview/panel/runEvents';
 import * as data from '../support/data';
 import { servedDone } from '../support/served';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { exactly } from '../../../server/common/text/estimatedFigure';
-import { describeForecast } from '../../../server/reports/compare/describeForecast';
-import { verdictText as diagnosisText } from '../../../webview/diagnosis/texts';
+import { describeForecast } from '../../../server/explain/compare/describeForecast';
+import { verdictText as diagnosisText } from '../../../webview/doctor/texts';
 import * as reports from '../../support/sampleReports';
 
 const { forecast, estimates, sample, subject, finishedWay, healthy, broken } = reports;

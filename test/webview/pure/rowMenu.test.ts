@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { defaultQuery, type ListColumns, type ListRow } from '../../../server/protocol/model';
-import type { Controller } from '../../../webview/controller';
-import { rowMenuEntries } from '../../../webview/views/rowMenu';
+import type { Controller } from '../../../webview/panel/controller';
+import { rowMenuEntries } from '../../../webview/panel/views/rowMenu';
 import * as data from '../support/data';
 
 function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): string[] {

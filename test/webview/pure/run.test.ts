@@ -13,14 +13,14 @@ import {
   type RunCause,
   type Continuation,
   type Run,
-} from '../../../webview/run';
-import { afterDone, afterEvents, afterRefusal } from '../../../webview/runEvents';
-import { saysServerGone } from '../../../webview/serverState';
-import { runDetails } from '../../../webview/runDetails';
-import { savedState } from '../../../webview/savedState';
-import { initialState, reduce } from '../../../webview/state';
-import { emptyQuery, setOptions } from '../../../webview/query';
-import { ownReadsText, rowsText, sentenceOf } from '../../../webview/totalsText';
+} from '../../../webview/panel/run';
+import { afterDone, afterEvents, afterRefusal } from '../../../webview/panel/runEvents';
+import { saysServerGone } from '../../../webview/panel/serverState';
+import { runDetails } from '../../../webview/panel/runDetails';
+import { savedState } from '../../../webview/panel/savedState';
+import { initialState, reduce } from '../../../webview/panel/state';
+import { emptyQuery, setOptions } from '../../../webview/panel/query';
+import { ownReadsText, rowsText, sentenceOf } from '../../../webview/panel/totalsText';
 import * as data from '../support/data';
 import { receiptTotal } from '../../support/receiptTotal';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { WatchStep } from '../../../server/protocol/watch';
-import { arrange, type GridSort } from '../../../webview/arrange';
-import { RowModel } from '../../../webview/rowModel';
-import { afterUpdate, noWatch, type WatchState } from '../../../webview/watchState';
+import { arrange, type GridSort } from '../../../webview/panel/arrange';
+import { RowModel } from '../../../webview/panel/rowModel';
+import { afterUpdate, noWatch, type WatchState } from '../../../webview/panel/watchState';
 import { seeded } from '../../support/seeded';
 import { row, rows } from '../support/data';
 

@@ -7,8 +7,8 @@ import type {
   AuditReport,
 } from '../../../server/protocol/audit';
 import type { AuditPageReport } from '../../../server/protocol/auditPage';
-import { pageReport } from '../../../server/reports/audit/layOutAudit';
-import { gatherFacts } from '../../../server/reports/facts/gatherFacts';
+import { pageReport } from '../../../server/diagnosis/audit/layOutAudit';
+import { gatherFacts } from '../../../server/explain/facts/gatherFacts';
 
 export const START = Date.UTC(2026, 2, 9, 10);
 export const MINUTE = 60_000;

@@ -1,6 +1,6 @@
 /** The states of the page with kubeconfig contexts. */
 import type { ServedTotal } from '../../../server/protocol/served';
-import { emptyQuery } from '../../../webview/query';
+import { emptyQuery } from '../../../webview/panel/query';
 import type { Panel } from './browser';
 import * as data from './data';
 import type { ScriptedHost } from './host';

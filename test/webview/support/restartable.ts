@@ -1,10 +1,10 @@
 /**
- * Replaces `webview/main.ts` in tests that share a document. Loading a new one costs more than most
+ * Replaces `webview/panel/main.ts` in tests that share a document. Loading a new one costs more than most
  * tests do: the panel, Playwright and axe all compile their scripts again.
  */
 import 'vscode-jsonrpc/browser';
-import { startWebview } from '../../../webview/page';
-import { registerToolkit } from '../../../webview/toolkit';
+import { startWebview } from '../../../webview/panel/page';
+import { registerToolkit } from '../../../webview/panel/toolkit';
 
 registerToolkit();
 window.startPanel = () => {

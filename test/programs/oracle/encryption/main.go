@@ -1,4 +1,4 @@
-// Writes test/unit/kube/encryption.json: values that Kubernetes' own transformers encrypted, and what
+// Writes test/unit/engine/kube/encryption.json: values that Kubernetes' own transformers encrypted, and what
 // they make of each of them under other configurations, keys and damages.
 //
 //	GOTOOLCHAIN=go1.27.3 go run . > ../../../unit/kube/encryption.json

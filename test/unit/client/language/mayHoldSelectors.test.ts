@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { mayHoldSelectors } from '../../../../client/language/mayHoldSelectors';
-import { openDocument } from '../../../../server/language/openDocument';
+import { openDocument } from '../../../../server/selectors/language/openDocument';
 import { manifestLanguages, serverLanguages } from '../../../../server/protocol/names';
 import { yamlFilesOf } from '../../../corpus/moduleFiles';
 

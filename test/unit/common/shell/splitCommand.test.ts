@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { shellWord, untrustedShellWord } from '../../../../server/common/shellWord';
 import { splitShell } from '../../../../server/common/shell/splitCommand';
 import { wordPart, wordEncodingOf } from '../../../../server/common/shell/words';
-import { wellFormed } from '../../language/query/support';
+import { wellFormed } from '../../selectors/language/query/support';
 
 function split(text: string) {
   return splitShell(text, 0, text.length);

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
 import { systemClock } from '../../../../server/common/clock';
 import { silentLog } from '../../../../server/common/log';
-import type { ConnectionConfig } from '../../../../server/etcd/connect';
+import type { ConnectionConfig } from '../../../../server/engine/etcd/connect';
 import {
   registerConnection,
   type ConnectionDeps,

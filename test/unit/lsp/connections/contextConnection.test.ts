@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
-import { decodeContinue, encodeContinue } from '../../../../server/store/continueToken';
+import { decodeContinue, encodeContinue } from '../../../../server/engine/store/continueToken';
 import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
 

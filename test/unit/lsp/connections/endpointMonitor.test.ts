@@ -1,6 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { EtcdError } from '../../../../server/etcd/errors';
-import type { MemberStatus, PingOptions, RangeReply } from '../../../../server/etcd/interfaces';
+import { EtcdError } from '../../../../server/engine/etcd/errors';
+import type {
+  MemberStatus,
+  PingOptions,
+  RangeReply,
+} from '../../../../server/engine/etcd/interfaces';
 import { EndpointMonitor } from '../../../../server/lsp/connections/endpointMonitor';
 import { findChange, type EtcdIdentity } from '../../../../server/lsp/connections/etcdIdentity';
 import { scriptedError } from '../../../support/scriptedEtcd';

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Clock } from '../../../../server/common/clock';
-import { EtcdError } from '../../../../server/etcd/errors';
-import { createFeatureChecker } from '../../../../server/etcd/features';
-import type { EtcdReader, MemberStatus } from '../../../../server/etcd/interfaces';
+import { EtcdError } from '../../../../server/engine/etcd/errors';
+import { createFeatureChecker } from '../../../../server/engine/etcd/features';
+import type { EtcdReader, MemberStatus } from '../../../../server/engine/etcd/interfaces';
 import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/sources/etcdSource';
+import { etcdSource } from '../../../../server/engine/sources/etcdSource';
 import { scriptedError, scriptedEtcd, type ScriptStep } from '../../../support/scriptedEtcd';
 
 const minute = 60_000;

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
 const path = join(folder, 'small.db');
 writeFileSync(
   path,
-  gunzipSync(readFileSync(join(import.meta.dirname, '../../sources/snapshot/small.db.gz'))),
+  gunzipSync(readFileSync(join(import.meta.dirname, '../../engine/sources/snapshot/small.db.gz'))),
 );
 afterAll(() => {
   rmSync(folder, { recursive: true });

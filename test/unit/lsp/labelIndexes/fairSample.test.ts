@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../../server/common/seededRandom';
 import { countRange } from '../../../../server/common/text/countRange';
-import { parseLabelSelector } from '../../../../server/kube/selectors';
+import { parseLabelSelector } from '../../../../server/engine/kube/selectors';
 import { bySize } from '../../../support/testSize';
 import { pod, ready, rig } from './support';
 

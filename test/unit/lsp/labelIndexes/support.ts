@@ -1,8 +1,8 @@
 import type { Clock } from '../../../../server/common/clock';
 import { compareBytes, nextKey, utf8 } from '../../../../server/common/bytes';
 import { silentLog } from '../../../../server/common/log';
-import type { EtcdError } from '../../../../server/etcd/errors';
-import { createFeatureChecker } from '../../../../server/etcd/features';
+import type { EtcdError } from '../../../../server/engine/etcd/errors';
+import { createFeatureChecker } from '../../../../server/engine/etcd/features';
 import type {
   CallOptions,
   EtcdReader,
@@ -10,10 +10,10 @@ import type {
   MemberStatus,
   RangeReply,
   RangeRequest,
-} from '../../../../server/etcd/interfaces';
+} from '../../../../server/engine/etcd/interfaces';
 import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
 import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/sources/etcdSource';
+import { etcdSource } from '../../../../server/engine/sources/etcdSource';
 import { ServerSettings } from '../../../../server/lsp/settings';
 import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
 import { scriptedError, scriptedEtcd } from '../../../support/scriptedEtcd';

@@ -4,11 +4,11 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { ACTION_KINDS, codeActions } from '../../../../server/lsp/language/codeActions';
-import type { LabelIndex } from '../../../../server/store/labelIndex/labelIndex';
-import { shownMessage } from '../../../../server/language/firstSentence';
-import { openDocument } from '../../../../server/language/openDocument';
+import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
+import { shownMessage } from '../../../../server/selectors/language/firstSentence';
+import { openDocument } from '../../../../server/selectors/language/openDocument';
 import { commands } from '../../../../server/protocol/names';
-import { indexOf, times } from '../../language/stored/support';
+import { indexOf, times } from '../../selectors/language/stored/support';
 import { inProcessWorker, storedIn } from './support';
 
 interface Given {

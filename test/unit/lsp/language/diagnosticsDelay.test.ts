@@ -7,9 +7,9 @@ import {
   diagnosticsDelay,
   MIN_DELAY_MS,
 } from '../../../../server/lsp/language/diagnosticsPublisher';
-import { diagnostic } from '../../../../server/language/diagnostics';
+import { diagnostic } from '../../../../server/selectors/language/diagnostics';
 import { change, diagnosticsOf, documentOf, Timers } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
 
 const resultWith = (message: string): AnalysisResult => ({
   answered: true,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Diagnostic, PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { openDocument } from '../../../../server/language/openDocument';
+import { openDocument } from '../../../../server/selectors/language/openDocument';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ToWorker } from '../../../../server/language/worker/messages';
+import type { ToWorker } from '../../../../server/selectors/language/worker/messages';
 import {
   DocumentWorker,
   GRACE_MS,
@@ -8,7 +8,7 @@ import {
   type ThreadHooks,
 } from '../../../../server/lsp/language/documentWorker';
 import { Timers } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
 
 const empty = EMPTY_ANALYSIS;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { explainRequestOfQuery } from '../../../../server/reports/serving/explainRequest';
-import { UNKNOWN_SERVER } from '../../../../server/reports/facts/serverFacts';
-import { explain } from '../../../../server/reports/explain/explain';
+import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
+import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
+import { explain } from '../../../../server/explain/answer/explain';
 import {
   hoverQuery,
   registerExplain,
@@ -12,9 +12,9 @@ import { connectionFacts } from '../../../../server/lsp/connectionFacts';
 import type { Router } from '../../../../server/lsp/router';
 import type { HoverText } from '../../../../server/protocol/model';
 import type { ConnectionStatus } from '../../../../server/protocol/status';
-import { nothing } from '../../language/query/support';
-import { LabelIndexBuilder } from '../../../../server/store/labelIndex/labelIndex';
-import { resourceNoun } from '../../../../server/store/labelIndex/resourceNoun';
+import { nothing } from '../../selectors/language/query/support';
+import { LabelIndexBuilder } from '../../../../server/engine/labelIndex/labelIndex';
+import { resourceNoun } from '../../../../server/engine/labelIndex/resourceNoun';
 import { inProcessWorker } from './support';
 
 const text = `# @name pods

@@ -1,5 +1,5 @@
 /** The limits on what the editor shows for very large documents. */
-import { type Severities } from '../../../../server/language/diagnostics';
+import { type Severities } from '../../../../server/selectors/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Diagnostic as LspDiagnostic } from 'vscode-languageserver/node';
@@ -18,13 +18,13 @@ import {
 } from '../../../../server/lsp/language/documentDiagnostics';
 import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
 import { MAX_WITH_LENSES, selectorLenses } from '../../../../server/lsp/language/selectorFeatures';
-import { diagnostic, type Diagnostic } from '../../../../server/language/diagnostics';
-import type { LabelIndex } from '../../../../server/store/labelIndex/labelIndex';
-import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
-import type { SelectorInfo } from '../../../../server/language/model';
-import { indexOf } from '../../language/stored/support';
+import { diagnostic, type Diagnostic } from '../../../../server/selectors/language/diagnostics';
+import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
+import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
+import type { SelectorInfo } from '../../../../server/selectors/language/model';
+import { indexOf } from '../../selectors/language/stored/support';
 import { nothingStored } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
 
 const text = 'x\n'.repeat(20_000);
 const document = TextDocument.create('file:///a.yaml', 'yaml', 1, text);

@@ -1,7 +1,7 @@
 /** A query with `--context` shows stored labels only while that context is open. */
 import { expect, it } from 'vitest';
 import { silentLog } from '../../../../server/common/log';
-import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
+import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
 import { OpenConnection } from '../../../../server/lsp/connections/openConnection';
 import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
 import { complete } from '../../../../server/lsp/language/completion';
@@ -11,8 +11,8 @@ import {
   hoverSelector,
   selectorInlayHints,
 } from '../../../../server/lsp/language/selectorFeatures';
-import { UNKNOWN_SERVER } from '../../../../server/reports/facts/serverFacts';
-import { indexOf } from '../../language/stored/support';
+import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
+import { indexOf } from '../../selectors/language/stored/support';
 import { rig } from '../labelIndexes/support';
 import { documentOf, inProcessWorker, storedIn } from './support';
 

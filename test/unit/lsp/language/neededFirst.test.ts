@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkFile } from '../../../../server/checks/checkFile';
-import { openDocument } from '../../../../server/language/openDocument';
+import { checkFile } from '../../../../server/selectors/checks/checkFile';
+import { openDocument } from '../../../../server/selectors/language/openDocument';
 import { WorkspaceFiles } from '../../../../server/lsp/language/workspaceFiles';
 import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
 import {
   EMPTY_ANALYSIS,
   type DocumentAnalysis,
-} from '../../../../server/language/documentAnalysis';
+} from '../../../../server/selectors/language/documentAnalysis';
 
 const SERVICE =
   'apiVersion: v1\nkind: Service\nmetadata: {name: cart}\nspec: {selector: {app: crat}}\n';

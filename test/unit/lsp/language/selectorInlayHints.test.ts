@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { selectorInlayHints } from '../../../../server/lsp/language/selectorFeatures';
-import { indexOf } from '../../language/stored/support';
+import { indexOf } from '../../selectors/language/stored/support';
 import { inProcessWorker, documentOf, storedIn } from './support';
 
 const index = indexOf([{ labels: { app: 'web', tier: 'a' } }, { labels: { app: 'web' } }]);

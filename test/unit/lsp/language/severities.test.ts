@@ -1,4 +1,4 @@
-import { chosenLevel, type Severities } from '../../../../server/language/diagnostics';
+import { chosenLevel, type Severities } from '../../../../server/selectors/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';

@@ -2,15 +2,15 @@
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { DiagnosticsPublisher } from '../../../../server/lsp/language/diagnosticsPublisher';
-import type { Severities } from '../../../../server/language/diagnostics';
+import type { Severities } from '../../../../server/selectors/language/diagnostics';
 import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
 import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
 import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
-import { RequestHandler } from '../../../../server/language/worker/requestHandler';
-import type { ToWorker } from '../../../../server/language/worker/messages';
-import { openDocument } from '../../../../server/language/openDocument';
-import type { LabelIndex } from '../../../../server/store/labelIndex/labelIndex';
-import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
+import { RequestHandler } from '../../../../server/selectors/language/worker/requestHandler';
+import type { ToWorker } from '../../../../server/selectors/language/worker/messages';
+import { openDocument } from '../../../../server/selectors/language/openDocument';
+import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
+import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
 
 export class Timers {
   private readonly timers = new Set<{ readonly at: number; readonly action: () => void }>();

@@ -9,8 +9,8 @@ import {
   formatting,
   semanticTokens,
 } from '../../../../server/lsp/language/queryFeatures';
-import type { StoredLabels } from '../../../../server/language/stored/storedLabels';
-import { indexOf } from '../../language/stored/support';
+import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
+import { indexOf } from '../../selectors/language/stored/support';
 import { inProcessWorker, change, documentOf, nothingStored } from './support';
 
 const text = 'list pods -l app=web -n w\n';

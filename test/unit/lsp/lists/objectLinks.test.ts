@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../../server/kube/decode/jsonValue';
+import type { JsonObject } from '../../../../server/engine/kube/decode/jsonValue';
 import { objectLinks } from '../../../../server/lsp/lists/objectLinks';
 import type { LinkName } from '../../../../server/protocol/links';
 import { selectionText } from '../../../../server/protocol/queryText';

@@ -4,19 +4,19 @@ import { expect, it } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
 import { toHex, utf8 } from '../../../../server/common/bytes';
 import { systemClock } from '../../../../server/common/clock';
-import { createFeatureChecker } from '../../../../server/etcd/features';
+import { createFeatureChecker } from '../../../../server/engine/etcd/features';
 import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/sources/etcdSource';
+import { etcdSource } from '../../../../server/engine/sources/etcdSource';
 import { registerOpenObject } from '../../../../server/lsp/lists/openObject';
 import { createRouter } from '../../../../server/lsp/router';
 import type { OpenedObject } from '../../../../server/protocol/model';
-import { parseDefinition } from '../../../../server/lists/targets/customDefinition';
-import { definitionName } from '../../../../server/lists/targets/matchDefinitions';
+import { parseDefinition } from '../../../../server/engine/lists/targets/customDefinition';
+import { definitionName } from '../../../../server/engine/lists/targets/matchDefinitions';
 import { scriptedEtcd } from '../../../support/scriptedEtcd';
-import { fakeEtcd } from '../../lists/targets/fakeEtcd';
+import { fakeEtcd } from '../../engine/lists/targets/fakeEtcd';
 
 const definitions = readFileSync(
-  new URL('../../lists/targets/definitions.jsonl', import.meta.url),
+  new URL('../../engine/lists/targets/definitions.jsonl', import.meta.url),
   'utf8',
 )
   .trim()

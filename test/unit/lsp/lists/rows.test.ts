@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { utf8 } from '../../../../server/common/bytes';
-import { findResource } from '../../../../server/kube/resources/resources';
-import { builtInTarget } from '../../../../server/lists/targets/target';
+import { findResource } from '../../../../server/engine/kube/resources/resources';
+import { builtInTarget } from '../../../../server/engine/lists/targets/target';
 import { toRow, wideHeaders } from '../../../../server/lsp/lists/rows';
 
 it.each([

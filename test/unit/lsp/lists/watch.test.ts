@@ -8,9 +8,9 @@ import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnectio
 import { registerWatch } from '../../../../server/lsp/lists/watch';
 import { createRouter } from '../../../../server/lsp/router';
 import { ServerSettings } from '../../../../server/lsp/settings';
-import { createStoreMetrics } from '../../../../server/metrics/storeMetrics';
+import { createStoreMetrics } from '../../../../server/engine/ownMetrics/storeMetrics';
 import type { WatchStep, WatchUpdate } from '../../../../server/protocol/watch';
-import { startDemoEtcd } from '../../../../server/sources/demo/demoEtcd';
+import { startDemoEtcd } from '../../../../server/engine/sources/demo/demoEtcd';
 import { openEtcd } from '../../../support/followedList';
 import { query } from '../../client/support';
 

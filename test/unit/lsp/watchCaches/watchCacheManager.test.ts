@@ -3,9 +3,9 @@ import { systemClock } from '../../../../server/common/clock';
 import { silentLog } from '../../../../server/common/log';
 import { OpenConnection } from '../../../../server/lsp/connections/openConnection';
 import { WatchCacheManager } from '../../../../server/lsp/watchCaches/watchCacheManager';
-import { findResource } from '../../../../server/kube/resources/resources';
-import { createStoreMetrics } from '../../../../server/metrics/storeMetrics';
-import { builtInTarget } from '../../../../server/lists/targets/target';
+import { findResource } from '../../../../server/engine/kube/resources/resources';
+import { createStoreMetrics } from '../../../../server/engine/ownMetrics/storeMetrics';
+import { builtInTarget } from '../../../../server/engine/lists/targets/target';
 
 it('refuses room to a closed connection, and gives it to an open one', () => {
   const desk = new WatchCacheManager({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { WatchCache } from '../../../../server/store/cache/interfaces';
+import type { WatchCache } from '../../../../server/engine/store/cache/interfaces';
 import { MAX_CACHES, WatchCaches } from '../../../../server/lsp/watchCaches/watchCaches';
 import { failureOf } from '../../../../server/lsp/failures';
 import { servedNotes } from '../../../../server/lsp/lists/list';

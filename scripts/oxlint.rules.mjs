@@ -1,0 +1,209 @@
+// The rules of ARCHITECTURE.md, as a plugin for oxlint. Its own `no-restricted-imports` misses `import()`,
+// and matches the text of a relative path instead of the folder that it leads to.
+import { readFileSync, statSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { basename, dirname, posix, relative, resolve } from 'node:path';
+
+const root = dirname(import.meta.dirname);
+
+const server = (folders) => folders.split(' ').map((name) => `server/${name}`);
+const engine = (folders) => folders.split(' ').map((name) => `server/engine/${name}`);
+
+const FOR_FRONT_ENDS = server('serve recover diagnosis explain selectors engine protocol');
+const FOR_REPORTS = [
+  ...server('selectors/language protocol'),
+  ...engine('lists samples store kube scrape'),
+];
+
+/** A folder may also import itself and `server/common`. */
+export const MAY_IMPORT = {
+  client: server('protocol diagnosis/errorLines engine/kube/logLines'),
+  webview: server('protocol'),
+  'server/cli': FOR_FRONT_ENDS,
+  'server/lsp': FOR_FRONT_ENDS,
+  'server/recover': [...engine('notices sources lists store kube etcd'), 'server/protocol'],
+  'server/serve': [...engine('notices sources lists store kube etcd'), 'server/protocol'],
+  'server/diagnosis': ['server/explain', ...FOR_REPORTS],
+  'server/explain': FOR_REPORTS,
+  'server/selectors/checks': [
+    ...server('selectors/helm selectors/language'),
+    ...engine('sources lists store kube'),
+  ],
+  'server/selectors/helm': server('selectors/language engine/kube/selectors'),
+  'server/selectors/language': engine('labelIndex store kube'),
+  'server/engine/notices': [...engine('sources lists store kube etcd scrape'), 'server/protocol'],
+  'server/engine/sources': [
+    ...engine('lists labelIndex samples store kube etcd scrape ownMetrics'),
+    'server/protocol',
+  ],
+  'server/engine/lists': engine('store kube etcd ownMetrics'),
+  'server/engine/labelIndex': engine('store kube'),
+  'server/engine/samples': engine('store kube etcd'),
+  'server/engine/store': [...engine('kube etcd scrape ownMetrics'), 'server/protocol'],
+  'server/engine/scrape': server('protocol'),
+  'server/engine/kube': [],
+  'server/engine/etcd': [],
+  'server/engine/ownMetrics': [],
+  'server/protocol': [],
+  'server/common': [],
+};
+
+/** Within a layer, the first folder of a line may not import the others. */
+export const MAY_NOT_IMPORT = [
+  server('selectors/language/manifest selectors/language/across'),
+  server('explain/cost explain/answer'),
+  server('explain/ways explain/cost explain/answer'),
+  server('explain/facts explain/ways explain/cost explain/answer'),
+];
+
+/** Everybody may import it, so it imports nothing of ours or of Node.js. */
+const TEXT = 'server/common/text';
+
+/** Of `server/common`, these may import only `text`. */
+const IN_BROWSER = ['webview', 'server/protocol', TEXT];
+
+/** Packages that only some folders may import. The first match decides. */
+const PACKAGE_OWNERS = [
+  [/^vscode$|^vscode-languageclient/, ['client']],
+  [/^vscode-jsonrpc/, ['client', 'webview', 'server/protocol']],
+  [/^vscode-/, ['server/lsp']],
+  [/^@vscode\/webview-ui-toolkit/, ['webview']],
+  [/^@modelcontextprotocol\/|^zod$/, ['server/cli']],
+  [/^@grpc\/|^etcd3(\/|$)/, ['server/engine/etcd', 'server/engine/sources/demo']],
+];
+
+const isIn = (path, folder) => `${path}/`.startsWith(`${folder}/`);
+
+const layerOf = (path) =>
+  [TEXT, ...Object.keys(MAY_IMPORT)].find((folder) => isIn(path, folder)) ?? posix.dirname(path);
+
+function importError(path, specifier) {
+  const layer = layerOf(path);
+  if (!specifier.startsWith('.')) {
+    if (layer === TEXT && isBuiltin(specifier)) return `${layer} also runs without Node.js.`;
+    const owners = PACKAGE_OWNERS.find(([pattern]) => pattern.test(specifier))?.[1];
+    if (owners === undefined || owners.some((owner) => isIn(path, owner))) return undefined;
+    return `Only ${owners.join(', ')} may import ${specifier}.`;
+  }
+  const allowed = layer === TEXT ? [] : MAY_IMPORT[layer];
+  if (!allowed) return `No rule says what ${layer} may import: add it to scripts/oxlint.rules.mjs.`;
+  const target = posix.join(posix.dirname(path), specifier);
+  const [from, ...above] = MAY_NOT_IMPORT.find(([folder]) => isIn(path, folder)) ?? [];
+  const forbidden = above.find((folder) => isIn(target, folder));
+  if (forbidden) return `${from} may not import ${forbidden}.`;
+  const common = IN_BROWSER.includes(layer) ? TEXT : 'server/common';
+  if ([layer, common, ...allowed].some((folder) => isIn(target, folder))) return undefined;
+  return `${layer} may not import ${target}.`;
+}
+
+/** Calls `check` with the node and the text of each imported path. */
+function onImports(check) {
+  const visit = (node) => {
+    const specifier = node?.quasis?.length === 1 ? node.quasis[0].value.cooked : node?.value;
+    if (typeof specifier === 'string') check(node, specifier);
+  };
+  return {
+    'ImportDeclaration, ExportNamedDeclaration, ExportAllDeclaration, ImportExpression, TSImportType':
+      (node) => visit(node.source),
+    TSExternalModuleReference: (node) => visit(node.expression),
+    'CallExpression[callee.name="require"]': (node) => visit(node.arguments[0]),
+  };
+}
+
+const imports = {
+  create(context) {
+    const path = relative(root, context.filename).replaceAll('\\', '/');
+    return onImports((node, specifier) => {
+      const message = importError(path, specifier);
+      if (message) context.report({ node, message });
+    });
+  },
+};
+
+const changedAt = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
+
+/** Undefined for a package. */
+function importedFile(importer, specifier) {
+  if (!specifier.startsWith('.')) return undefined;
+  const path = resolve(dirname(importer), specifier);
+  return ['.ts', '.tsx', '/index.ts'].map((end) => resolve(path + end)).find(changedAt);
+}
+
+const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"`](\.[^'"`]*)/g;
+
+const knownImports = new Map();
+
+/** Reads a file again only after it has changed, as it does while an editor runs the linter. */
+function importsOf(file) {
+  const time = changedAt(file);
+  if (knownImports.get(file)?.time !== time) {
+    const matches = [...readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT)];
+    const files = matches.flatMap(([, specifier]) => importedFile(file, specifier) ?? []);
+    knownImports.set(file, { time, files });
+  }
+  return knownImports.get(file).files;
+}
+
+/** The files on a chain of imports from `file` to `goal`, or undefined if there is none. */
+function importChain(file, goal, seen) {
+  if (file === goal) return [file];
+  if (seen.has(file)) return undefined;
+  seen.add(file);
+  for (const next of importsOf(file)) {
+    const rest = importChain(next, goal, seen);
+    if (rest) return [file, ...rest];
+  }
+  return undefined;
+}
+
+/** Unlike `import/no-cycle`, this follows `import()` too, in types and in code. */
+const noCircles = {
+  create(context) {
+    const seen = new Set();
+    return onImports((node, specifier) => {
+      const file = importedFile(context.filename, specifier);
+      const chain = file && importChain(file, context.filename, seen);
+      if (!chain) return;
+      const circle = [context.filename, ...chain].map((each) => basename(each)).join(' → ');
+      context.report({ node, message: `Import circle: ${circle}. Move out what they share.` });
+    });
+  },
+};
+
+const MUTATORS =
+  /^(set|add|delete|clear|push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
+
+const noModuleState = {
+  create(context) {
+    const report = (node) =>
+      context.report({
+        node,
+        message: 'Modules hold no mutable state: keep it in an object that the caller creates.',
+      });
+    const constants = new Set();
+    const checkChange = (member) => {
+      let root = member.type === 'ChainExpression' ? member.expression : member;
+      while (root.type === 'MemberExpression') root = root.object;
+      if (root !== member && constants.has(root.name)) report(member);
+    };
+    return {
+      Program({ body }) {
+        for (const node of body.map((statement) => statement.declaration ?? statement)) {
+          if (node.type !== 'VariableDeclaration' || node.declare) continue;
+          if (node.kind !== 'const') report(node);
+          else for (const { id } of node.declarations) if (id.name) constants.add(id.name);
+        }
+      },
+      ':matches(PropertyDefinition, AccessorProperty)[static=true][readonly!=true]': report,
+      UpdateExpression: (node) => checkChange(node.argument),
+      AssignmentExpression: (node) => checkChange(node.left),
+      'UnaryExpression[operator="delete"]': (node) => checkChange(node.argument),
+      [`CallExpression[callee.property.name=${MUTATORS}]`]: (node) => checkChange(node.callee),
+    };
+  },
+};
+
+export default {
+  meta: { name: 'architecture' },
+  rules: { imports, 'no-circles': noCircles, 'no-module-state': noModuleState },
+};

@@ -1,0 +1,273 @@
+/** The tables of an audit: requests for the terminal, and programs for the page. */
+import { workText } from '../../common/text/figures';
+import { counted, roughBytes, thousands } from '../../common/text/numbers';
+import { joined } from '../../common/text/sentences';
+import type {
+  AuditCounts,
+  AuditFigures,
+  AuditProgram,
+  AuditReport,
+  AuditRow,
+  TracedRequest,
+} from '../../protocol/audit';
+import {
+  callersOf,
+  measureText,
+  measureTitle,
+  writeNoun,
+  type AuditMeasure,
+} from '../../protocol/auditMeasures';
+import type { AuditItem } from '../../protocol/auditPage';
+import type { Table } from '../../protocol/report';
+import {
+  estimated,
+  measured,
+  numberColumn,
+  tableOf,
+  textCell,
+  textColumn,
+} from '../../protocol/reportLayout/table';
+import { addFigures } from './describePrograms';
+import { ratesArrow } from './findings/words';
+import type { RequestFilter } from '../../protocol/requestFilter';
+
+/** A program, or one of its requests. */
+interface Entry {
+  readonly program: AuditProgram;
+  readonly row?: AuditRow;
+  /** For the row of Kubernetes' routine: the programs that it adds up. */
+  readonly parts?: readonly AuditProgram[];
+}
+
+type RequestEntry = Entry & { readonly row: AuditRow };
+
+const ROUTINE = "Kubernetes' routine";
+
+const isAbout =
+  ({ program, row }: Entry) =>
+  ({ caller, request }: TracedRequest): boolean =>
+    caller === program.name && request === row?.request;
+
+/** The indexes of the findings that are about an entry. */
+const findingsAbout = (entry: Entry, { findings }: AuditReport): number[] =>
+  findings.flatMap((finding, index) => {
+    const isIn = entry.row
+      ? finding.trace?.requests.some(isAbout(entry))
+      : callersOf(finding).includes(entry.program.name);
+    return isIn === true ? [index] : [];
+  });
+
+/** The requests of the timeline's entries. The entry of the worst finding comes first. */
+const tracedRequests = ({ findings, episodes }: AuditReport): TracedRequest[] => [
+  ...findings.flatMap(({ trace }) => trace?.requests ?? []),
+  ...episodes.flatMap(({ requests }) => requests),
+];
+
+const ratesOf = (entry: Entry, audit: AuditReport): TracedRequest['rates'] =>
+  tracedRequests(audit).find(isAbout(entry))?.rates ?? null;
+
+const ratesColumn = (audit: AuditReport) =>
+  numberColumn('Before → during', (entry: Entry) => {
+    const rates = ratesOf(entry, audit);
+    return rates === null ? textCell('') : measured(rates.during, () => ratesArrow(rates));
+  });
+
+const figuresOf = ({ program, row }: Entry): AuditFigures => row ?? program;
+
+const measureColumn = (measure: AuditMeasure, audit?: AuditReport) =>
+  numberColumn(measureTitle(measure, audit), (entry: Entry) => {
+    const value = figuresOf(entry)[measure];
+    const format = (): string => measureText(measure, value);
+    return measure === 'load' ? estimated(value, format, '') : measured(value, format);
+  });
+
+const etcdColumn = (header: string, name: 'etcdKeys' | 'etcdBytes', format: typeof roughBytes) =>
+  numberColumn(header, (entry: Entry) =>
+    estimated(figuresOf(entry)[name], format, entry.row?.isWorstCase ? '≤' : '~'),
+  );
+
+const LOAD = {
+  ...measureColumn('load'),
+  hint: 'Estimated seconds of work that these requests cost the API server, without waiting.',
+};
+const TIME = numberColumn('Time', (entry: Entry) => measured(figuresOf(entry).seconds, workText));
+const REQUESTS = measureColumn('requests');
+const SENT = numberColumn('Sent', (entry: Entry) =>
+  estimated(figuresOf(entry).sentBytes, roughBytes),
+);
+const ETCD_READS = numberColumn('etcd reads', (entry: Entry) =>
+  measured(figuresOf(entry).etcdReads, thousands),
+);
+const ETCD_KEYS = etcdColumn('etcd keys', 'etcdKeys', thousands);
+const ETCD_BYTES = etcdColumn('From etcd', 'etcdBytes', roughBytes);
+
+const FAILURES = ['throttled', 'refused', 'unfinished'] as const;
+
+const NO_QUERY = 'The log has no query string, so the selectors and the limit are missing';
+
+/** Maximum pieces of advice in the terminal, without --verbose. */
+const MAX_ADVICE = 2;
+
+export interface TerminalLayout {
+  readonly top: number;
+  readonly isVerbose: boolean;
+  /** Object counts are known. */
+  readonly hasCounts: boolean;
+  /** The width of the terminal. */
+  readonly columns?: number | undefined;
+  /** Writes the command that prints these requests. */
+  readonly commandOf?: ((filter: RequestFilter) => string) | undefined;
+}
+
+export const failureTexts = (counts: AuditCounts): string[] =>
+  FAILURES.filter((name) => counts[name] > 0).map(
+    (name) => `${thousands(counts[name])} ${measureTitle(name).toLowerCase()}`,
+  );
+
+export const withRemarks = (text: string, remarks: readonly string[]): string =>
+  remarks.length === 0 ? text : `${text} (${remarks.join(', ')})`;
+
+const mostWritten = ({ mostWritten: most, ...total }: AuditRow): string[] =>
+  most && most.writes > 1
+    ? [`${counted(most.writes, writeNoun({ total }))} of ${most.object}`]
+    : [];
+
+function ratesRemark(entry: Entry, audit: AuditReport): string[] {
+  const rates = ratesOf(entry, audit);
+  return rates === null || rates.before === null ? [] : [ratesArrow(rates)];
+}
+
+/** One row in place of the requests of Kubernetes' own programs. */
+function routineRow(routine: readonly RequestEntry[]): typeof routine {
+  const [first] = routine;
+  if (first === undefined) return [];
+  const request = counted(new Set(routine.map(({ program }) => program)).size, 'program');
+  const figures = addFigures(routine.map(({ row }) => row));
+  const isWorstCase = routine.some(({ row }) => row.isWorstCase);
+  const blank = { servedBy: '', advice: '', mostWritten: null };
+  const row = { ...first.row, ...figures, ...blank, isWorstCase, request };
+  return [{ program: { ...first.program, name: ROUTINE }, row }];
+}
+
+/** The requests of the findings, then the heaviest. Outcomes are remarks: columns would not fit. */
+export function auditRequestTable(audit: AuditReport, layout: TerminalLayout): Table {
+  const { programs, findings, kubernetesPrograms = [] } = audit;
+  const traced = tracedRequests(audit);
+  const placeOf = (entry: Entry): number => {
+    const [finding] = findingsAbout(entry, audit);
+    return finding ?? findings.length + Number(!traced.some(isAbout(entry)));
+  };
+  const all = programs
+    .flatMap((program) => program.rows.map((row) => ({ program, row })))
+    .map((entry) => ({ ...entry, place: placeOf(entry) }))
+    .sort((a, b) => a.place - b.place || b.row.load - a.row.load);
+  const routine = all.filter(
+    ({ program, place }) => place > findings.length && kubernetesPrograms.includes(program.name),
+  );
+  const canFold = !layout.isVerbose && layout.top > 1 && all.length > layout.top;
+  const folded = new Set(
+    canFold && routine.length > 1 && routine.length < all.length ? routine : [],
+  );
+  const listed = all.filter((entry) => !folded.has(entry));
+  const first = listed.slice(0, folded.size > 0 ? layout.top - 1 : layout.top);
+  const shown = [...first, ...routineRow([...folded])];
+  const advised = shown
+    .filter(({ row }) => row.advice !== '' && row.refused < row.requests)
+    .filter(({ program }) => !findings.some(({ caller }) => caller === program.name))
+    .slice(0, layout.isVerbose ? Infinity : MAX_ADVICE);
+  return tableOf<RequestEntry>(shown, {
+    title: 'Requests',
+    columns: [
+      LOAD,
+      TIME,
+      REQUESTS,
+      ...(layout.hasCounts ? [SENT, ETCD_KEYS] : []),
+      textColumn('Served by', ({ row }) => row.servedBy),
+      textColumn('Program', ({ program }) => program.name),
+      textColumn('Request', ({ program, row }) =>
+        withRemarks(row.request, [
+          ...ratesRemark({ program, row }, audit),
+          ...failureTexts(row),
+          ...mostWritten(row),
+        ]),
+      ),
+    ],
+    note: (entry) => (advised.includes(entry) ? entry.row.advice : undefined),
+    more: programs.reduce((more, { moreRows }) => more + moreRows, listed.length - first.length),
+  });
+}
+
+/** Each program with its requests. Outcomes that the log does not have get no column. */
+export function programTable(audit: AuditReport): Table<AuditItem> {
+  const { programs, total } = audit;
+  const hasBytes = programs.some(({ etcdBytes }) => (etcdBytes ?? 0) > 0);
+  const hasSizes = hasBytes || programs.some(({ sentBytes }) => (sentBytes ?? 0) > 0);
+  const sizes = [SENT, hasBytes ? ETCD_BYTES : ETCD_READS];
+  const outcomes = ([...FAILURES, 'writes'] as const).filter((name) => total[name] > 0);
+  const hasRates = tracedRequests(audit).some(({ rates }) => rates);
+  return tableOf<Entry, AuditItem>(withRoutine(audit), {
+    title: 'Programs',
+    columns: [
+      textColumn('Program', ({ program, row }) => row?.request ?? program.name),
+      // A narrow page drops the last columns.
+      LOAD,
+      ...(hasRates ? [ratesColumn(audit)] : []),
+      REQUESTS,
+      ...(hasSizes ? sizes : []),
+      ...outcomes.map((name) => measureColumn(name, audit)),
+      TIME,
+      ...(hasSizes ? [] : sizes),
+    ],
+    children: ({ program, row, parts }) =>
+      parts?.map((each) => ({ program: each })) ??
+      (row ? [] : program.rows.map((each) => ({ program, row: each }))),
+    note: ({ program, row, parts }) =>
+      parts ? undefined : row ? aboutRequest(row) : aboutProgram(program),
+    item: (entry) => {
+      const { load, requests, writes, throttled, refused, unfinished } = figuresOf(entry);
+      const counts = { load, requests, writes, throttled, refused, unfinished };
+      return {
+        caller: entry.program.name,
+        request: entry.row?.request ?? null,
+        uri: entry.row?.uri ?? null,
+        filter: filterOf(entry),
+        counts,
+        findings: findingsAbout(entry, audit),
+        isRoutine: entry.parts !== undefined,
+      };
+    },
+  });
+}
+
+const filterOf = ({ program: { filter }, row, parts }: Entry): AuditItem['filter'] =>
+  parts ? undefined : filter && { ...filter, shape: row?.shape };
+
+/** Kubernetes' own programs become one entry, unless the timeline names them or there are no others. */
+function withRoutine(audit: AuditReport): Entry[] {
+  const { programs, kubernetesPrograms = [] } = audit;
+  const entries = programs.map((program) => ({ program }));
+  const traced = new Set(tracedRequests(audit).map(({ caller }) => caller));
+  const parts = programs.filter(
+    ({ name }) => kubernetesPrograms.includes(name) && !traced.has(name),
+  );
+  const [first, second] = parts;
+  if (!first || !second || parts.length === programs.length) return entries;
+  const name = `${ROUTINE} (${counted(parts.length, 'program')})`;
+  const program = { ...first, ...addFigures(parts), name };
+  return [...entries.filter((entry) => !parts.includes(entry.program)), { program, parts }];
+}
+
+function aboutProgram(program: AuditProgram): string {
+  const { agents, users, userCount, addresses, addressCount, moreRows } = program;
+  const some = ([first = '']: readonly string[], count: number | null): string =>
+    count !== null && count > 1 ? `${first} and ${thousands(count - 1)} more` : first;
+  const more = moreRows > 0 ? `Its figures include ${counted(moreRows, 'lighter row')}` : '';
+  return joined([agents[0] ?? '', some(users, userCount), some(addresses, addressCount), more]);
+}
+
+function aboutRequest(row: AuditRow): string {
+  const { uri, hasQuery, servedBy, advice, failure } = row;
+  const missing = uri === null || hasQuery ? '' : NO_QUERY;
+  const outcome = failure ? `All failed with ${failure}` : servedBy && `Served by: ${servedBy}`;
+  return joined([missing, outcome, ...mostWritten(row), advice]);
+}

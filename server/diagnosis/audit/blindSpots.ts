@@ -1,0 +1,170 @@
+/** Step 1 of a diagnosis: what a log cannot show. */
+import { sum } from '../../common/sum';
+import { counted, thousands } from '../../common/text/numbers';
+import { duration } from '../../common/text/time';
+import type { InputSpan } from '../questions/model';
+import { lengthOf } from '../questions/periods';
+import { PAUSE_MS } from '../questions/tuning';
+import { MIN_INPUT_MS, type BlindSpot } from '../questions/verdict';
+import type { ServerFacts } from '../../explain/facts/serverFacts';
+import type { Anonymizer } from './anonymize';
+import { isEvents, isRead, staysOpen } from './count/requestShape';
+import type { RequestTally } from './count/tally';
+import { countedBlindSpots } from './countedBlindSpots';
+import { UNREAD_COUNTS, type CutExport, type LogReport, type SkipKind } from './log/logReport';
+
+const TRACES =
+  'Traces show only requests of over 500 ms, without their user, selectors and status. The audit log has all requests.';
+const ETCD_LOG =
+  "etcd's log shows only slow requests, names no client, and lacks all that the watch cache answers. etcd 3.7 does not log slow streams. The audit log has the clients, except those of keys-only reads.";
+const NO_REQUESTS =
+  'This log has no requests, so it cannot show who loads the server or who suffers. The audit log has them.';
+
+/** `missed` has the resources whose lists a scrape counts and the log lacks. */
+export function findBlindSpots(
+  tally: RequestTally,
+  { times, bucketMs }: InputSpan,
+  missed: readonly string[],
+): BlindSpot[] {
+  const rows = [...tally.table.rows.values()];
+  if (rows.length === 0 && tally.hasWindow)
+    return [{ sentence: 'This time range has no requests.' }];
+  if (rows.length === 0) return [{ sentence: NO_REQUESTS }];
+  const hasReads = rows.some(({ shape }) => isRead(shape)) || tally.table.dropped.reads.total() > 0;
+  const ending = rows.filter(({ shape }) => !staysOpen(shape));
+  const requests = sum(rows.map(({ series }) => series.total()));
+  const slow = (log: 'trace' | 'etcd'): number => sum(rows.map((row) => row.slow[log]));
+  if (slow('etcd') > 0) return [{ sentence: ETCD_LOG }];
+  if (slow('trace') > 0 && slow('trace') === requests) return [{ sentence: TRACES }];
+  const spots: (BlindSpot | false)[] = [
+    slow('trace') > 0 && {
+      sentence: `Only a trace shows ${counted(slow('trace'), 'slow request')}, so the rest of the log may lack fast ones too.`,
+    },
+    !hasReads && {
+      sentence:
+        'This log has no reads, so it cannot show lists. On GKE turn on Data Access logs, on AKS use kube-audit instead of kube-audit-admin, and elsewhere log get, list and watch at the level Metadata.',
+    },
+    !tally.hasEnds && {
+      sentence:
+        'This log has only the stage RequestReceived, so it cannot show slow or failed requests.',
+    },
+    tally.hasEnds &&
+      ending.every(({ series }) => series.measuredMs === undefined) && {
+        sentence:
+          'This log has no durations, so it cannot show slow requests, and its loads are rough estimates.',
+      },
+    tally.hasStartsWithoutId && {
+      sentence: 'This log has no audit IDs, so it cannot show requests that never ended.',
+    },
+    rows.every(({ program }) => program.agents.size === 0) && {
+      sentence: 'This log has no user agents, so it cannot tell programs with one account apart.',
+    },
+    times === undefined && {
+      sentence: 'This log has no times, so it cannot show rates, or when something began.',
+    },
+    times !== undefined &&
+      lengthOf(times) < MIN_INPUT_MS && {
+        sentence: `This ${tally.hasWindow ? 'time range' : 'log'} covers only ${duration(lengthOf(times))}, with ${counted(requests, 'request')}; an all-clear needs half a minute.`,
+      },
+    hasReads &&
+      !rows.some(({ shape }) => isEvents(shape)) && {
+        sentence:
+          'This log has no request for Events, whose lists cost etcd most. EKS, GKE and OpenShift do not log them; "etcd-list metrics" counts them.',
+        isMinor: true,
+      },
+    bucketMs > PAUSE_MS && {
+      sentence: `This ${tally.hasWindow ? 'time range' : 'log'} is judged in periods of ${duration(bucketMs)}, so shorter slowness or silence may not show. Choose a shorter time range to see it.`,
+      isMinor: true,
+    },
+    missed.length > 0 && {
+      sentence: `The API server counted lists from etcd that this log lacks: ${missed.join(', ')}.`,
+    },
+  ];
+  return spots.filter((spot) => spot !== false);
+}
+
+const LOST_FILES: readonly SkipKind[] = [
+  'cut-file',
+  'cut-json',
+  'damaged-file',
+  'unreadable-file',
+  'deep-archive',
+  'large-zip',
+];
+const LOST_PARTS: readonly SkipKind[] = [
+  'unreadable',
+  ...UNREAD_COUNTS,
+  'not-text',
+  'gcloud-yaml',
+  'too-large',
+  'too-deep',
+];
+/** A log that is being written or rotated has a broken line or two. */
+const MAX_SKIPPED_SHARE = 0.1;
+
+/** Finds the parts of the log that are missing. Names no file, so it suits anonymized reports. */
+export function findMissingInput({ files, skipped }: LogReport): BlindSpot[] {
+  const count = (kinds: readonly SkipKind[]): number =>
+    sum(skipped.filter(({ kind }) => kinds.includes(kind)).map((each) => each.count));
+  const [lostFiles, lostParts] = [count(LOST_FILES), count(LOST_PARTS)];
+  const entries = lostParts + sum(files.map(({ events }) => events));
+  const [cut, ...others] = joinPages(files.flatMap((file) => file.cut ?? []));
+  const more = others.length > 0 ? ` ${counted(others.length, 'more export')} may be cut too.` : '';
+  const unnamed = count(['not-broken-down']);
+  const spots = [
+    unnamed > 0 &&
+      `${counted(unnamed, 'request is', 'requests are')} not broken down, and missing from all figures here. Export more top values, so that fewer fall under "Other".`,
+    count(['bad-count']) > 0 &&
+      'Some counts could not be read, so the commonest requests may be missing.',
+    cut !== undefined && `${describeCut(cut)}${more} ${adviseCounting(cut)}`,
+    lostFiles > 0 &&
+      `${counted(lostFiles, 'file')} could not be read to the end, so requests may be missing.`,
+    lostParts > entries * MAX_SKIPPED_SHARE &&
+      `${thousands(lostParts)} of ${counted(entries, 'entry', 'entries')} could not be read, so requests are missing.`,
+  ].flatMap((sentence) => (sentence === false ? [] : [{ sentence }]));
+  return [...spots, ...countedBlindSpots(files)];
+}
+
+/** Files with the same total are pages of one search, and may have all of it together. */
+function joinPages(cuts: readonly CutExport[]): CutExport[] {
+  const joined = new Map<number | CutExport, CutExport>();
+  for (const cut of cuts) {
+    const key = cut.service === 'elastic' && cut.matched > 0 ? cut.matched : cut;
+    const { rows = 0, isPartial = false } = joined.get(key) ?? {};
+    joined.set(key, { ...cut, rows: rows + cut.rows, isPartial: isPartial || cut.isPartial });
+  }
+  return [...joined.values()].filter(
+    (cut) => cut.isPartial || cut.rows < cut.matched || cut.matched === 0,
+  );
+}
+
+function describeCut({ rows, matched, isPartial }: CutExport): string {
+  if (rows < matched) {
+    return `The export has only ${thousands(rows)} of ${isPartial ? 'at least ' : ''}${counted(matched, 'event')}.`;
+  }
+  return isPartial
+    ? `The export has ${counted(rows, 'row')}, and the log service says that there may be more.`
+    : `The export has exactly ${counted(rows, 'row')}, a common limit, so it is probably cut.`;
+}
+
+function adviseCounting({ service }: CutExport): string {
+  const query = (engine: string): string => `"etcd-list audit --print-query ${engine}"`;
+  return service === 'elastic'
+    ? `Export all pages, or count the log files with the query from ${query('duckdb')}.`
+    : `To count all events, run the query from ${query(service ?? 'insights|kql|bigquery|athena|duckdb')}.`;
+}
+
+/** Lists that a scrape counted but the log lacks, such as `60 of events`; the most first. */
+export function missedLists(
+  { table }: RequestTally,
+  { counted: scrape }: ServerFacts,
+  names: Anonymizer | undefined,
+): string[] {
+  const lists = [...table.rows.values()].filter(({ shape }) => shape.kind === 'list');
+  const logged = new Set(lists.map(({ shape }) => shape.resource));
+  if (lists.some(({ shape }) => isEvents(shape))) logged.add('events');
+  return [...(scrape?.fromEtcd ?? [])]
+    .filter(([resource]) => !logged.has(resource))
+    .sort(([, a], [, b]) => b.lists - a.lists)
+    .map(([name, { lists: count }]) => `${thousands(count)} of ${names?.resource(name) ?? name}`);
+}

@@ -1,0 +1,44 @@
+/**
+ * A default user agent says little, so each of its accounts is a program. But many accounts that
+ * send the same requests in like amounts are one sender.
+ */
+import { groupBy } from '../../../common/groupBy';
+import { sum } from '../../../common/sum';
+import { groupsOf, type NonEmpty } from '../../questions/groups';
+import { shapeKey, withAnyValues } from './requestShape';
+import type { Program, TallyRow } from './row';
+
+export interface Pool {
+  readonly members: NonEmpty<Program>;
+  /** The members' rows of each shape. */
+  readonly shapes: readonly NonEmpty<TallyRow>[];
+}
+
+const MIN_ACCOUNTS = 3;
+
+const weightOf = (rows: readonly TallyRow[]): number => sum(rows.map(({ weight }) => weight));
+
+export function findPools(rows: readonly TallyRow[]): Pool[] {
+  const ofAccounts = rows.filter(({ program }) => program.account !== '' && !program.isKubernetes);
+  const alike = groupsOf(
+    ofAccounts,
+    ({ program, shape }) => `${program.program}\n${shapeKey(withAnyValues(shape))}`,
+  );
+  const pools: { members: Set<Program>; shapes: NonEmpty<TallyRow>[] }[] = [];
+  for (const same of alike.sort((a, b) => weightOf(b) - weightOf(a))) {
+    const byProgram = groupBy(same, ({ program }) => program);
+    const most = Math.max(...[...byProgram.values()].map(weightOf));
+    if (byProgram.size < MIN_ACCOUNTS || 2 * most > weightOf(same)) continue;
+    const programs = [...byProgram.keys()];
+    const known = pools.find(
+      ({ members }) => 2 * programs.filter((each) => members.has(each)).length > programs.length,
+    );
+    const pool = known ?? { members: new Set<Program>(), shapes: [] };
+    if (known === undefined) pools.push(pool);
+    for (const program of programs) pool.members.add(program);
+    pool.shapes.push(same);
+  }
+  return pools.flatMap(({ members: [first, ...others], shapes }) =>
+    first === undefined ? [] : [{ members: [first, ...others], shapes }],
+  );
+}

@@ -1,0 +1,58 @@
+/** The findings and the timeline of a report. */
+import type { AuditEpisode, AuditReport } from '../../protocol/audit';
+import { trafficOf } from '../questions/causes';
+import type { RecurringEntry } from '../questions/diagnose';
+import type { Traffic } from '../questions/model';
+import type { Entry } from '../questions/timeline';
+import { describeEntry } from './findings/describeEntry';
+import { describeFinding } from './findings/describeFinding';
+import type { FindingContext } from './findings/findingContext';
+import type { RankedProgram } from './rank/rankPrograms';
+import { filterOfEntry, filtersOfCause } from './requests/requestFilters';
+import { traceDemand, traceFinding } from './traceFinding';
+
+const MAX_FINDINGS = 50;
+const MAX_EPISODES = 100;
+
+/** Filters by `selected` only after the diagnosis, which needs all programs to tell causes from victims. */
+export function describeDiagnosis(
+  context: FindingContext,
+  selected: ReadonlySet<RankedProgram> | undefined,
+): Pick<AuditReport, 'findings' | 'episodes' | 'moreEpisodes'> {
+  const { diagnosis, programOf } = context;
+  const isSelected = (traffic: readonly Traffic[]): boolean =>
+    selected === undefined || traffic.some((each) => selected.has(programOf(each)));
+  const risenIn = ({ risers }: Entry): Traffic[] =>
+    risers?.demands.map(({ mostAdded }) => mostAdded) ?? [];
+  const causes = diagnosis.causes
+    .filter((cause) => isSelected([...trafficOf(cause), ...risenIn(cause.entry)]))
+    .slice(0, MAX_FINDINGS);
+  const findings = causes.map((cause) => {
+    const finding = describeFinding(cause, context);
+    const filters = filtersOfCause(cause, finding.contrast, context);
+    return { ...finding, trace: { ...traceFinding(cause, finding, context), filters } };
+  });
+  const entries = diagnosis.entries.filter((entry) =>
+    isSelected([
+      ...entry.causes.flatMap(trafficOf),
+      ...(entry.demand?.comparedTraffic.map(({ traffic }) => traffic) ?? []),
+      ...risenIn(entry),
+    ]),
+  );
+  const episodeOf = (entry: RecurringEntry, rank: number): AuditEpisode => {
+    const own = entry.causes.map((cause) => causes.indexOf(cause)).filter((index) => index >= 0);
+    const requests = own.flatMap((index) => findings[index]?.trace.requests ?? []);
+    if (entry.demand && (own.length === 0 || entry.kind === 'incident'))
+      requests.push(...traceDemand(entry.demand, context));
+    const filter = filterOfEntry(entry, findings[own[0] ?? -1]?.contrast, context);
+    return { ...describeEntry(entry, context), rank, findings: own, requests, filter };
+  };
+  const startOf = ({ kind, since }: AuditEpisode): number =>
+    kind === 'habit' ? Number.MAX_VALUE : (since ?? 0);
+  const episodes = entries.slice(0, MAX_EPISODES).map(episodeOf);
+  return {
+    findings,
+    episodes: episodes.sort((a, b) => startOf(a) - startOf(b)),
+    moreEpisodes: entries.length - episodes.length,
+  };
+}

@@ -1,0 +1,65 @@
+/** What a report rests on: the facts it assumes, and what its logs lack. */
+import { sum } from '../../common/sum';
+import { counted, thousands } from '../../common/text/numbers';
+import { isGiven, originText, type FactOrigin } from '../../explain/facts/origin';
+import type { ServerFacts } from '../../explain/facts/serverFacts';
+import { contradictionOf } from '../../explain/ways/contradiction';
+import { requestedResourceOf } from '../../explain/ways/parseRequest';
+import { ignoredShardText } from '../../explain/ways/shards';
+import { ANONYMIZED_NOTE } from './anonymize';
+import { readsCollection } from './count/requestShape';
+import type { RequestTally } from './count/tally';
+import type { PricedRow } from './rank/priceRows';
+
+export interface Inputs {
+  readonly tally: RequestTally;
+  readonly rows: readonly PricedRow[];
+  readonly facts: ServerFacts;
+  readonly anonymize: boolean;
+  /** Selectors that were tried on stored objects. */
+  readonly sampled: number;
+}
+
+/** The name of a context or a file can give a company away. */
+const reportedOrigin = (origin: FactOrigin, anonymize: boolean): FactOrigin =>
+  anonymize ? { kind: origin.kind } : origin;
+
+function factNotes({ version, origins, notes = [] }: ServerFacts, anonymize: boolean): string[] {
+  const others = anonymize ? [] : notes;
+  if (origins.version.kind === 'assumed') return [`this assumes Kubernetes ${version}`, ...others];
+  if (isGiven(origins.version)) return [...others];
+  const origin = originText(reportedOrigin(origins.version, anonymize));
+  return [`this is for Kubernetes ${version}, ${origin}`, ...others];
+}
+
+export function inputNotes({ rows, facts, anonymize, sampled }: Inputs): string[] {
+  return [
+    // Only the cost of requests depends on the version.
+    ...(rows.length > 0 ? factNotes(facts, anonymize) : []),
+    sampled > 0 && `read a sample of stored objects for ${counted(sampled, 'selector')}`,
+    anonymize && ANONYMIZED_NOTE,
+  ].filter((text) => text !== false);
+}
+
+export function inputWarnings({ tally, rows, facts, anonymize }: Inputs): string[] {
+  const dropped = sum(Object.values(tally.table.dropped).map((series) => series.total()));
+  const scrape = facts.counted && {
+    counted: { ...facts.counted, origin: reportedOrigin(facts.counted.origin, anonymize) },
+  };
+  const contradictions = rows.flatMap(({ row, way, request }) => {
+    const isCachedList = way === 'watchCache' && row.shape.verb === 'list';
+    if (!request || !isCachedList || !readsCollection(row.shape)) return [];
+    if (anonymize && requestedResourceOf(request).isCustom) return [];
+    return contradictionOf(request, { ...facts, ...scrape }) ?? [];
+  });
+  const [contradiction, ...alike] = new Set(contradictions);
+  return [
+    dropped > 0 &&
+      `${thousands(dropped)} light requests are only in the totals: the log has too many different callers and requests`,
+    tally.withoutTime > 0 &&
+      `skipped ${counted(tally.withoutTime, 'request')} without a time, since a time range is selected`,
+    contradiction !== undefined &&
+      `lists that we show as served by the watch cache may have read etcd. ${contradiction}${alike.length > 0 ? ` The same holds for ${counted(alike.length, 'more resource')}.` : ''}`,
+    ...new Set(rows.flatMap(({ request }) => (request && ignoredShardText(request, facts)) ?? [])),
+  ].filter((text) => text !== false);
+}

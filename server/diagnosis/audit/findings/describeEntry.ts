@@ -1,0 +1,191 @@
+/** One line for each entry of the timeline: what happened, and what was stated or what rose. */
+import { counted, thousands } from '../../../common/text/numbers';
+import { duration } from '../../../common/text/time';
+import type { AuditEpisode } from '../../../protocol/audit';
+import {
+  countSenders,
+  countStatedLines,
+  isOutage,
+  isServerCause,
+  symptomsOf,
+  type Cause,
+  type Victim,
+} from '../../questions/causes';
+import type { ConfigurationWrite } from '../../questions/changes';
+import { slowMeanMs } from '../../questions/contrast';
+import { titleOf } from '../../questions/describeCause';
+import { isolatedText } from '../../questions/describeContrast';
+import type { RecurringCause, RecurringEntry } from '../../questions/diagnose';
+import { groupsOf, type NonEmpty } from '../../questions/groups';
+import { listText } from '../../questions/kindsText';
+import { countOf, isMostOf, rowsOf } from '../../questions/rows';
+import { fewVictims, reasonOf } from '../../questions/statedCauses';
+import { commonestMessage, joinSymptoms, type Symptom } from '../../questions/symptoms';
+import type { StatedReason } from '../../reasons/model';
+import { briefName, briefObjectsText } from './cardWords';
+import { traitNamer } from './describeComparison';
+import { demandText } from './describeDemand';
+import { risersText } from './describeRisers';
+import { changedObject, inWholeMs, keptEpisodes, withKnownEnds } from './describeTimes';
+import type { CauseContext, FindingContext } from './findingContext';
+import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import { countStatuses, statusesText, wordingOf } from './programFinding';
+
+export function describeEntry(
+  entry: RecurringEntry,
+  context: FindingContext,
+): Omit<AuditEpisode, 'rank' | 'findings' | 'requests'> {
+  const { kind, causes, episodes, episode: worst } = entry;
+  const hasTimes = worst.until > 0;
+  return {
+    kind,
+    severity: kind === 'incident' ? 'error' : causes.length > 0 ? 'warning' : 'note',
+    ...(hasTimes ? inWholeMs(worst) : { since: null, until: null }),
+    // The last occurrence decides this, and it need not be the worst.
+    isOngoing: hasTimes && withKnownEnds(episodes.at(-1) ?? worst, context).isToEnd,
+    count: episodes.length,
+    times: keptEpisodes(episodes),
+    effect: effectText(entry, context),
+    cause: causesText(entry, context),
+  };
+}
+
+/** The order of the symptoms in a line. */
+const SYMPTOMS = ['refused', 'failing', 'throttled', 'slow'] as const;
+
+/** What happened to requests, such as `169 got 429; answers in 0.7 s`. */
+function effectText(entry: RecurringEntry, context: FindingContext): string {
+  const { kind, symptoms, causes, isBesideIncident = false } = entry;
+  const sorted = SYMPTOMS.flatMap((wanted) => symptoms.filter((each) => each.kind === wanted));
+  const byKind = groupsOf(sorted, (each) => each.kind);
+  const parts = byKind.map((same) => symptomsText(same, byKind.length > 1, context));
+  if (causes.some(isOutage)) parts.unshift('no answers');
+  if (parts.length > 0) return parts.join('; ');
+  // A burst does not say that all was well: a few requests may have suffered without an incident.
+  if (kind !== 'incident') return kind === 'burst' && isBesideIncident ? 'during an incident' : '';
+  const lines = countStatedLines(causes);
+  // An incident without symptoms, silence or lines is the restart of one of several API servers.
+  return lines > 0 ? `${counted(lines, 'line')} of the log` : 'other servers answered';
+}
+
+/** Words symptoms of one kind. `isBrief` saves room for other kinds in the same line. */
+function symptomsText(
+  symptoms: NonEmpty<Symptom>,
+  isBrief: boolean,
+  context: FindingContext,
+): string {
+  const [{ kind, affected }] = symptoms;
+  const rows = rowsOf(symptoms);
+  const count = thousands(countOf(rows));
+  if (kind === 'slow') {
+    const ms = slowMeanMs(joinSymptoms(symptoms, context.diagnosis.input), context.diagnosis.input);
+    if (Number.isNaN(ms)) return `${count} were slow`;
+    return `answers ${isBrief ? 'in' : 'took'} ${duration(ms)}`;
+  }
+  if (kind === 'refused') {
+    const senders = countSenders(symptoms);
+    const [{ traffic: main }] = affected;
+    const ofMainResource = affected.filter(({ traffic }) => traffic.resource === main.resource);
+    const objects = isMostOf(rowsOf(ofMainResource), rows)
+      ? ` for ${briefObjectsText(context.rowOf(main).shape)}`
+      : '';
+    return `${senders > 1 ? `${senders} senders` : count} got ${statusesText(rows)}${objects}`;
+  }
+  const requests = isBrief ? count : `${count} requests`;
+  const statuses = countStatuses(rows).map(([status]) => status);
+  const [status = 0] = statuses;
+  if (statuses.length > 1 && statuses.some((each) => each >= 400)) return `${requests} failed`;
+  if (status === 504) return `${requests} timed out`;
+  return `${requests} got ${status < 400 ? 'no answer' : status}`;
+}
+
+/** The last column: the causes, a change just before them, and a sender that rose meanwhile. */
+function causesText(entry: RecurringEntry, context: FindingContext): string {
+  const { causes, demand, risers } = entry;
+  if (risers) return risersText(risers, context);
+  const [main, ...rest] = causes;
+  if (main === undefined) return demand === undefined ? '' : demandText(demand, context);
+  // The entry's sender is a bystander, unless the main cause accuses it.
+  const bystander = main.kind === 'client' && main.demand === demand ? undefined : demand;
+  const showsMain = bystander === undefined || !isWeakGuess(main);
+  const others = rest.filter(({ kind }) => kind !== 'victim');
+  const write = suspiciousWrite(main);
+
+  const meanwhile = bystander && `meanwhile ${demandText(bystander, context)}`;
+  const parts = showsMain ? [causeText({ ...context, cause: main })] : [];
+  for (const cause of others) parts.push(`also ${causeText({ ...context, cause })}`);
+  if (write) parts.push(`${changedObject(write, context)} changed (may be unrelated)`);
+  if (meanwhile) parts.push(meanwhile);
+  return parts.join('; ');
+}
+
+/** A guess about the whole server, weaker than `isGuess`. If a sender rose meanwhile, the line names only that sender. */
+const isWeakGuess = (cause: RecurringCause): boolean =>
+  isServerCause(cause) &&
+  !cause.isolated &&
+  (cause.kind === 'apiServer' || cause.clue === 'guessed');
+
+/** The last change of configuration, unless a client or a stated name already explains the cause. */
+function suspiciousWrite(cause: RecurringCause): ConfigurationWrite | undefined {
+  const stated = cause.kind === 'stated' ? cause.stated : statedRefusal(cause);
+  return cause.kind === 'client' || stated?.name ? undefined : cause.configurationWrites[0];
+}
+
+/** The stated reason why the server refuses a client. Undefined for throttling: the 429 says enough. */
+function statedRefusal(cause: Cause): StatedReason | undefined {
+  const stated = reasonOf(rowsOf(symptomsOf(cause)));
+  return stated?.reason.fault === 'client' ? stated : undefined;
+}
+
+/** What a line calls each part of the server that a symptom can point to. */
+const PARTS = { etcd: 'etcd', apiServer: "the API server's CPU or memory", webhook: 'a webhook' };
+
+function causeText(context: CauseContext): string {
+  const { cause } = context;
+  const { demand, episode } = cause.entry;
+  const wording = wordingOf(context);
+  switch (cause.kind) {
+    case 'client': {
+      const stated = statedRefusal(cause);
+      if (stated === undefined) return demandText(cause.demand, context);
+      return `${briefName(context.programOf(cause.demand.mostAdded))}: ${titleOf(stated, wording)}`;
+    }
+    case 'stated': {
+      const { askedFor } = cause.stated.reason;
+      const askers = fewVictims(cause).map((each) => briefName(context.programOf(each)));
+      if (askedFor === undefined || askers.length === 0)
+        return titleOf(cause.stated, wording, countSenders(symptomsOf(cause)));
+      return `${listText(askers)} ${askers.length > 1 ? 'ask' : 'asks'} for ${askedFor}`;
+    }
+    case 'restart':
+      return `the API server ${cause.startedAt === undefined ? 'probably ' : ''}restarted`;
+    case 'victim':
+      return victimText(cause, context);
+    default: {
+      if (cause.isolated && cause.clue !== 'compared')
+        return isolatedText(cause.isolated, traitNamer(context));
+      // A rise shows only against an earlier time, and would not explain a slow webhook.
+      const showsRises =
+        !episode.isFromStart && context.diagnosis.input.calmBefore(episode) !== undefined;
+      const rulesOutRise = demand === undefined && showsRises && cause.kind !== 'webhook';
+      const where = cause.clue === 'measured' ? 'the time went to' : 'probably';
+      return `${rulesOutRise ? 'no sender rose; ' : ''}${where} ${PARTS[cause.kind]}`;
+    }
+  }
+}
+
+/** Who does not get through, and why, as far as the log says it. */
+function victimText(cause: Victim, context: CauseContext): string {
+  const { symptom } = cause;
+  const areSeveral = countSenders([symptom]) > 1;
+  const limitMs = areSeveral ? undefined : findOwnTimeout(symptom.affected);
+  const stated = statedRefusal(cause);
+
+  const wording = wordingOf(context);
+  const who = briefName(context.programOf(symptom.affected[0].traffic));
+  if (limitMs !== undefined) return `${who} reaches ${ownTimeoutText(limitMs)}`;
+  const message = wording.mayQuote ? commonestMessage(symptom) : undefined;
+  const why = stated ? titleOf(stated, wording) : message && `"${message}"`;
+  if (why === undefined) return `${areSeveral ? 'mostly' : 'only'} ${who}`;
+  return areSeveral ? why : `${who}: ${why}`;
+}

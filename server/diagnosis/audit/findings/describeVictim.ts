@@ -1,0 +1,161 @@
+/** The finding about programs whose requests are throttled, are refused, or fail. */
+import { counted } from '../../../common/text/numbers';
+import { countSenders, type Victim } from '../../questions/causes';
+import { isOfFlowControl } from '../../questions/changes';
+import { affectedText, quoteText, shareOfKindsText } from '../../questions/describeCause';
+import { lengthOf } from '../../questions/periods';
+import { countOf } from '../../questions/rows';
+import { reasonOf } from '../../questions/statedCauses';
+import { commonestMessage, type Symptom } from '../../questions/symptoms';
+import { advice, adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './advise';
+import { actionText } from './cardWords';
+import { largestClientThenText } from './describeDemand';
+import { changedObject, changeText, writeText } from './describeTimes';
+import type { CauseContext } from './findingContext';
+import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import {
+  commonestStatus,
+  statusesText,
+  programFinding,
+  requestsEvidence,
+  statusEvidence,
+  withStatedReason,
+  wordingOf,
+  type DescribedProgram,
+  type UntimedFinding,
+} from './programFinding';
+import { frequencyText, targetText } from './words';
+
+/** From this many 429s a second for each copy, a program is not backing off. */
+const STORM_RATE = 5;
+
+const CHECK_TIMEOUT =
+  'Find out why these requests take that long, or raise the timeout that the client sets.';
+
+/** The programs of one finding. It names the program that suffers most, and counts the rest. */
+interface Victims {
+  readonly symptom: Symptom;
+  readonly areSeveral: boolean;
+  /** The name of the client whose load explains the symptom, if one does. */
+  readonly culprit: string | undefined;
+}
+
+export function describeVictim(
+  { symptom, culprit }: Victim,
+  context: CauseContext,
+): UntimedFinding {
+  const [{ traffic, rows }, ...otherKinds] = symptom.affected;
+  const others = countSenders([symptom]) - 1;
+  const causedBy = culprit && context.programOf(culprit.mostAdded).name;
+  const ms = lengthOf(symptom.episode);
+  // If the report's first finding is about a victim, no other finding names the largest client.
+  const isFirstFinding = context.diagnosis.causes[0]?.kind === 'victim';
+
+  const describe = DESCRIBE_SYMPTOM[symptom.kind];
+  const described = describe({ symptom, areSeveral: others > 0, culprit: causedBy }, context);
+  const rate = ms >= 1000 ? frequencyText((1000 * countOf(rows)) / ms) : undefined;
+  const evidence = [
+    requestsEvidence(context.rowOf(traffic), countOf(rows), rate, otherKinds.length),
+    statusEvidence(traffic, rows),
+    isFirstFinding ? largestClientThenText(context) : '',
+    ...(described.evidence ?? []),
+  ];
+  const finding = { ...described, evidence, others };
+  const withReason =
+    symptom.kind === 'refused' ? withStatedReason(finding, rows, context) : finding;
+  return {
+    ...programFinding(traffic, withReason, context),
+    ...(causedBy !== undefined && { causedBy }),
+  };
+}
+
+const DESCRIBE_SYMPTOM = {
+  throttled: describeThrottled,
+  refused: describeRefused,
+  failing: describeFailing,
+  slow: describeFailing,
+};
+
+/** Such as `12 of 40 requests of the affected kinds, beside hog`. */
+const countText = ({ symptom, culprit }: Victims): string =>
+  shareOfKindsText(symptom) + (culprit === undefined ? '' : `, beside ${culprit}`);
+
+const loadClause = (culprit: string | undefined): string =>
+  culprit === undefined ? '' : `while ${culprit} loads the server`;
+
+function describeThrottled(victims: Victims, context: CauseContext): DescribedProgram {
+  const { symptom, areSeveral, culprit } = victims;
+  const [{ traffic, rows }] = symptom.affected;
+  const program = context.programOf(traffic);
+  const seconds = Math.max(1, lengthOf(symptom.episode) / 1000);
+  const isStorm = symptom.count >= STORM_RATE * program.instances * seconds;
+  const write =
+    culprit === undefined ? context.cause.configurationWrites.find(isOfFlowControl) : undefined;
+
+  const throttled = areSeveral ? 'are throttled' : 'is throttled';
+  const figures = [`${counted(symptom.count, 'request')} got 429`];
+  if (write) figures.push(changeText(write, context));
+  return {
+    kind: 'throttled',
+    severity: 'error',
+    titleParts: [
+      throttled,
+      write ? `after a change of ${changedObject(write, context)}` : loadClause(culprit),
+    ],
+    figures,
+    behavior: `${throttled} in ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
+    effect: write ? `, around the time that ${writeText(write, context)}` : '',
+    stated: reasonOf(rows),
+    evidence: ['They read nothing. The log does not show who shares its priority level.'],
+    advice: write ? UNDO_FLOW_CONTROL : adviseThrottled(program, { isStorm, culprit }),
+  };
+}
+
+function describeRefused(victims: Victims, context: CauseContext): DescribedProgram {
+  const [{ traffic, rows }] = victims.symptom.affected;
+  const ranked = context.rowOf(traffic);
+  const status = commonestStatus(rows);
+  const statuses = statusesText(victims.symptom.rows);
+  const [get, got] = traffic.hasExpired
+    ? ['end at once', 'ended at once']
+    : [`get ${statuses}`, `got ${statuses}`];
+  return {
+    kind: 'refused',
+    titleParts: [`${victims.areSeveral ? 'fail' : 'fails'} to ${actionText(ranked.shape)}`],
+    figures: [`${affectedText(victims.symptom)} ${got}`],
+    behavior: `cannot ${ranked.shape.verb} ${targetText(ranked.shape)}, as ${countText(victims)} ${get}`,
+    advice: adviseRefused(status, ranked),
+  };
+}
+
+function describeFailing(victims: Victims, context: CauseContext): DescribedProgram {
+  const { symptom, areSeveral, culprit } = victims;
+  const limitMs = findOwnTimeout(symptom.affected);
+  const message = context.anonymizer ? undefined : commonestMessage(symptom);
+
+  const requests = counted(symptom.count, 'request');
+  const reduceLoad = culprit === undefined ? undefined : `Reduce the load of ${culprit} first.`;
+  if (limitMs !== undefined) {
+    const reaches = areSeveral
+      ? `reach ${ownTimeoutText(limitMs, 'their')}`
+      : `reaches ${ownTimeoutText(limitMs)}`;
+    return {
+      kind: 'unfinished',
+      severity: 'error',
+      titleParts: [reaches, loadClause(culprit)],
+      figures: [`${requests} timed out`],
+      behavior: `${reaches} in ${countText(victims)}`,
+      advice: advice(reduceLoad ?? CHECK_TIMEOUT),
+    };
+  }
+  const gets = areSeveral ? 'get' : 'gets';
+  const searchLog = `Look for ${message === undefined ? 'the reason' : 'that message'} in the API server's log.`;
+  return {
+    kind: 'unfinished',
+    severity: 'error',
+    titleParts: [`${gets} server errors or no answer`, loadClause(culprit)],
+    figures: [`${requests} failed`, ...(message === undefined ? [] : [`"${message}"`])],
+    behavior: `${gets} a server error or no answer for ${countText(victims)}${quoteText(symptom, wordingOf(context))}`,
+    advice: advice(reduceLoad ?? searchLog),
+  };
+}

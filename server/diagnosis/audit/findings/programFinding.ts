@@ -1,0 +1,168 @@
+/** Builds the finding about a program, whether it does harm or suffers, and words its evidence. */
+import { groupBy } from '../../../common/groupBy';
+import { counted, thousands } from '../../../common/text/numbers';
+import { lowerFirst } from '../../../common/text/sentences';
+import type { AuditAdvice, AuditFinding, FindingKind } from '../../../protocol/audit';
+import type { Basis, Severity } from '../../../protocol/report';
+import { slowMeanMs } from '../../questions/contrast';
+import { titleOf, type Wording } from '../../questions/describeCause';
+import { totalsOf, type Total } from '../../questions/groups';
+import type { CountedRow, Traffic } from '../../questions/model';
+import { countOf, wasServed } from '../../questions/rows';
+import { reasonOf } from '../../questions/statedCauses';
+import { usualMsOf } from '../../questions/symptoms';
+import type { StatedReason } from '../../reasons/model';
+import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
+import { advice, adviceLine } from './advise';
+import { fitTitle } from './cardWords';
+import { traitNamer } from './describeComparison';
+import { whenText, type FindingTimes } from './describeTimes';
+import type { CauseContext } from './findingContext';
+import { clockFor, requestText } from './words';
+
+/** A finding before `describeFinding` adds its times and audit IDs. */
+export type UntimedFinding = Omit<AuditFinding, keyof FindingTimes | 'auditIDs'>;
+
+/** How a log's report wording things in the sentences that it shares with `metrics`. */
+export function wordingOf(context: CauseContext): Wording {
+  const { times, rowOf, anonymizer } = context;
+  return {
+    // A server that was never calm has no usual time.
+    usualMs: (symptom) => context.diagnosis.calmMs && usualMsOf(symptom),
+    meanMs: (symptom) => slowMeanMs(symptom, context.diagnosis.input),
+    time: clockFor(times),
+    when: (episode) => whenText(episode, context),
+    stated: (stated) => anonymizer?.stated(stated) ?? stated.name,
+    trait: traitNamer(context),
+    comparedCount: context.contrast?.suffering.count,
+    mayQuote: anonymizer === undefined,
+    resource: (traffic) => rowOf(traffic).shape.resource,
+  };
+}
+
+/** The parts from which `programFinding` builds a card and a summary. */
+export interface DescribedProgram {
+  readonly kind: FindingKind;
+  /** The title after the program's name. Order is priority: a later part that does not fit is dropped. */
+  readonly titleParts: readonly [string, ...string[]];
+  readonly figures: readonly string[];
+  /** Default: `warning`. */
+  readonly severity?: Severity;
+  /** What the program does. Follows its name in the summary. */
+  readonly behavior: string;
+  /** How many other programs have the same symptom. */
+  readonly others?: number;
+  /** The effect, which follows the time in the summary. */
+  readonly effect?: string;
+  readonly evidence?: readonly string[];
+  readonly advice: AuditAdvice;
+  /** Default: `measured`, or `stated` with a reason. */
+  readonly basis?: Basis;
+  readonly stated?: StatedReason | undefined;
+}
+
+export function programFinding(
+  traffic: Traffic,
+  described: DescribedProgram,
+  context: CauseContext,
+): UntimedFinding {
+  const [program, row] = [context.programOf(traffic), context.rowOf(traffic)];
+  const { kind, behavior, effect = '', evidence = [], stated, others = 0 } = described;
+  const when = whenText(context.cause.episode, context);
+  const name = others === 0 ? program.name : `${program.name} and ${counted(others, 'other')}`;
+  return {
+    kind,
+    severity: described.severity ?? 'warning',
+    title: fitTitle(name, ...described.titleParts),
+    figures: described.figures,
+    nextStep: stated?.reason.nextStep ?? adviceLine(described.advice),
+    basis: described.basis ?? (stated ? 'stated' : 'measured'),
+    ...(stated && { reason: stated.reason.id }),
+    program: program.program,
+    caller: program.name,
+    summary: `${name} ${behavior}${when}${effect}: ${lowerFirst(described.advice.change)}`,
+    evidence: [...evidence, whoText(program)],
+    advice: described.advice,
+    uri: row.uri ?? null,
+  };
+}
+
+/** Such as `It calls as 3 accounts (ann, …), from 10.0.0.7.` */
+function whoText({ users, addresses, impersonators }: RankedProgram): string {
+  const sample = (
+    [first = '', ...others]: readonly string[],
+    one: string,
+    many?: string,
+  ): string =>
+    others.length === 0 ? first : `${counted(others.length + 1, one, many)} (${first}, …)`;
+  const parts: string[] = [];
+  if (impersonators.length > 0)
+    parts.push(`as ${sample(impersonators, 'account')} for ${sample(users, 'user')}`);
+  else if (users.length > 0) parts.push(`as ${sample(users, 'account')}`);
+  if (addresses.length > 0) parts.push(`from ${sample(addresses, 'address', 'addresses')}`);
+  return parts.length === 0 ? '' : `It calls ${parts.join(', ')}.`;
+}
+
+/** Such as `40 × list pods -A, 5.7 a second, and 2 other kinds of request.` */
+export function requestsEvidence(
+  row: RankedRow,
+  count: number,
+  rates: string | undefined,
+  otherKinds: number,
+): string {
+  const parts = [`${thousands(count)} × ${requestText(row)}`];
+  if (rates !== undefined) parts.push(rates);
+  if (otherKinds > 0) parts.push(`and ${counted(otherKinds, 'other kind')} of request`);
+  return `${parts.join(', ')}.`;
+}
+
+export const countStatuses = (rows: readonly CountedRow[]): Total<number>[] =>
+  totalsOf(rows.map(({ status, count }) => [status, count]));
+
+export const commonestStatus = (rows: readonly CountedRow[]): number =>
+  countStatuses(rows)[0]?.[0] ?? 0;
+
+/** Such as `403 or 401`, the commonest first. */
+export const statusesText = (rows: readonly CountedRow[]): string =>
+  countStatuses(rows)
+    .map(([status]) => status)
+    .join(' or ');
+
+const EXPIRED =
+  'Each ends at once, as a watch does whose resourceVersion has expired. The log has 200 for the 410 Gone inside it.';
+
+/** Counts failures by status, such as `Of these, 20 got 403, 3 were cut off.` */
+export function statusEvidence({ hasExpired }: Traffic, rows: readonly CountedRow[]): string {
+  if (hasExpired) return EXPIRED;
+  const resultOf = ({ status, timed }: CountedRow): string => {
+    if (status >= 400) return `got ${status}`;
+    return timed > 0 ? 'were cut off' : 'have no end in the log';
+  };
+  const unserved = rows.filter((row) => !wasServed(row));
+  const parts = [...groupBy(unserved, resultOf)].map(
+    ([result, same]) => `${thousands(countOf(same))} ${result}`,
+  );
+  return parts.length === 0 ? '' : `Of these, ${parts.join(', ')}.`;
+}
+
+/** If the refusals state their reason, it decides the advice. */
+export function withStatedReason(
+  described: DescribedProgram,
+  refused: readonly CountedRow[],
+  context: CauseContext,
+): DescribedProgram {
+  const stated = reasonOf(refused);
+  if (stated === undefined) return described;
+  const wording = wordingOf(context);
+  const { reason, detail } = stated;
+  return {
+    ...described,
+    stated,
+    // The title has no room for the detail.
+    titleParts: [described.titleParts[0], `because ${reason.title(wording.stated(stated))}`],
+    figures: detail === undefined ? described.figures : [...described.figures, detail],
+    behavior: `${described.behavior} because ${titleOf(stated, wording)}`,
+    evidence: [reason.meaning, ...(described.evidence ?? [])],
+    advice: advice(reason.advice),
+  };
+}

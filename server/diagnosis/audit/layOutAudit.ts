@@ -1,0 +1,141 @@
+/** Turns a finished audit into the sentences and cells that the terminal and the page show. */
+import { sum } from '../../common/sum';
+import { counted } from '../../common/text/numbers';
+import { asSentence } from '../../common/text/sentences';
+import { duration } from '../../common/text/time';
+import { utcSpan } from '../../common/text/utcTime';
+import type { AuditFinding, AuditReport } from '../../protocol/audit';
+import { chooseCards, writeNoun } from '../../protocol/auditMeasures';
+import type { AuditPageReport } from '../../protocol/auditPage';
+import type { Card, Finding, HealthCheck, Report } from '../../protocol/report';
+import { isGiven, originText } from '../../explain/facts/origin';
+import {
+  failureTexts,
+  programTable,
+  auditRequestTable,
+  withRemarks,
+  type TerminalLayout,
+} from './auditTables';
+import type { Audit } from './buildReport';
+
+const KEY = "Time is measured, with waiting. Load estimates the API server's work.";
+const PAGE_KEY = `${KEY} Sent is what reads return, as JSON. Throttled requests got 429, and refused ones another 4xx. ~ marks an estimate, ≤ an upper limit, and – an unknown figure.`;
+
+const MAX_STANDOUTS = 3;
+
+/** Fits one screen. The audit's notes and warnings are not in it: they go to standard error. */
+export function terminalReport(audit: AuditReport, layout: TerminalLayout): Report {
+  const findings = layout.isVerbose ? audit.findings : chooseCards(audit);
+  // Drop a standout's next step: the terminal prints its command, with the same advice.
+  const standouts = standoutFindings(audit).map((each) => ({ ...each, nextStep: '' }));
+  const shown = [
+    ...findings.map((finding) => withCommands(finding, layout)),
+    ...standouts.slice(0, layout.isVerbose ? Infinity : MAX_STANDOUTS),
+  ];
+  const more = audit.findings.length + standouts.length - shown.length;
+  const others = more > 0 ? `, and ${counted(more, 'more finding')}` : '';
+  const hint =
+    shown.length > 0 && !layout.isVerbose ? [`--verbose shows the evidence${others}.`] : [];
+  return {
+    ...answerOf(audit),
+    findings: shown,
+    tables: [auditRequestTable(audit, layout)],
+    notes: layout.isVerbose && audit.total.requests > 0 ? [KEY] : hint,
+  };
+}
+
+function withCommands(finding: AuditFinding, { isVerbose, commandOf }: TerminalLayout): Finding {
+  const shown = findingOf(finding);
+  if (!isVerbose || commandOf === undefined) return shown;
+  const commands = (finding.trace?.filters ?? []).map((filter, i) => ({
+    text: i === 0 ? 'To see these requests:' : 'To see those that suffered:',
+    commands: [commandOf(filter)],
+  }));
+  return { ...shown, advice: [...shown.advice, ...commands] };
+}
+
+export function pageReport(
+  { report: audit, facts }: Pick<Audit, 'report' | 'facts'>,
+  scope: Pick<AuditPageReport, 'isNarrowed' | 'cluster' | 'version'>,
+): AuditPageReport {
+  const { isNarrowed, cluster } = scope;
+  // Name even a version that the user gave, since the page may go to somebody else.
+  const origin = facts.origins.version;
+  const given = isGiven(origin)
+    ? [`This is for Kubernetes ${facts.version}, ${originText(origin)}`]
+    : [];
+  const notes = audit.total.requests > 0 ? [...given, ...audit.notes, PAGE_KEY] : audit.notes;
+  const sizes = cluster === null ? '' : ` Counts and sizes are from ${cluster}, not from the log.`;
+  return {
+    ...audit,
+    ...scope,
+    coverage: `${isNarrowed ? 'Part of the log: ' : ''}${logCoverageText(audit)}.${sizes}`,
+    shown: {
+      ...answerOf(audit),
+      findings: [...audit.findings.map(findingOf), ...standoutFindings(audit)],
+      tables: [programTable(audit)],
+      notes: notes.map(asSentence),
+    },
+  };
+}
+
+/** The headline of a report without findings has its blind spots in it. */
+function answerOf(audit: AuditReport): Pick<Report, 'health' | 'verdict' | 'blindSpots'> {
+  const { health, headline, status, blindSpots, totals } = audit;
+  const hasFindings = status === 'trouble' || totals?.standouts[0] !== undefined;
+  const incidents = sum(audit.episodes.map(({ kind, count }) => (kind === 'incident' ? count : 0)));
+  const count: HealthCheck[] =
+    incidents > 1 ? [{ status: 'trouble', text: counted(incidents, 'incident') }] : [];
+  return {
+    health: [...count, ...health],
+    verdict: [headline],
+    blindSpots: hasFindings ? blindSpots : [],
+  };
+}
+
+function standoutFindings({ totals }: AuditReport): Finding[] {
+  return (totals?.standouts ?? []).map((standout, i) => ({
+    ...cardOf(standout),
+    summary: standout.evidence,
+    evidence: i === 0 && totals ? [totals.summary] : [],
+    advice: [{ text: 'To find the cause, count that time:', commands: [standout.command] }],
+  }));
+}
+
+const cardOf = ({ severity, title, when, basis, figures, nextStep }: Card): Card => ({
+  severity,
+  title,
+  when,
+  basis,
+  figures,
+  nextStep,
+});
+
+export function findingOf(finding: AuditFinding): Finding {
+  const { summary, evidence, advice, auditIDs } = finding;
+  // The summary ends with the change itself.
+  const parts = advice === null ? [] : [advice.saves, advice.sideEffect];
+  const text = parts.filter((part) => part !== '').join(' ');
+  const ids = auditIDs.length > 0 ? [`Audit IDs: ${auditIDs.join(', ')}.`] : [];
+  return {
+    ...cardOf(finding),
+    figures: finding.contrast ? [...finding.figures, finding.contrast.text] : finding.figures,
+    summary,
+    evidence: [...evidence, ...ids],
+    advice: text === '' ? [] : [{ text }],
+  };
+}
+
+/** What the log covers: `690 requests (60 throttled), 2026-03-09 10:00:00 to 11:00:00 UTC`. */
+export function logCoverageText(audit: AuditReport): string {
+  const { total, from, to, totals } = audit;
+  if (total.requests === 0 && totals !== undefined) return 'Only totals, without counted rows';
+  const writes = total.writes > 0 ? [counted(total.writes, writeNoun(audit))] : [];
+  const requests = withRemarks(counted(total.requests, 'request'), [
+    ...writes,
+    ...failureTexts(total),
+  ]);
+  if (from === null || to === null) return requests;
+  const times = `${utcSpan(from, to)} (${duration(to - from)})`;
+  return total.requests === 0 ? times : `${requests}, ${times}`;
+}

@@ -1,0 +1,209 @@
+/** Asks the cost model who serves the reads of each row, and what they cost. */
+import { sum } from '../../../common/sum';
+import type { Figure } from '../../../common/text/estimatedFigure';
+import type { ServingWay } from '../../../protocol/estimate';
+import { knownFromCounts } from '../../../explain/cost/knownFromCounts';
+import type { KnownObjects } from '../../../explain/cost/model';
+import { fetchMs, MIN_MS_PER_SENT, MS_PER } from '../../../explain/cost/workPrices';
+import { quantile } from '../../questions/periods';
+import type { ExplainRequest } from '../../../explain/ways/explainRequest';
+import { hasSelector, isRead, readsCollection, requestOf, shapeKey } from '../count/requestShape';
+import type { TallyRow } from '../count/row';
+import type { RowCost, CostModel } from './costModel';
+
+/** The cost of all requests together. A figure is undefined without counts or sizes. */
+export interface Price {
+  readonly keys: number | undefined;
+  readonly bytes: number | undefined;
+  /** Bytes sent as JSON, unless a scrape shows that less was sent. */
+  readonly sentBytes: number | undefined;
+  /** `keys` and `bytes` assume that nothing matches the selector. */
+  readonly isWorstCase: boolean;
+  /** The least time that the API server needs for these objects. */
+  readonly minMs: number;
+  /** The time that it usually needs for them. 0 if their number is unknown. */
+  readonly typicalMs: number;
+}
+
+export interface PricedRow {
+  readonly row: TallyRow;
+  /** Undefined unless the row reads stored objects. */
+  readonly request: ExplainRequest | undefined;
+  readonly way: ServingWay | undefined;
+  /** Requests that may have read something. */
+  readonly processed: number;
+  /** Like `processed`, but a walk through pages counts once. */
+  readonly repeats: number;
+  /** Pages of an average walk; undefined if the log shows no walk. */
+  readonly pages: number | undefined;
+}
+
+export const readsEtcd = ({ way }: Pick<PricedRow, 'way'>): boolean =>
+  way?.startsWith('etcd') === true;
+
+/** The watch cache finds the Pods of a node without a look at the others. */
+export const usesNodeIndex = (priced: PricedRow): boolean =>
+  !readsEtcd(priced) && priced.row.shape.fieldSelector.includes('spec.nodeName=*');
+
+/** False for a resumed watch and a write, since the size of their answers is unknown. */
+export const sendsObjects = ({ row: { shape } }: PricedRow): boolean =>
+  isRead(shape) && shape.kind !== 'watch';
+
+const countProcessed = ({ series }: TallyRow): number => series.total('served', 'lost');
+
+/** Equal for all pages of a walk, although the later ones have no resourceVersion. */
+function walkKey({ program, shape }: TallyRow): string {
+  const first = { ...shape, isContinued: false, resourceVersion: '', resourceVersionMatch: '' };
+  return `${program.id} ${shapeKey(first)}`;
+}
+
+export type Walks = ReadonlyMap<string, { readonly first: number; readonly later: number }>;
+
+/** Counts the first and the later pages of each kind of walk. */
+export function countWalks(rows: readonly TallyRow[]): Walks {
+  const walks = new Map<string, { first: number; later: number }>();
+  for (const row of rows) {
+    const { kind, limit, resourceVersion, isContinued } = row.shape;
+    if (kind !== 'list' || limit === '0' || (resourceVersion === '0' && !isContinued)) continue;
+    const walk = walks.get(walkKey(row)) ?? { first: 0, later: 0 };
+    walk[isContinued ? 'later' : 'first'] += countProcessed(row);
+    walks.set(walkKey(row), walk);
+  }
+  return walks;
+}
+
+export function planRow(row: TallyRow, walks: Walks, model: CostModel): PricedRow {
+  const { shape } = row;
+  const processed = countProcessed(row);
+  const plain = { row, processed, repeats: processed, pages: undefined };
+  if (!isRead(shape)) return { ...plain, request: undefined, way: undefined };
+  const request = requestOf(shape.verb, row.uri, shape.hasQuery);
+  if (row.slow.etcd > 0)
+    return { ...plain, request, way: shape.kind === 'get' ? 'etcdKey' : 'etcdPages' };
+  const isAlwaysRefused = processed === 0 && row.series.total('refused') === row.series.total();
+  const way = isAlwaysRefused ? 'refused' : model.cost(request).way;
+  return { ...plain, request, way, ...walkOf(row, walks) };
+}
+
+function walkOf(row: TallyRow, walks: Walks): Partial<Pick<PricedRow, 'repeats' | 'pages'>> {
+  const { isContinued, resourceVersion } = row.shape;
+  const walk = walks.get(walkKey(row));
+  if (walk === undefined) return {};
+  const first = Math.max(1, walk.first);
+  const pages = 1 + Math.max(1, walk.later / first);
+  // A client that asks for the same page again and again is not on one long walk.
+  if (isContinued) return { repeats: Math.max(first, row.maxSamePage), pages };
+  return walk.later >= first && resourceVersion !== '0' ? { pages } : {};
+}
+
+/** No server reads and decodes a key faster. */
+const FASTEST_MS_PER_KEY = 0.004;
+
+const FREE: Price = { keys: 0, bytes: 0, sentBytes: 0, isWorstCase: false, minMs: 0, typicalMs: 0 };
+
+/** `share` is from `sentShares`. */
+export const asSent = (price: Price, share = 1): Price => ({
+  ...price,
+  sentBytes: price.sentBytes && Math.floor(price.sentBytes * share),
+});
+
+export class Pricer {
+  private readonly prices = new Map<string, Price>();
+
+  constructor(
+    private readonly model: CostModel,
+    /** What samples showed of the selectors of some rows. */
+    private readonly samples: ReadonlyMap<TallyRow, KnownObjects>,
+  ) {}
+
+  /** Prices `processed` requests of a row, in these namespaces. */
+  price(priced: PricedRow, processed: number, namespaces: ReadonlyMap<string, number>): Price {
+    const { row, request } = priced;
+    if (request === undefined || !sendsObjects(priced)) return { ...FREE, sentBytes: undefined };
+    if (processed === 0) return FREE;
+    if (row.slow.etcd > 0)
+      return { ...FREE, keys: row.slow.keys, bytes: row.slow.bytes, sentBytes: undefined };
+    const { resource, scope } = row.shape;
+    const counted = [...namespaces].filter(
+      ([name]) => scope === 'namespace' && this.model.facts.stored.has(`${resource}/${name}`),
+    );
+    const rest = processed - sum(counted.map(([, count]) => count));
+    const parts = [...counted, [undefined, rest] as const]
+      .filter(([, count]) => count > 0)
+      .map(([name, count]) => ({ count, each: this.priceOne(priced, request, name) }));
+    const total = (name: 'keys' | 'bytes' | 'sentBytes'): number | undefined =>
+      parts.every(({ each }) => each[name] !== undefined)
+        ? Math.round(sum(parts.map(({ each, count }) => (each[name] ?? 0) * count)))
+        : undefined;
+    return {
+      keys: total('keys'),
+      bytes: total('bytes'),
+      sentBytes: total('sentBytes'),
+      isWorstCase: parts.some(({ each }) => each.isWorstCase),
+      minMs: sum(parts.map(({ each, count }) => each.minMs * count)),
+      typicalMs: sum(parts.map(({ each, count }) => each.typicalMs * count)),
+    };
+  }
+
+  /** `namespace` is one that was counted; without it, an average one. */
+  private known({ row, pages }: PricedRow, namespace?: string): KnownObjects | undefined {
+    const { resource, scope } = row.shape;
+    const { stored } = this.model.facts;
+    const all = knownFromCounts(stored, resource, '');
+    const sample = { ...this.samples.get(row), pages };
+    // A resource without keys may be in another etcd, as events often are.
+    if (all.keys === undefined || all.keys === 0) return undefined;
+    if (scope !== 'namespace') return { ...all, ...sample };
+    if (namespace !== undefined) {
+      return { ...knownFromCounts(stored, resource, namespace), ...sample };
+    }
+    const namespaces = all.namespaces && Math.max(all.namespaces, row.namespaceCount);
+    return { ...all, keys: undefined, namespaces, ...sample };
+  }
+
+  /** Later pages cost the mean of their walk, as they share one pass over the keys. */
+  private priceOne(priced: PricedRow, request: ExplainRequest, namespace?: string): Price {
+    const { row } = priced;
+    const key = `${row.id} ${namespace ?? '/'}`;
+    const cached = this.prices.get(key);
+    if (cached !== undefined) return cached;
+    const asked = { ...request, toEnd: row.shape.isContinued };
+    const cost = this.model.cost(asked, this.known(priced, namespace));
+    const isSampled = this.samples.has(row) && cost.sent.objects?.doubt !== 'noMatch';
+    const price = perRequest(cost, !isSampled && isGuess(row, cost));
+    this.prices.set(key, price);
+    return price;
+  }
+}
+
+const pagesOf = (cost: RowCost): number => Math.max(1, cost.requests?.likely ?? 1);
+
+function perRequest(cost: RowCost, isWorstCase: boolean): Price {
+  const pages = pagesOf(cost);
+  const each = (figure: Figure | undefined): number | undefined => figure && figure.likely / pages;
+  const keys = isWorstCase ? 0 : (cost.etcd.keys?.low ?? 0);
+  const sent = isWorstCase ? 0 : (cost.sent.objects?.low ?? 0);
+  const sentBytes = sent === 0 ? 0 : (cost.sent.json?.low ?? 0);
+  const sendingMs = Math.max(sent * MS_PER.event, sentBytes * MS_PER.byte);
+  return {
+    keys: each(cost.etcd.keys),
+    bytes: each(cost.etcd.bytes),
+    sentBytes: cost.sent.json?.doubt === 'noMatch' ? undefined : each(cost.sent.json),
+    isWorstCase,
+    minMs: (fetchMs(keys) + sent * MIN_MS_PER_SENT) / pages,
+    typicalMs: (fetchMs(keys, keys && cost.etcd.bytes?.low) + sendingMs) / pages,
+  };
+}
+
+/**
+ * With a selector and a limit, the model assumes that a page or a walk reads all keys. That is an
+ * estimate only if the requests took long enough for it.
+ */
+function isGuess({ shape, series }: TallyRow, cost: RowCost): boolean {
+  const { keys } = cost.etcd;
+  if (keys === undefined || !readsCollection(shape) || !hasSelector(shape)) return false;
+  const each = keys.likely / pagesOf(cost);
+  if (shape.limit === '0' || each <= 2 * Number(shape.limit)) return false;
+  const usualMs = quantile(series.servedMs);
+  return usualMs === undefined ? cost.isWorstCase : usualMs < each * FASTEST_MS_PER_KEY;
+}

@@ -1,0 +1,50 @@
+/** Estimates assume plain JSON. A scrape has what was really sent, perhaps as protobuf or with gzip. */
+import { groupBy } from '../../../common/groupBy';
+import { qualifiedName } from '../../../common/groupResource';
+import { sum } from '../../../common/sum';
+import { countersOf, CounterTally } from '../../../engine/scrape/listCounts';
+import type { ServerScrape } from '../../../engine/scrape/model';
+import type { CountedRow } from '../../questions/model';
+import { countOf, meanMs } from '../../questions/rows';
+import type { TallyRow } from '../count/row';
+import type { LoggedTraffic } from './loggedTraffic';
+
+/** The share of each row's estimate that was sent, if the scrape counted less than the estimates add up to. */
+export function sentShares(
+  traffic: readonly LoggedTraffic[],
+  servers: readonly ServerScrape[],
+): Map<TallyRow, number> {
+  const since = 1000 * Math.max(...servers.map(({ startedAt }) => startedAt ?? 0));
+  const until = Math.min(...servers.map(scrapedAt));
+  const isCounted = (row: CountedRow): boolean =>
+    row.outcome === 'served' && row.first >= since && row.last + (meanMs([row]) || 0) <= until;
+  const counters = groupBy(
+    countersOf(servers),
+    (counter) => `${counter.operation.toLowerCase()} ${qualifiedName(counter)}`,
+  );
+  const reads = groupBy(
+    traffic.filter(({ price }) => price.sentBytes),
+    ({ priced, resource }) => `${priced.row.shape.verb} ${resource}`,
+  );
+  const shares = new Map<TallyRow, number>();
+  for (const [key, same] of reads) {
+    const tally = new CounterTally(counters.get(key) ?? []);
+    const bytes = tally.sum('apiBytes') ?? tally.sum('otherBytes') ?? Infinity;
+    const requests = tally.sum('apiRequests') ?? tally.sum('otherRequests') ?? 0;
+    const parts = same.map(({ rows, price, priced }) => {
+      const count = countOf(rows.filter(isCounted));
+      return { count, bytes: (count * (price.sentBytes ?? 0)) / priced.processed };
+    });
+    const estimated = sum(parts.map((part) => part.bytes));
+    // A scrape with fewer requests than the log is that of another server.
+    if (bytes >= estimated || requests < sum(parts.map(({ count }) => count))) continue;
+    for (const { priced } of same) shares.set(priced.row, bytes / estimated);
+  }
+  return shares;
+}
+
+/** The earliest time the scrape can have been taken. Flow control counts the server's uptime. */
+function scrapedAt({ at = 0, lastGcAt = 0, startedAt = 0, counters }: ServerScrape): number {
+  const clock = [...counters.values()].find(({ role }) => role === 'nanoseconds');
+  return Math.max(at, 1000 * lastGcAt, 1000 * startedAt + (clock?.value ?? 0) / 1e6);
+}

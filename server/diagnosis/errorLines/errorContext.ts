@@ -1,0 +1,154 @@
+/** What the lines around an error say: whose request it was, for which objects, and how long it took. */
+import { maskMessage } from '../../common/maskSecrets';
+import { cellText, truncate } from '../../common/text/escape';
+import { bytesText } from '../../common/text/numbers';
+import { duration } from '../../common/text/time';
+import { fieldLabelsOf } from '../../engine/kube/fields/fieldLabels';
+import { BUILT_IN, findResource } from '../../engine/kube/resources/resources';
+import { unknownFieldAdvice } from '../../selectors/language/selectors/fieldAdvice';
+import { findBuiltIn } from '../audit/log/forms/keyRef';
+import { parseGoDuration } from '../audit/log/forms/times';
+import { reasonOfLine } from '../reasons/findReason';
+import type { Reason, StatedReason } from '../reasons/model';
+import { readField } from './cleanPaste';
+import { findApiUri, findRequest, requestText, targetText } from './namedRequest';
+
+const MAX_NAMES = 3;
+const MAX_CAUSE_LENGTH = 300;
+
+/** A type as client-go's reflector names it: `*v1.Pod`, or `example.com/v1, Kind=Widget`. */
+const TYPE = String.raw`(?:\*\w+\.|[\w.-]*/v\w+, (?:Kind|Resource)=)(\w+)`;
+const INFORMER = new RegExp(
+  String.raw`(?:ailed to (?:list|watch) |watch of |^(?=.*(?:Failed to watch|watch ended with error)").*\btype"?[=:] ?")${TYPE}`,
+);
+const INFORMER_CAUSE = new RegExp(
+  String.raw`^.*(?:ailed to (?:list|watch) (?:${TYPE}|<unspecified>): |watch of .{1,200}? ended with: )(?<cause>.+)|"Objects listed" error:(?!<nil>)(?<step>.+) \d+ms \(`,
+);
+/** The error of Go's HTTP client. */
+const REQUEST_CAUSE = /\b(?:Get|Put|Post|Patch|Delete) "https?:[^"]+": (.+)/;
+/** An error may quote an object as JSON or as Go prints it, and with it the data of a Secret. */
+const OBJECT = /(?:\{ ?"|\bmap\[).*/;
+const DISCOVERY = /\/(?:apis?|version)\?timeout=\d/;
+/** The watch cache logs as an informer does. */
+export const CACHER = /\bcacher(?: \(|\.go)/;
+const DENIED =
+  /User "([\w:@./+-]{1,253})" cannot (\w+) resource "([\w./-]+)" in API group "([\w.-]*)"(?: in the namespace "([\w-]+)")?/;
+
+/** `a, b, c and 2 more`. Skips what is empty or repeated. */
+function someNames(all: readonly (string | undefined)[]): string {
+  const names = [...new Set(all.filter(Boolean))];
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return names.slice(0, MAX_NAMES).join(', ') + more;
+}
+
+/** For the error of an informer or of a request, if no reason matches the whole line. */
+export function reasonOfUnknownCause(line: string): StatedReason | undefined {
+  const { cause, step } = INFORMER_CAUSE.exec(line)?.groups ?? {};
+  const ofInformer =
+    cause ??
+    step ??
+    (/Failed to watch(?:"|\s+\{)|watch ended with error"/.test(line)
+      ? readField(line, 'err|error')
+      : undefined);
+  const isRequest = findApiUri(line) !== undefined || DISCOVERY.test(line);
+  const text = ofInformer ?? (isRequest ? REQUEST_CAUSE.exec(line)?.[1] : undefined);
+  if (!text) return undefined;
+  const message = text.replace(/"(?: \w+=|,"[\w-]+":|\}).*|^Get "[^"]+": |"$(?<=^[^"]*")/g, '');
+  // Many programs use the words of some causes, so the table knows them only after an informer's.
+  const known = reasonOfLine(`failed to list *v1.Object: ${message}`);
+  if (known) return { ...known, name: '' };
+  const quoted = truncate(cellText(maskMessage(message.replace(OBJECT, '…'))), MAX_CAUSE_LENGTH);
+  const informer = CACHER.test(line) ? 'the watch cache' : 'an informer';
+  const isStopped = message === 'context canceled';
+  const reason: Reason = {
+    id: ofInformer ? 'informer-fails' : 'request-fails',
+    fault: 'unknown',
+    title: () => `${ofInformer ? informer : 'a request'} fails with "${quoted}"`,
+    ...(isStopped && { isHarmless: true }),
+    meaning: isStopped
+      ? 'Its own program stopped it, as it does when it shuts down.'
+      : 'That cause is not among the known reasons.',
+    advice: isStopped
+      ? 'Look earlier in its log for why it stopped.'
+      : "Send the same request with kubectl, as the same account, and read the API server's log of that time.",
+  };
+  return { reason, name: '' };
+}
+
+/** A sentence if these are lines of an informer. */
+export function informerText(lines: readonly string[]): string {
+  const kinds = lines.map((line) => (CACHER.test(line) ? undefined : INFORMER.exec(line)?.[1]));
+  if (!kinds.some(Boolean)) return '';
+  const named = someNames(
+    kinds.filter((kind) => !/^(?:Unstructured|PartialObjectMetadata)$/.test(kind ?? '')),
+  );
+  return `The informer${named && ` (${named})`} tries again. If the line repeats, it is stuck, and its cache is empty or stale.`;
+}
+
+/** The latest sizes that etcd or k3s logged. k3s compares what is in use with the file, not the quota. */
+function databaseText(text: string): string {
+  const [file, used, quota] = [
+    /(?:"current-db-size-bytes":|datastore using \d+ of )(\d{1,15})/g,
+    /(?:"current-db-size-in-use-bytes":|datastore using )(\d{1,15})/g,
+    /"quota-size-bytes":(\d{1,15})/g,
+  ].map((pattern) => Number([...text.matchAll(pattern)].at(-1)?.[1]));
+  return [
+    file && `its file has ${bytesText(file)}`,
+    file && used && `of which ${bytesText(used)} are in use`,
+    quota && `its quota is ${bytesText(quota)}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+/** The account, the requests and the longest time in the lines of one reason. Empty if they have none. */
+export function subjectText(
+  { id, fault }: Reason,
+  lines: readonly string[],
+  all: readonly string[],
+): string {
+  if (id === 'etcd-full') return databaseText(all.join('\n'));
+  const denials = lines.flatMap((line) => {
+    const [, user, verb, resource = '', group = '', namespace = ''] = DENIED.exec(line) ?? [];
+    const target = { group, resource, namespace, name: '', subresource: '' };
+    return user === undefined ? [] : { user, what: `${verb ?? ''} ${targetText(target)}` };
+  });
+  const user = denials[0]?.user;
+  if (user !== undefined)
+    return `${user} cannot ${someNames(denials.map((each) => (each.user === user ? each.what : '')))}`;
+  const times = lines.map(
+    (line) =>
+      parseGoDuration(
+        /(?:Waited for|request took|Slow SQL .{0,99}?total time:) (\d[\w.]+)/.exec(line)?.[1] ??
+          readField(line, id === 'kine-slow-sql' ? 'duration' : 'delay|took|exceeded-duration'),
+      ) ?? 0,
+  );
+  const ms = Math.max(...times);
+  const time = ms > 0 ? `${lines.length > 1 ? 'up to ' : ''}${duration(ms)}` : '';
+  const requestsIn = (texts: readonly string[]): string[] => [
+    ...new Set(texts.flatMap((text) => findRequest(text) ?? []).map(requestText)),
+  ];
+  // The URL in another part's error is that of a webhook or of another server.
+  const own = ['client', 'unknown', 'flowControl', 'watchCache'].includes(fault)
+    ? requestsIn(lines.filter((_, i) => times[i] === ms))
+    : [];
+  const others = own.length === 0 && fault === 'unknown' ? requestsIn(all) : [];
+  const requests = someNames(others.length === 1 ? others : own);
+  return [time, requests].filter(Boolean).join(' for ');
+}
+
+/** The fields that the resource of the paste has instead. Undefined for any but a built-in one. */
+export function adviseField(field: string, all: readonly string[]): string | undefined {
+  const text = all.join('\n');
+  const target = findRequest(text)?.objectRef;
+  const [, group, plural] = /"([\w.-]*)\/v\w+, Resource=(\w+)"/.exec(text) ?? [];
+  const kind = /ailed to (?:list|watch) \*v1\.(\w+)/.exec(text)?.[1];
+  const word = plural ? `${plural}.${group ?? ''}` : /\bkubectl get ([a-z][\w.]*)/.exec(text)?.[1];
+  const resource = target
+    ? findBuiltIn(target)
+    : (findResource(word ?? '')?.resource ?? BUILT_IN.find((each) => each.kind === kind));
+  if (resource === undefined || resource.custom || field === '') return undefined;
+  const names = fieldLabelsOf(resource);
+  // An older server lacks some fields, and a list of all fields would then advise the refused one.
+  return names.includes(field) ? undefined : unknownFieldAdvice(field, { names }, undefined);
+}

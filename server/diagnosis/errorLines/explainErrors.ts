@@ -1,0 +1,234 @@
+/** Explains the errors in lines that a user pastes or hovers over. The extension's host loads this too. */
+import { findFailedChecks } from '../../common/findFailedChecks';
+import { maskSecrets } from '../../common/maskSecrets';
+import { asSentence } from '../../common/text/sentences';
+import { withPlainCharacters } from '../../common/typography';
+import { withoutWebTokens } from '../../common/webTokens';
+import { readTraceLine } from '../../engine/kube/logLines/traceLine';
+import type { ErrorAdvice } from '../../protocol/errorAdvice';
+import { parseGoDuration } from '../audit/log/forms/times';
+import { isOwnRequest } from '../audit/log/loggedRequest';
+import { askedTimeoutMs } from '../audit/log/timeLimit';
+import {
+  detailedTitle,
+  reasonById,
+  reasonOfAnswer,
+  reasonOfCheck,
+  reasonOfLine,
+  reasonOfStep,
+} from '../reasons/findReason';
+import type { Fault, StatedReason } from '../reasons/model';
+import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
+import { describeMeasurements } from './describeMeasurements';
+import {
+  adviseField,
+  CACHER,
+  informerText,
+  reasonOfUnknownCause,
+  subjectText,
+} from './errorContext';
+import { adviseInformer, CHECK_SERVER, isRefused, judgeOwnTimeout } from './judgeMeasurement';
+import { findApiUri, findRequest } from './namedRequest';
+import { readMeasurements } from './readMeasurements';
+import { summarizeWithTimes } from './summarizeWithTimes';
+
+/** An explained error. Its texts may have names, or a masked cause, from the user's input. */
+export interface ExplainedError {
+  readonly reason: string;
+  /** The name of the webhook, kind or quota. Empty if the text names none. */
+  readonly name: string;
+  readonly fault: Fault;
+  readonly summary: string;
+  readonly meaning: string;
+  readonly advice: string;
+}
+
+const MAX_LINE_LENGTH = 4000;
+/** A longer text is a whole log, which `audit` reads. */
+const MAX_MEASURED_ENTRIES = 5000;
+const MAX_LINES_OF_REASON = 200;
+const SLOW_STEP_MS = 1000;
+/** The advice of these reasons is for the author of a client. */
+const ADVISES_CLIENT: readonly Fault[] = ['client', 'unknown'];
+/** The reasons of 401, and of a read's 403. */
+export const DENIALS = ['unauthorized', 'no-credentials', 'missing-permission', 'node-forbidden'];
+const REFUSALS = new Set([...DENIALS, 'roles-not-loaded', 'flow-control', 'cache-not-ready']);
+const TIMEOUTS = ['server-timeout', 'client-timeout'];
+const STORE_LESS =
+  'The watch cache itself reads, and no setting changes its pages. Store fewer or smaller objects: "etcd-list usage" shows what is large.';
+
+const plainLine = (whole: string): string =>
+  unescapeQuotes(withPlainCharacters(whole.slice(0, MAX_LINE_LENGTH))).trim();
+
+const reasonsOfChecks = (line: string): StatedReason[] =>
+  findFailedChecks(line).flatMap((name) => reasonOfCheck(name) ?? []);
+
+/** The order of errors. A symptom names no cause, and a quoted cause is one that we do not know. */
+const RANK = {
+  storage: 0,
+  cause: 1,
+  effectOnCache: 2,
+  quotedCause: 3,
+  symptom: 4,
+  harmless: 5,
+} as const;
+
+function rankOf({ reason }: StatedReason): number {
+  if (reason.isHarmless) return RANK.harmless;
+  if (reasonById(reason.id) === undefined) return RANK.quotedCause;
+  if (reason.fault === 'unknown') return RANK.symptom;
+  if (reason.fault === 'etcd') return RANK.storage;
+  return reason.fault === 'watchCache' ? RANK.effectOnCache : RANK.cause;
+}
+
+export interface ExplainedPaste {
+  /** What the lines measured. It comes before the errors. */
+  readonly measured: readonly ErrorAdvice[];
+  readonly errors: readonly ExplainedError[];
+  /** The first measured request or range, if there is one. */
+  readonly request: { readonly text: string; readonly isOwn: boolean } | undefined;
+  /** That request got 401, 403 or 429. If nothing measured one, all errors say so. */
+  readonly isRefused?: boolean;
+}
+
+/** Explains all that a text measured or states, and each reason once. */
+export function explainPaste(text: string): ExplainedPaste {
+  const entries = [...readEntries(text)];
+  const all = entries.slice(0, MAX_MEASURED_ENTRIES).map((entry) => entry.text);
+  const reasons = findReasons(entries);
+  const measured = readMeasurements(all);
+  const own = measured.filter(isOwnRequest);
+  const errors = reasons.map(({ found, lines }) => {
+    const error = describeError(found, lines, all);
+    const isOwn = lines.every((line) => own.some((one) => one.text.includes(line)));
+    return isOwn && ADVISES_CLIENT.includes(error.fault)
+      ? { ...error, advice: CHECK_SERVER }
+      : error;
+  });
+  const causes = reasons.filter(({ found }) => rankOf(found) < RANK.symptom);
+  // These summaries have the time of the informer's list already.
+  const isTimed = reasons.some(({ found, lines }) => timedSummary(found, lines, all));
+  const measurements = measured.filter(({ by }) => !isTimed || by !== 'informer');
+  const causeLines = causes.flatMap(({ lines }) => lines);
+  const shown = describeMeasurements(measurements, causeLines, errors);
+  const request = shown
+    .map(({ source }) => source)
+    .find(
+      ({ by, verb, uri, isOwn }) =>
+        uri !== '' || ((by === 'etcd' || (by === 'server' && isOwn)) && verb === 'list'),
+    );
+  const areRefusals = errors.length > 0 && errors.every(({ reason }) => REFUSALS.has(reason));
+  return {
+    measured: shown.map(({ summary, meaning, advice }) => ({ summary, meaning, advice })),
+    errors,
+    request: request && { text: request.text, isOwn: isOwnRequest(request) },
+    isRefused: request ? isRefused(request) : areRefusals,
+  };
+}
+
+/** The paragraphs of the hover, the panel and the command line. */
+export const paragraphsOf = ({ measured, errors }: ExplainedPaste): ErrorAdvice[] => [
+  ...measured,
+  ...errors,
+];
+
+function findReasons(entries: readonly PastedEntry[]): { found: StatedReason; lines: string[] }[] {
+  const reasons = new Map<string, { found: StatedReason; lines: string[] }>();
+  let traceMs: number | undefined;
+  for (const entry of entries) {
+    const { text } = entry;
+    const { total, stepMs } = readTraceLine(text);
+    traceMs = parseGoDuration(total) ?? traceMs;
+    const isMostOfTrace = traceMs !== undefined && stepMs !== undefined && 2 * stepMs > traceMs;
+    const stated = reasonsOfEntry(entry);
+    const step = isMostOfTrace ? reasonOfStep(text) : undefined;
+    for (const found of stated.length > 0
+      ? stated
+      : [step ?? reasonOfUnknownCause(text) ?? []].flat()) {
+      // A harmless quoted cause must not hide another one, which has the same id.
+      const key = `${found.reason.id} ${rankOf(found)}`;
+      const known = reasons.get(key) ?? { found, lines: [] };
+      if (known.lines.length < MAX_LINES_OF_REASON) known.lines.push(text);
+      reasons.set(key, known);
+    }
+  }
+  return [...reasons.values()].sort((a, b) => rankOf(a.found) - rankOf(b.found));
+}
+
+/** The lines may be several errors, or one that was wrapped. A piece of that may look like a vaguer one. */
+function reasonsOfEntry({ text, lines }: PastedEntry): StatedReason[] {
+  const ofLine = (line: string): StatedReason[] =>
+    [reasonOfLine(line) ?? reasonsOfChecks(line)].flat();
+  const ofLines = lines.flatMap(ofLine);
+  const whole =
+    lines.length > 1
+      ? [text, lines.join(' '), lines.join('')].map(reasonOfLine).find(Boolean)
+      : undefined;
+  if (whole === undefined || ofLines.some(({ reason }) => reason === whole.reason)) return ofLines;
+  return [whole, ...ofLines.filter(({ reason }) => reason.fault !== 'unknown')];
+}
+
+/** The header of klog, a time, a level, or the start of an error as programs print it. */
+const LOGGED =
+  /\b[IWEF]\d{4} \d|\d\d:\d\d:\d\d|\blevel"?[=:]|\berr(?:or)?"?(?:=|: ?"|: \w+ \w)|^\s*[Ee]rror\b(?! [=:]?=)|\b[Ff]ailed to (?:list|watch) \*|"message": ?"|\bReason: /;
+
+/** Explains a line of any file, if it looks logged: prose and code may have an error's words. */
+export function explainLoggedError(whole: string): ExplainedError | undefined {
+  const line = plainLine(whole);
+  const found = line.includes(' ')
+    ? (reasonOfLine(line) ?? reasonOfSlowStep(line) ?? reasonOfUnknownCause(line))
+    : undefined;
+  if (found === undefined)
+    return reasonsOfChecks(line).map((each) => describeError(each, [line]))[0];
+  const quotesServer = reasonOfAnswer({ code: 0, message: line, uri: '' }) !== undefined;
+  const startsWithError = found.reason.line?.exec(line)?.index === 0;
+  return quotesServer || startsWithError || LOGGED.test(line)
+    ? describeError(found, [line])
+    : undefined;
+}
+
+/** Without the trace's total time, only a step that is slow in itself says anything. */
+const reasonOfSlowStep = (line: string): StatedReason | undefined =>
+  (readTraceLine(line).stepMs ?? 0) >= SLOW_STEP_MS ? reasonOfStep(line) : undefined;
+
+function timedSummary(
+  { reason, name }: StatedReason,
+  lines: readonly string[],
+  all: readonly string[],
+): string | undefined {
+  const stepMs = lines.map((line) => readTraceLine(line).stepMs).find(Boolean);
+  return summarizeWithTimes(reason.id, name, { stepMs, lines, text: all.join('\n') });
+}
+
+/** `lines` state the reason, and `all` is the whole text. */
+function describeError(found: StatedReason, lines: readonly string[], all = lines): ExplainedError {
+  const { reason } = found;
+  const { id, fault, isHarmless } = reason;
+  const name = maskSecrets(lines[0] ?? '').includes(found.name) ? found.name : '';
+  const title = detailedTitle(found, name, { it: 'the client', its: "the client's" });
+  const subject = id === 'etcd-slow-read' ? '' : withoutWebTokens(subjectText(reason, lines, all));
+  const summary =
+    timedSummary({ ...found, name }, lines, all) ?? title + (subject && `: ${subject}`);
+  const informer = isHarmless ? '' : informerText(lines);
+  // An informer's author does not choose its pages.
+  const isTooSlow = informer !== '' && (id === 'server-timeout' || id === 'response-cut');
+  const holdLess = adviseInformer(findRequest(lines[0] ?? ''));
+  const ofInformer = isTooSlow ? `${holdLess} If small requests fail too, check etcd.` : undefined;
+  const advice = id === 'unsupported-field' ? adviseField(name, all) : ofInformer;
+  const isCacheFill = id === 'reply-too-large' && lines.every((line) => CACHER.test(line));
+  const [ownLimit, raise] = (TIMEOUTS.includes(id) && judgeOwnTimeout(commonUri(lines))) || [];
+  return {
+    reason: id,
+    name,
+    fault,
+    summary: asSentence(summary),
+    meaning: `${ownLimit ?? found.meaning ?? reason.meaning} ${informer}`.trim(),
+    advice: isCacheFill ? STORE_LESS : (raise ?? advice ?? reason.advice),
+  };
+}
+
+/** The URI of the lines, if all have the same timeout. The server logs a `path` without its query. */
+function commonUri(lines: readonly string[]): string {
+  const uris = lines.flatMap((line) => (readField(line, 'path') ? [] : (findApiUri(line) ?? [])));
+  return new Set(uris.map(askedTimeoutMs)).size === 1 ? (uris[0] ?? '') : '';
+}

@@ -1,0 +1,149 @@
+/** The words for an incident in a scrape: what suffered, what the server stated, and where the time went. */
+import { counted } from '../../common/text/numbers';
+import { upperFirst } from '../../common/text/sentences';
+import { duration } from '../../common/text/time';
+import { MAX_FIGURES } from '../../protocol/cardText';
+import type { Cause, ServerCause } from '../questions/causes';
+import { describeRestart, describeServerCause, isBarelySlow } from '../questions/describeCause';
+import { meanMs } from '../questions/rows';
+import { reasonOf } from '../questions/statedCauses';
+import type { Symptom } from '../questions/symptoms';
+import { reasonById, stated } from '../reasons/findReason';
+import type { StatedReason } from '../reasons/model';
+import { meanEtcdMs } from './countedRequests';
+import { describeReason } from './describeReasons';
+import { describeSymptom } from './describeSymptom';
+import { shapeText, tookText } from './describeTime';
+import type { Context, DescribedFinding } from './model';
+import { rejectingSchema } from './scrapedTraffic';
+
+export type IncidentCause = Exclude<Cause, { kind: 'client' }>;
+
+export function describeIncident(cause: IncidentCause, context: Context): DescribedFinding {
+  if (cause.kind === 'victim') return describeErrors(cause.symptom, context);
+  if (cause.kind === 'stated' && cause.symptom?.kind === 'refused')
+    return describeErrors(cause.symptom, context);
+  if (cause.kind === 'stated') return describeStated(cause.stated, cause.symptom, context);
+  if (cause.kind !== 'restart') return describeServer(cause, context);
+  const { sentence, advice, ...card } = describeRestart(cause, context.wording);
+  return { ...card, kind: 'restart', resource: '', sentence: `${sentence}.`, advice: [advice] };
+}
+
+function describeServer(cause: ServerCause, context: Context): DescribedFinding {
+  const { wording, when, times, servers } = context;
+  const slow = reasonById('admission-webhook-slow');
+  const [slowest] = context.webhooks.keys();
+  if (cause.kind === 'webhook' && cause.clue === 'measured' && slow && slowest)
+    return describeStated(stated(slow, slowest), cause.symptom, context);
+  const symptom = withCountedMean(cause.symptom);
+  const card = describeServerCause({ ...cause, symptom }, wording);
+  const { effect, figures } = describeSymptom(symptom, context);
+  // Drop the first line: it counts slow requests, and a scrape has only their mean time.
+  const evidence = card.evidence.slice(1);
+  const etcdMs = meanEtcdMs(servers);
+  if (etcdMs !== undefined && cause.kind !== 'webhook')
+    evidence.unshift(`A request to etcd takes ${duration(etcdMs)} on average.`);
+  return {
+    ...card,
+    kind: cause.kind,
+    resource: cause.kind === 'webhook' ? resourceOf(symptom) : '',
+    figures: [...figures, ...times.slice(0, 1).map(tookText)],
+    sentence: `${upperFirst(effect)}${when}. ${card.title}.`,
+    evidence,
+    advice: [card.advice],
+  };
+}
+
+function describeStated(
+  found: StatedReason,
+  symptom: Symptom | undefined,
+  context: Context,
+): DescribedFinding {
+  const { when } = context;
+  if (symptom === undefined) return describeReason(found, when, context);
+  const timed = withCountedMean(symptom);
+  const { effect, figures } = describeSymptom(timed, context);
+  const described = describeReason(found, `${when}, and ${effect}`, context);
+  return {
+    ...described,
+    resource: resourceOf(symptom),
+    severity: isBarelySlow(timed) ? 'warning' : 'error',
+    figures: [...figures, ...described.figures].slice(0, MAX_FIGURES),
+  };
+}
+
+/** Takes the mean from all rows: those of late requests have only a lower bound as their time. */
+const withCountedMean = (symptom: Symptom): Symptom => ({
+  ...symptom,
+  meanMs: meanMs(symptom.affected.flatMap(({ traffic }) => traffic.rows)),
+});
+
+const resourceOf = ({ affected }: Symptom): string => affected[0].traffic.resource;
+
+const DENIALS: Readonly<Record<number, string>> = { 401: 'unauthorized', 403: 'forbidden' };
+
+const ERRORS = {
+  throttled: { kind: 'rejected', severity: 'error', fate: 'are rejected with 429' },
+  refused: { kind: 'refused', severity: 'warning', fate: 'are refused' },
+  failing: { kind: 'failed', severity: 'error', fate: 'fail' },
+  slow: { kind: 'failed', severity: 'error', fate: 'are slow' },
+} as const;
+
+function describeErrors(symptom: Symptom, context: Context): DescribedFinding {
+  const { when, servers } = context;
+  const { kind, severity, fate } = ERRORS[symptom.kind];
+  const traffic = symptom.affected.map((each) => each.traffic);
+  const { rows } = symptom;
+  const resource = resourceOf(symptom);
+  const denial = resource === '' ? DENIALS[rows[0]?.status ?? 0] : undefined;
+  const described = describeSymptom(withCountedMean(symptom), context);
+  const effect = denial
+    ? `${counted(symptom.count, 'request')} are ${denial}`
+    : upperFirst(described.effect);
+  const card = {
+    kind: rows[0]?.status === 429 ? 'rejected' : kind,
+    severity,
+    resource,
+    title: `${traffic.length > 1 ? 'Requests' : upperFirst(shapeText(traffic))} ${denial ? `are ${denial}` : fate}`,
+    figures: described.figures,
+    sentence: `${effect}${when}.`,
+  } as const;
+  const found = reasonOf(rows);
+  const schema = symptom.kind === 'throttled' ? rejectingSchema(servers) : undefined;
+  if (schema !== undefined) {
+    return {
+      ...card,
+      ...(found ? { basis: 'stated', reason: found.reason.id } : { basis: 'measured' }),
+      nextStep: `Make the clients of FlowSchema "${schema}" ask less often, or check its priority level.`,
+      advice: [
+        `Flow control rejected most in FlowSchema "${schema}". Make its clients back off and ask less often. More seats would end the 429s, but let that load in.`,
+      ],
+    };
+  }
+  if (found === undefined) {
+    const nextStep = 'Find the client and the reason in the audit log, with "etcd-list audit".';
+    return { ...card, nextStep, advice: [GUESSES[kind]], basis: 'guessed' };
+  }
+  const { id, title, meaning, advice, nextStep = advice } = found.reason;
+  return {
+    ...card,
+    ...(symptom.kind === 'refused' && {
+      title: `For a client, ${title(found.name)}`,
+      sentence: `${card.sentence} A client fails because ${title(found.name)}.`,
+    }),
+    nextStep,
+    evidence: [meaning],
+    advice: [advice],
+    basis: 'stated',
+    reason: id,
+  };
+}
+
+const GUESSES = {
+  refused:
+    'The counters do not say why; probably a client keeps sending what cannot work. After 410 Gone, it must list again. "etcd-list audit" names the client and the reason.',
+  failed:
+    'The counters do not say why; the reason is probably in the log of the API server or in the audit log. "etcd-list audit" reads both.',
+  rejected:
+    'The counters do not say why; probably flow control rejects them, or a watch cache that is not ready. Make the client back off and ask less often.',
+} as const;

@@ -1,0 +1,57 @@
+/** Says which requests took the measured time. It accuses nobody, since victims take long too. */
+import { shareText } from '../../common/text/figures';
+import { counted } from '../../common/text/numbers';
+import { upperFirst } from '../../common/text/sentences';
+import { groupsOf } from '../questions/groups';
+import { kindsText, listText } from '../questions/kindsText';
+import type { Traffic } from '../questions/model';
+import { rowsOf, totalMs } from '../questions/rows';
+import { REVIEWS } from './countedRequests';
+import type { TimeTaken } from './model';
+
+export const NOUNS = {
+  list: ['list', 'lists'],
+  watch: ['watch', 'watches'],
+  get: ['get', 'gets'],
+  write: ['write', 'writes'],
+  other: ['request', 'requests'],
+  healthCheck: ['request', 'requests'],
+} as const;
+
+/** Names requests of one kind and resource, such as `writes of Pods` or `1 write of pods/status`. */
+export function shapeText(traffic: readonly Traffic[], count = 0): string {
+  const { kind = 'other', resource = '', subresource = '', isWatchStart } = traffic[0] ?? {};
+  // A review costs as little as a get, but is a POST.
+  const [one, many] = NOUNS[isWatchStart ? 'watch' : REVIEWS.test(resource) ? 'other' : kind];
+  const noun = count === 0 ? many : counted(count, one, many);
+  const isOfPart = subresource !== '' && traffic.every((each) => each.subresource === subresource);
+  const target = isOfPart
+    ? [resource, subresource].filter((part) => part !== '').join('/')
+    : kindsText(resource);
+  return target === '' ? noun : `${noun} of ${target}`;
+}
+
+/** The largest share first. Watches and streams stay open, so their time does not count. */
+export function timeTaken(all: readonly Traffic[]): TimeTaken[] {
+  const timed = all.filter(({ kind }) => kind === 'list' || kind === 'get' || kind === 'write');
+  const allMs = totalMs(rowsOf(timed));
+  return groupsOf(timed, ({ sender }) => sender)
+    .map((traffic) => ({ traffic, share: totalMs(rowsOf(traffic)) / allMs }))
+    .filter(({ share }) => share > 0)
+    .sort((a, b) => b.share - a.share);
+}
+
+/** Such as `lists of Pods took 65 % of the time`. */
+export const tookText = ({ traffic, share }: TimeTaken): string =>
+  `${shapeText(traffic)} took ${shareText(share, 1)} of the time`;
+
+const MAX_NAMED = 3;
+
+/** A sentence about the requests that took the most time. Empty without durations. */
+export function describeTime([first, ...others]: readonly TimeTaken[]): string {
+  if (first === undefined) return '';
+  const next = others
+    .slice(0, MAX_NAMED - 1)
+    .map(({ traffic, share }) => `${shapeText(traffic)} ${shareText(share, 1)}`);
+  return `${upperFirst(listText([tookText(first), ...next]))}.`;
+}

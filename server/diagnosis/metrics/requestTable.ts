@@ -1,0 +1,146 @@
+/** The requests for each resource, as the evidence of a finding that is not about lists. */
+import { groupBy } from '../../common/groupBy';
+import { sum } from '../../common/sum';
+import { perSecondText, shareText } from '../../common/text/figures';
+import { compactCount } from '../../common/text/numbers';
+import { shortened } from '../../common/text/shorten';
+import { duration } from '../../common/text/time';
+import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
+import type { Table } from '../../protocol/report';
+import type { CountedRow, Traffic, TrafficKind } from '../questions/model';
+import { countOf, meanMs } from '../questions/rows';
+import { measured, numberColumn, tableOf, textColumn } from '../../protocol/reportLayout/table';
+import type { Context, MetricsFinding, MetricsFindingKind, RequestRow } from './model';
+import type { MetricsReport } from './reportModel';
+
+const allRequests = (row: RequestRow): number =>
+  sum([row.lists, row.gets, row.writes, row.watches].map((count) => count ?? 0));
+
+export const isError = ({ status }: Pick<CountedRow, 'status'>): boolean =>
+  status >= 500 || [401, 403, 429].includes(status);
+
+export function countRequests(
+  traffic: readonly Traffic[],
+  { server, reasons, times }: Context,
+): RequestRow[] {
+  const counted = [...groupBy(traffic, ({ resource }) => resource)].map(([resource, own]) => {
+    const rowsOf = (...kinds: TrafficKind[]) =>
+      own.flatMap(({ kind, rows }) => (kinds.includes(kind) ? rows : []));
+    const mean = meanMs(rowsOf('get', 'write'));
+    const shares = times.filter((each) => each.traffic[0]?.resource === resource);
+    return {
+      server,
+      resource,
+      lists: countOf(rowsOf('list')),
+      gets: countOf(rowsOf('get')),
+      writes: countOf(rowsOf('write')),
+      watches: countOf(rowsOf('watch')),
+      errors: countOf(own.flatMap(({ rows }) => rows).filter(isError)),
+      listErrors: countOf(rowsOf('list').filter(isError)),
+      meanMs: Number.isNaN(mean) ? undefined : mean,
+      timeShare: times.length === 0 ? undefined : sum(shares.map(({ share }) => share)),
+    };
+  });
+  // The counters of requests miss what the server passes on to an aggregated API.
+  const passedOn = reasons
+    .filter(({ stated }) => stated.reason.fault === 'aggregatedApi')
+    .filter(({ stated }) => !traffic.some(({ rows }) => rows.some((row) => row.stated === stated)))
+    .map(({ stated, count }) => ({ server, resource: stated.name, errors: count, listErrors: 0 }));
+  return [...counted, ...passedOn];
+}
+
+const isAbout = ({ resource, program }: MetricsFinding, row: RequestRow): boolean =>
+  row.resource === resource || row.resource === program;
+
+const countText = (count: number): string =>
+  Number.isInteger(count) ? compactCount(count) : perSecondText(count);
+
+const FIGURES = [
+  ['lists', 'Lists', countText],
+  ['gets', 'Gets', countText],
+  ['writes', 'Writes', countText],
+  ['watches', 'Watches', countText],
+  ['errors', 'Errors', countText],
+  ['meanMs', 'Answer time', duration],
+  ['timeShare', 'Of time', (share: number) => shareText(share, 1)],
+] as const;
+
+type Figure = (typeof FIGURES)[number][0];
+
+/** The figure that shows a kind of finding. Kinds without one are about lists. */
+export const PROOFS: Partial<Record<MetricsFindingKind, Figure>> = {
+  gets: 'gets',
+  writes: 'writes',
+  watches: 'watches',
+  failed: 'errors',
+  refused: 'errors',
+  rejected: 'errors',
+  webhook: 'meanMs',
+  etcd: 'timeShare',
+  apiServer: 'timeShare',
+};
+
+/** Undefined if the first finding is about lists, or these rows cannot show it. */
+export function chooseFigure(
+  rows: readonly RequestRow[],
+  [finding]: readonly MetricsFinding[],
+): Figure | undefined {
+  if (finding === undefined) return undefined;
+  const own = rows.filter((row) => isAbout(finding, row));
+  const total = (name: Figure | 'listErrors'): number => sum(own.map((row) => row[name] ?? 0));
+  const figure = PROOFS[finding.kind];
+  if (figure === 'meanMs' || figure === 'timeShare') {
+    if (total('errors') > total('writes') / 2) return 'errors';
+    return rows.some((row) => row[figure] !== undefined) ? figure : undefined;
+  }
+  // The table of lists has a column for their rejections.
+  if (finding.kind === 'rejected' && total('listErrors') >= total('errors') / 2) return undefined;
+  return figure && total(figure) > 0 ? figure : undefined;
+}
+
+/** The figure that the first table is ranked by; undefined if that is the table of lists. */
+export function firstFigure({
+  requestRows: rows,
+  verdict,
+  excerpt,
+}: MetricsReport): Figure | undefined {
+  const most = (name: Figure): number => Math.max(0, ...rows.map((row) => row[name] ?? 0));
+  const kinds = ['lists', 'gets', 'writes', 'watches'] as const;
+  const commonest = excerpt && kinds.toSorted((a, b) => most(b) - most(a))[0];
+  return chooseFigure(rows, verdict.findings) ?? commonest;
+}
+
+export const requestRanking = (figure: Figure): MetricsRead['ranking'] => ({
+  columns: FIGURES.map((_, i) => i + 1),
+  suggested: FIGURES.findIndex(([name]) => name === figure) + 1,
+});
+
+export function requestTable(
+  rows: readonly RequestRow[],
+  figure: Figure,
+  findings: readonly MetricsFinding[],
+  top: number,
+): Table<ResourceItem> {
+  const standsOut = (row: RequestRow): boolean =>
+    row.resource !== '' && findings.some((one) => isAbout(one, row) && one.server === row.server);
+  const isRanking = findings.length === 0;
+  const weight = (row: RequestRow): number => (isRanking ? allRequests(row) : (row[figure] ?? -1));
+  const shown = rows
+    .toSorted((a, b) => weight(b) - weight(a))
+    .filter((row, i) => i < top || standsOut(row));
+  return tableOf(shown, {
+    title: 'Requests',
+    more: isRanking ? rows.length - shown.length : 0,
+    columns: [
+      textColumn('Resource', ({ resource, server }) =>
+        shortened(`${resource || '(discovery and other paths)'}${server && ` of ${server}`}`),
+      ),
+      ...FIGURES.map(([name, header, format]) =>
+        numberColumn<RequestRow>(header, (row) =>
+          measured(name === 'errors' && row.lacksStatus ? undefined : row[name], format),
+        ),
+      ),
+    ],
+    item: (row) => ({ resource: null, standsOut: standsOut(row), stored: null }),
+  });
+}

@@ -1,0 +1,115 @@
+/**
+ * Replaces the names in what an overview has read, before anything is worded. A text stays only if
+ * its field or its value is listed here, so a new field cannot leak.
+ */
+import { BUILT_IN } from '../../engine/kube/resources/resources';
+import { ROLES } from '../../engine/scrape/families';
+import type { ServerReading } from '../../engine/scrape/serverReading';
+import type { EtcdReading } from '../../protocol/overview';
+import { Anonymizer } from '../audit/anonymize';
+import { PUBLIC_GROUPS, PUBLIC_SUBRESOURCES, PUBLIC_USERS, words } from '../audit/publicNames';
+import { isKubernetes } from '../questions/isKubernetes';
+import { familyOf } from '../metrics/describeSample';
+
+/** Fields and labels whose values Kubernetes or we choose, never a user. */
+const KEPT_FIELDS: ReadonlySet<string> = new Set(
+  words(`
+    code dialect failure fallback kind operation outcome path provider reason role scope status
+    storage streamed success verb`),
+);
+
+const PUBLIC_WORDS: ReadonlySet<string> = new Set([
+  ...PUBLIC_GROUPS,
+  ...PUBLIC_SUBRESOURCES,
+  ...BUILT_IN.flatMap(({ resource, prefix }) => [resource, ...prefix.split('/')]),
+  ...words(`
+    registry apiServerIPInfo bindings componentstatuses metrics.k8s.io
+    compact_rev_key masterleases peerserverleases ranges
+    authentication.k8s.io authorization.k8s.io tokenreviews subjectaccessreviews selfsubjectreviews
+    localsubjectaccessreviews selfsubjectaccessreviews selfsubjectrulesreviews
+    etcd etcd-readiness informer-sync kms-providers ping shutdown NOSPACE CORRUPT webhook
+    catch-all global-default service-accounts system-nodes
+    LimitRanger NamespaceLifecycle PodSecurity ResourceQuota ValidatingAdmissionPolicy
+    MutatingAdmissionWebhook ValidatingAdmissionWebhook`),
+]);
+
+/** An error may quote a host or a user. */
+const HIDDEN_ERROR = 'the error is hidden, since it may have names';
+
+export function anonymizeReading<Reading extends EtcdReading | ServerReading>(
+  reading: Reading,
+): Reading {
+  const names = new Anonymizer();
+  const walk = (value: unknown, field: string): unknown => {
+    if (typeof value === 'string') return anonymizeText(value, field, names);
+    if (typeof value !== 'object' || value === null) return value;
+    if (Array.isArray(value)) return value.map((each) => walk(each, field));
+    const isMap = value instanceof Map;
+    // We only look labels and gates up by their keys, and never show those.
+    const keepsKeys = !isMap || field === 'labels' || field === 'gates';
+    const given = isMap ? [...(value as Map<string, unknown>)] : Object.entries(value);
+    const entries = given.map(([key, each]: [string, unknown]): [string, unknown] => [
+      keepsKeys ? key : anonymizeText(key, field, names),
+      walk(each, field === 'labels' && key === 'name' ? 'apiService' : keepsKeys ? key : ''),
+    ]);
+    return isMap ? new Map(entries) : Object.fromEntries(entries);
+  };
+  return { ...(walk(reading, '') as Reading), name: 'the cluster' };
+}
+
+function anonymizeText(text: string, field: string, names: Anonymizer): string {
+  if (text === '' || KEPT_FIELDS.has(field)) return text;
+  const word = (part: string): string => names.replace('name', part, PUBLIC_WORDS);
+  switch (field) {
+    case 'user':
+      return anonymizeUser(text, names);
+    case 'namespace':
+      return names.namespace(text);
+    case 'fields':
+      return names.replace('field', text);
+    case 'writer':
+      return names.program(text);
+    case 'key':
+    case 'name':
+      return ROLES.has(text) ? text : names.object(text);
+    case 'id':
+    case 'memberId':
+      return names.replace('member', text);
+    case 'clientUrl':
+    case 'endpoint':
+    case 'silent':
+      return names.address(text);
+    case 'prefix':
+    case 'resource':
+    case 'root':
+    case 'stored':
+    case 'index':
+    case 'subresource':
+      if (text.includes('/') || field === 'index') return text.split('/').map(word).join('/');
+      return text.replace(/^[^.]+|(?<=\.).+/gs, word);
+    case 'apiService':
+      return `v1.${word(text.replace(/^[^.]*\./, ''))}`;
+    case 'failedChecks':
+      return word(text.startsWith('kms-provider') ? 'kms-providers' : text);
+    case 'version':
+      return /^v\d+\.\d+\.\d+(?:-(?:eks|gke)\b)?/.exec(text)?.[0] ?? '';
+    case 'error':
+    case 'why':
+    case 'whyIncomplete':
+      return HIDDEN_ERROR;
+    case 'alarm':
+    case 'group':
+      return word(text);
+    default:
+      return names.replace(field, text);
+  }
+}
+
+/** An alias such as `user-b-2`. It still shows which accounts are alike, or Kubernetes' own. */
+function anonymizeUser(user: string, names: Anonymizer): string {
+  if (PUBLIC_USERS.has(user)) return user;
+  const family = names
+    .replace('user', familyOf(user))
+    .replace(/\d/g, (digit) => 'jabcdefghi'.charAt(Number(digit)));
+  return `${isKubernetes({ user }) ? 'system:kube-' : ''}${names.replace(family, user)}`;
+}

@@ -1,0 +1,78 @@
+/** The pictures of an overview: who was seen in flight, the largest resources, and the database. */
+import { findLimit } from '../../common/databaseLimit';
+import { sum } from '../../common/sum';
+import { shareText } from '../../common/text/figures';
+import { bytesText, counted } from '../../common/text/numbers';
+import type { Watching } from '../../engine/scrape/serverReading';
+import type { ServerUsage } from '../../engine/scrape/serverUsage';
+import type { Cluster } from '../../protocol/etcdUsage';
+import type { Bars, Gauge } from '../../protocol/overview';
+import { rowBytes, type UsageReport } from '../../protocol/usage';
+import { estimated, measured, UNKNOWN_CELL } from '../../protocol/reportLayout/table';
+import { accountName, seenAccounts } from '../metrics/describeSample';
+
+export const MAX_BARS = 4;
+/** Fewer sightings neither fill a bar nor give a share, so that a stray request does not look like load. */
+const MIN_SIGHTINGS = 10;
+const UNKNOWN_FIGURE = { ...UNKNOWN_CELL, text: 'unknown' };
+
+/** Each bar reaches the account's share when the interval ends. Undefined without samples. */
+export function accountBars({ sample, progress }: Watching): Bars | undefined {
+  if (sample.samples === 0) return undefined;
+  const accounts = seenAccounts(sample.seen);
+  const all = sum(accounts.map(({ sightings }) => sightings));
+  const rows = accounts.slice(0, MAX_BARS).map(({ users, sightings }) => ({
+    name: accountName(users) || 'other accounts',
+    length: progress * (sightings / Math.max(all, MIN_SIGHTINGS)),
+    figure:
+      all < MIN_SIGHTINGS
+        ? measured(sightings, (times) => counted(times, 'time'))
+        : estimated(sightings / all, (share) => shareText(share, 1)),
+  }));
+  const what = all === 0 ? 'No request in flight' : 'Requests in flight';
+  return { title: `${what}, in ${counted(sample.samples, 'sample')}`, rows };
+}
+
+export function resourceBars({ tables }: UsageReport): Bars {
+  const shown = tables[0]?.rows.slice(0, MAX_BARS) ?? [];
+  const largest = Math.max(1, ...shown.map(rowBytes));
+  const isCount = shown.some(({ item }) => item?.bar.isCount === true);
+  const hasHistory = shown.some(({ item }) => (item?.bar.history ?? 0) > 0);
+  const format = isCount ? (keys: number) => counted(keys, 'object') : bytesText;
+  const rows = shown.map((row) => {
+    const weight = Math.round(rowBytes(row));
+    const isExact = row.cells.every(({ certainty }) => certainty !== 'estimated');
+    return {
+      name: row.cells[0]?.text ?? '',
+      length: weight / largest,
+      // The table has no empty resources, so this one has no known size.
+      figure: weight === 0 ? UNKNOWN_FIGURE : (isExact ? measured : estimated)(weight, format),
+    };
+  });
+  const title = isCount ? 'Most numerous resources' : 'Largest resources';
+  return { title: hasHistory ? `${title}, with history` : title, rows };
+}
+
+/** The gauge of the fullest member. Undefined if none reports its quota. */
+export function etcdGauge({ databases }: Cluster): Gauge | undefined {
+  return databases
+    .flatMap(({ sizeBytes, quotaBytes }) => (quotaBytes ? gaugeOf(sizeBytes, quotaBytes) : []))
+    .sort((a, b) => b.sizeBytes / b.limitBytes - a.sizeBytes / a.limitBytes)[0];
+}
+
+/** An API server does not report the quota, so only a provider's is known. */
+export function serverGauge({
+  databases: [largest],
+  provider,
+  etcd,
+}: ServerUsage): Gauge | undefined {
+  if (etcd) return etcdGauge(etcd);
+  const limit = provider && largest && findLimit(largest.sizeBytes, provider);
+  return largest && limit && gaugeOf(largest.sizeBytes, limit.bytes, limit.size);
+}
+
+const gaugeOf = (sizeBytes: number, limitBytes: number, limit = bytesText(limitBytes)): Gauge => ({
+  text: `${bytesText(sizeBytes)} of ${limit}`,
+  sizeBytes,
+  limitBytes,
+});

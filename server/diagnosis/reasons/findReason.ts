@@ -1,0 +1,102 @@
+/** Looks up the words of an input in the table of reasons. */
+import { BUILT_IN_GROUPS } from '../../engine/kube/resources/builtIn';
+import { withPlainCharacters } from '../../common/typography';
+import type { ClientWords, Reason, StatedReason } from './model';
+import { REASONS } from './reasons';
+
+/** Only this much of a text is searched. A longer one is an object or a stack trace. */
+const MAX_TEXT_LENGTH = 4000;
+const NAME = /^[\w./-]{1,253}$/;
+/** Matches where an error echoes the client's own value, which may be any text. */
+const ECHO = /: Invalid value: .*/s;
+/** The status of these requests comes from a Pod or a Node. */
+const PROXIED = /^\/api\/v1\/(?:namespaces\/[^/]+\/(?:pods|services)|nodes)\/[^/]+\/proxy\b/;
+
+/** `BUILT_IN_GROUPS` has only the groups that store something. */
+const isServedLocally = (group: string): boolean =>
+  BUILT_IN_GROUPS.has(group) || /^auth(?:entic|oriz)ation\.k8s\.io$/.test(group);
+
+/** Drops a name that no object can have. */
+export const stated = (reason: Reason, name = ''): StatedReason => ({
+  reason,
+  name: NAME.test(name) ? name : '',
+});
+
+/** The title with the detail. A report may show another name than the real one. */
+export function detailedTitle(
+  { reason, detail }: StatedReason,
+  name: string,
+  client?: ClientWords,
+): string {
+  const title = reason.title(name, client);
+  return detail === undefined ? title : `${title} (${detail})`;
+}
+
+export const reasonById = (id: string): Reason | undefined =>
+  REASONS.find((reason) => reason.id === id);
+
+function findMatch(
+  text: string,
+  patternsOf: (reason: Reason) => readonly (RegExp | undefined)[],
+): StatedReason | undefined {
+  const start = text.slice(0, MAX_TEXT_LENGTH).replace(ECHO, '');
+  for (const reason of REASONS) {
+    for (const pattern of patternsOf(reason)) {
+      const groups: (string | undefined)[] | undefined = pattern?.exec(start)?.slice(1);
+      if (groups === undefined) continue;
+      const found = stated(reason, groups.find(Boolean));
+      if (reason.fault === 'aggregatedApi' && isServedLocally(found.name)) continue;
+      const detail = reason.details?.find(([part]) => part.test(start))?.[1];
+      const meaning = reason.meanings?.find(([part]) => part.test(start))?.[1];
+      return { ...found, detail, meaning, asked: reason.asked?.exec(start)?.[1] };
+    }
+  }
+  return undefined;
+}
+
+export interface Answer {
+  readonly code: number;
+  /** Empty if the server sent none. */
+  readonly message: string;
+  readonly uri: string;
+}
+
+export function reasonOfAnswer({ code, message, uri }: Answer): StatedReason | undefined {
+  if (message !== '') return findMatch(message, (reason) => [reason.message]);
+  if (PROXIED.test(uri)) return undefined;
+  return findMatch(uri, ({ status }) => (status?.code === code ? [status.path ?? /^/] : []));
+}
+
+/** Takes a line of any log, or a pasted error. It may have escaped quotes and no-break spaces. */
+export function reasonOfLine(text: string): StatedReason | undefined {
+  const plain = withPlainCharacters(text.slice(0, MAX_TEXT_LENGTH)).replace(/\\{1,7}"/g, '"');
+  // The space keeps `^` from matching: any program may have written the line.
+  const found = findMatch(` ${plain}`, ({ message, line }) => [message, line]);
+  if (found !== undefined) return found;
+  const reason = REASONS.find(({ invalidValue }) => invalidValue?.test(plain));
+  return reason && stated(reason);
+}
+
+/** Drops a reason that says only how a request ended: a diagnosis must go on to find out why. */
+export const asCause = (found: StatedReason | undefined): StatedReason | undefined =>
+  found?.reason.fault === 'unknown' ? undefined : found;
+
+export const reasonOfStep = (text: string): StatedReason | undefined =>
+  findMatch(text, ({ step }) => [step]);
+
+export const reasonOfCheck = (name: string): StatedReason | undefined =>
+  findMatch(name, ({ check }) => [check]);
+
+export const reasonOfAnnotation = (key: string, value: string): StatedReason | undefined =>
+  findMatch(`${key}=${value}`, ({ annotation }) => [annotation]);
+
+/** `msOf` gives the time of an annotation below `apiserver.latency.k8s.io/`. */
+export function reasonOfLatencies(
+  msOf: (name: string) => number | undefined,
+): StatedReason | undefined {
+  const total = msOf('total') ?? Infinity;
+  const reason = REASONS.find(
+    ({ latencies = [] }) => 2 * latencies.reduce((ms, name) => ms + (msOf(name) ?? 0), 0) > total,
+  );
+  return reason && stated(reason);
+}

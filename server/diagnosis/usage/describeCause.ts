@@ -1,0 +1,323 @@
+/** Puts a cause into words: what takes the space and who writes it, and what to do about it. */
+import { plainText } from '../../common/text/escape';
+import { shareText } from '../../common/text/figures';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { lowerFirst } from '../../common/text/sentences';
+import { BUILT_IN, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
+import { qualifiedName } from '../../common/groupResource';
+import type {
+  DatabaseUsage,
+  EtcdUsage,
+  FamilyTotals,
+  GroupTotals,
+  ObjectSum,
+  RewrittenObject,
+  UsedKey,
+  KeyTotals,
+} from '../../protocol/etcdUsage';
+import type { Card } from '../../protocol/report';
+import { oldWrites, type UsageCause, type ManyHistories } from './findCauses';
+
+export interface CauseText extends Pick<Card, 'figures' | 'nextStep'> {
+  /** Short enough to follow `etcd is nearly full:`. */
+  readonly title: string;
+  /** The cause as a clause: no full stop, and lower case unless it starts with a name. */
+  readonly clause: string;
+  /** How to keep the cause from coming back. */
+  readonly advice?: string;
+}
+
+type Place = Pick<UsedKey, 'resource' | 'isOutside'>;
+
+/** A namespace or a family with this share of a cause is named. */
+const MAIN_SHARE = 0.7;
+const MAX_FIELDS = 3;
+/** Sends the user to the owner: we know which objects are large, but not which are unused. */
+export const CLEAN_UP =
+  'Ask their owner which objects are unused. Back those up, then delete them.';
+const cleanUp = (objects: string): string =>
+  `Ask the owner of the ${objects} which are unused. Back those up, then delete them; their volumes and the objects that they own may go too.`;
+const COMPACT = 'Check that compaction runs. Save a snapshot, then defragment.';
+
+export function describeCause(cause: UsageCause, usage: EtcdUsage): CauseText {
+  switch (cause.kind) {
+    case 'rewrittenObject':
+      return rewrittenObject(cause.object, usage);
+    case 'rewrittenObjects':
+    case 'deletedObjects':
+      return manyHistories(cause, usage);
+    case 'largeObjects':
+      return largeObjects(cause, usage);
+    case 'family':
+      return family(cause.family, usage);
+    case 'namespace':
+    case 'outsideRoot':
+      return wholeGroup(cause.group, usage);
+    case 'freeSpace':
+      return describeFreeSpace(cause.database);
+    case 'unknown':
+      return unexplainedSpace(cause.database, usage);
+  }
+}
+
+/** `about 58 % of the data (60.3 MB)`. */
+export function shareOfData(bytes: number, isExact: boolean, usage: EtcdUsage): string {
+  const share = `${isExact && !usage.all.isSampled ? '' : 'about '}${shareText(bytes, usage.all.bytes)}`;
+  return `${share} of the ${usage.isNarrowed ? 'selected ' : ''}data (${bytesText(bytes)})`;
+}
+
+/** `ConfigMap team-03/operator-state`. */
+function objectName({ resource, namespace, name, isOutside }: UsedKey): string {
+  if (isOutside) return `key ${plainText(name)}`;
+  const path = namespace === '' ? name : `${namespace}/${name}`;
+  if (resource.startsWith('/')) return `key ${plainText(resource + path)}`;
+  const kind = BUILT_IN.find((each) => qualifiedName(each) === resource)?.kind;
+  return `${kind ?? plainText(resource)} ${plainText(path)}`;
+}
+
+/** `12 configmaps`, or `12 keys below /a/`. */
+function objectsText(count: number, { resource, isOutside }: Place, isExact: boolean): string {
+  const objects = Math.max(1, Math.round(count));
+  const about = isExact ? '' : 'about ';
+  if (isOutside || resource.startsWith('/')) {
+    return `${about}${counted(objects, 'key')} below ${plainText(resource)}`;
+  }
+  return `${about}${thousands(objects)} ${plainText(resource)}`;
+}
+
+const byText = (writer: string | undefined, start = ' by'): string =>
+  writer === undefined ? '' : `${start} ${plainText(writer)}`;
+
+const writtenBy = ({ writer }: ObjectSum): string => byText(writer, ', written by');
+
+/** `2.0 kB each`, or `2.0 kB on average` if one is much larger. */
+function sizesText({ bytes, objects, largest }: ObjectSum): string {
+  const mean = bytes / objects;
+  return `${bytesText(Math.round(mean))} ${(largest?.bytes ?? 0) > 2 * mean ? 'on average' : 'each'}`;
+}
+
+function changesText(fields: readonly string[] | undefined): string {
+  if (fields === undefined) return '';
+  if (fields.length === 0) return ', and no field changes';
+  const names = fields.slice(0, MAX_FIELDS).map(plainText);
+  if (fields.length > MAX_FIELDS) return `, which change ${names.join(', ')} and more`;
+  const last = names.pop() ?? '';
+  if (names.length === 0) return `, and only ${last} changes`;
+  return `, and only ${names.join(', ')} and ${last} change`;
+}
+
+/** `3,001 writes of 20 kB by operator, and only data.tick changes`. */
+function writesText(object: RewrittenObject): string {
+  const { writes, bytes, writer, fields } = object;
+  const size = bytesText(Math.round(bytes / Math.max(1, oldWrites(object))));
+  const by = writer === undefined ? ' by an unknown writer' : byText(writer);
+  return `${counted(writes, 'write')} of ${size}${by}${changesText(fields)}`;
+}
+
+/** Programs that write on behalf of others, and that a cluster cannot do without. */
+const CONTROL_PLANE = /\b(?:kube-(?:apiserver|controller-manager|scheduler)|kubelet|k3s)\b/;
+
+function stopText(writer: string | undefined, what: string, place: Place): string {
+  if (place.isOutside && !KNOWN_ROOTS.includes(place.resource)) {
+    return `Find the program that writes below ${plainText(place.resource)}, and make it write less.`;
+  }
+  if (writer === undefined) {
+    return `Find the client that keeps ${what}, and fix it. The audit log of the API server names it.`;
+  }
+  const name = plainText(writer);
+  if (!CONTROL_PLANE.test(writer)) return `Fix ${name}, or stop it if nothing depends on it.`;
+  return `Find what makes ${name} keep ${what}, and fix that.`;
+}
+
+const writerFigure = (writer: string | undefined): string[] =>
+  writer === undefined ? [] : [`written by ${plainText(writer)}`];
+
+function rewrittenObject(history: RewrittenObject, usage: EtcdUsage): CauseText {
+  const name = objectName(history);
+  const current = usage.largestObjects.find(({ key }) => key === history.key);
+  const share = shareOfData(history.bytes + (current?.bytes ?? 0), usage.isSnapshot, usage);
+  const clause = `the revisions of ${history.isDeleted ? 'the deleted ' : ''}${name} take ${share}: ${writesText(history)}`;
+  const { writer, writes, fields = [] } = history;
+  const figures = [share, counted(writes, 'write')];
+  if (fields.length === 1) figures.push(`only ${plainText(fields.join(''))} changes`);
+  if (history.isDeleted)
+    return { clause, title: `The deleted ${name} left its history`, figures, nextStep: COMPACT };
+  return {
+    clause,
+    advice: stopText(writer, `rewriting ${name}`, history),
+    title: `${plainText(writer ?? 'A client')} keeps rewriting ${name}`,
+    figures,
+    nextStep: stopText(writer, 'writing', history),
+  };
+}
+
+/** ` in team-07`, ` in 20 namespaces`, or '' for none. */
+function whereText(
+  group: GroupTotals,
+  bytesOf: (sums: GroupTotals) => number,
+  { namespaces }: EtcdUsage,
+): string {
+  const parts = namespaces.filter((each) => each.resource === group.resource && bytesOf(each) > 0);
+  const main = parts.find((each) => bytesOf(each) >= MAIN_SHARE * bytesOf(group));
+  if (main === undefined)
+    return parts.length < 2 ? '' : ` in ${counted(parts.length, 'namespace')}`;
+  return `${parts.length > 1 ? ', mostly' : ''} in ${plainText(main.namespace)}`;
+}
+
+function manyHistories(
+  { kind, group, objects, example, bytes }: ManyHistories & { readonly bytes: number },
+  usage: EtcdUsage,
+): CauseText {
+  const share = shareOfData(bytes, usage.isSnapshot, usage);
+  if (group === undefined) {
+    return {
+      clause: `history takes ${share}, spread over ${counted(Math.round(objects), 'object')} of several resources`,
+      title: 'Old revisions of many resources make up most of the data',
+      figures: [share, counted(Math.round(objects), 'object')],
+      nextStep: COMPACT,
+    };
+  }
+  const isDeleted = kind === 'deletedObjects';
+  const bytesOf = (sums: KeyTotals): number => (isDeleted ? sums.deleted : sums.rewritten).bytes;
+  const main = usage.families.find(
+    (each) => each.resource === group.resource && bytesOf(each) >= MAIN_SHARE * bytes,
+  );
+  const which = objectsText(objects, group, usage.isSnapshot || !isDeleted);
+  const origin = main === undefined ? '' : ` (${plainText(main.name)})`;
+  const subject = `${which}${origin}${whereText(group, bytesOf, usage)}`;
+  const text = example ? `, such as ${plainText(example.name)} with ${writesText(example)}` : '';
+  const [state, action] = isDeleted ? ['deleted', 'creating'] : ['rewritten', 'rewriting'];
+  const stop = stopText(example?.writer, `${action} ${plainText(group.resource)}`, group);
+  return {
+    clause: `the history of ${state} objects takes ${share}: ${subject}${text}`,
+    // Deleted objects may come from a single clean-up, so this advice has a condition.
+    advice: isDeleted ? `If such objects still come and go, ${lowerFirst(stop)}` : stop,
+    title: isDeleted
+      ? `Deleted ${plainText(group.resource)} left their history`
+      : `Many ${plainText(group.resource)} are rewritten again and again`,
+    figures: [share, subject, ...writerFigure(example?.writer)],
+    nextStep: isDeleted ? COMPACT : stopText(example?.writer, 'writing', group),
+  };
+}
+
+function largeObjects(
+  { group, sum }: Extract<UsageCause, { kind: 'largeObjects' }>,
+  usage: EtcdUsage,
+): CauseText {
+  const name = sum.largest ? objectName(sum.largest) : '';
+  const share = shareOfData(sum.bytes, !group.isSampled, usage);
+  const by = writtenBy(sum);
+  const which = objectsText(sum.objects, group, !group.isSampled);
+  const size = sum === group.huge ? 'huge' : 'large';
+  const where = whereText(group, (each) => each[size].bytes, usage);
+  return {
+    clause:
+      sum.objects === 1
+        ? `one large object takes ${share}: ${name}${by}`
+        : `large objects take ${share}: ${which} of ${sizesText(sum)}${where}, such as ${name}${by}`,
+    advice: `${cleanUp(`large ${plainText(group.resource)}`)} Keep large content outside of etcd.`,
+    title:
+      sum.objects === 1
+        ? `${name} is very large`
+        : `Large ${plainText(group.resource)} take much space`,
+    figures: [
+      share,
+      ...(sum.objects === 1 ? [] : [`${which} of ${sizesText(sum)}${where}`]),
+      ...writerFigure(sum.writer),
+    ],
+    nextStep:
+      'Ask the owner to keep the content outside of etcd. Back up an object before you delete it.',
+  };
+}
+
+function family(found: FamilyTotals, usage: EtcdUsage): CauseText {
+  const { kind, resource, namespace, live, isSampled } = found;
+  const share = shareOfData(live.bytes, !isSampled, usage);
+  const name = plainText(found.name);
+  const where = namespace === '' ? '' : ` in ${plainText(namespace)}`;
+  const which = `${objectsText(live.objects, found, !isSampled)} of ${sizesText(live)}`;
+  const figures = [share, which, ...writerFigure(live.writer)];
+  if (kind === 'helm') {
+    return {
+      clause: `the revisions of ${name}${where} take ${share}: ${which}`,
+      advice: `Add --history-max 10 to the next upgrade of ${name}. You then cannot roll back to older revisions.`,
+      title: `${name}${where} keeps many revisions`,
+      figures,
+      nextStep: 'Add --history-max 10 to its next upgrade, which drops the older revisions.',
+    };
+  }
+  if (kind === 'events') {
+    return {
+      clause: `a flood of Events (${name})${where} takes ${share}: ${which}${writtenBy(live)}`,
+      advice: `Fix what causes these Events (${name}). They expire after the API server's --event-ttl, by default an hour.`,
+      title: `Events (${name}) pile up${where}`,
+      figures,
+      nextStep: 'Fix what causes these Events. By default, they expire after an hour.',
+    };
+  }
+  return {
+    clause: `objects ${name}${where} take ${share}: ${which}${writtenBy(live)}`,
+    advice: `${cleanUp(`${plainText(resource)} ${name}`)} Have their writer clean up.`,
+    title: `${plainText(resource.replace(/^(\w+)\..*/, '$1'))} ${name} pile up${where}`,
+    figures,
+    nextStep: CLEAN_UP,
+  };
+}
+
+function wholeGroup(group: GroupTotals, usage: EtcdUsage): CauseText {
+  const { resource, isOutside, live, isSampled } = group;
+  const share = shareOfData(live.bytes, !isSampled, usage);
+  const which = `${objectsText(live.objects, group, !isSampled)} of ${sizesText(live)}`;
+  const name = plainText(resource);
+  if (isOutside) {
+    const clause = `keys outside of ${plainText(usage.root)} take ${share}: ${which}`;
+    if (KNOWN_ROOTS.includes(resource)) {
+      const advice = `To see its resources, measure again with the storage root ${name}.`;
+      const title = `The cluster has another storage root, ${name}`;
+      return { clause, advice, title, figures: [share, which], nextStep: advice };
+    }
+    return {
+      clause,
+      advice: `Find the program that writes below ${name}. Have it clean up, or give it an etcd of its own.`,
+      title: `Another program stores keys below ${name}`,
+      figures: [share, which],
+      nextStep: 'Have that program clean up, or give it an etcd of its own.',
+    };
+  }
+  const where = whereText(group, (each) => each.live.bytes, usage);
+  return {
+    clause: `one resource takes ${share}: ${which}${where}${writtenBy(live)}`,
+    advice: cleanUp(name),
+    title: `${name} make up most of the data`,
+    figures: [share, `${which}${where}`, ...writerFigure(live.writer)],
+    nextStep: CLEAN_UP,
+  };
+}
+
+const DEFRAGMENT = 'Save a snapshot, then defragment to shrink the file.';
+
+export function describeFreeSpace({ sizeBytes, inUseBytes }: DatabaseUsage): CauseText {
+  const bytes = sizeBytes - inUseBytes;
+  const share = `${shareText(bytes, sizeBytes)} of the database file (${bytesText(bytes)})`;
+  const clause = `free space takes ${share}, and only defragmenting returns it`;
+  const title = 'Much of the database file is free space';
+  return { clause, title, figures: [share], nextStep: DEFRAGMENT };
+}
+
+function unexplainedSpace(
+  database: DatabaseUsage,
+  { all, isSnapshot, history }: EtcdUsage,
+): CauseText {
+  const knowsHistory = history.kind !== 'unknown';
+  const missed = all.isSampled ? ', large objects that the sample missed,' : '';
+  const rest = isSnapshot
+    ? 'is half-empty pages, which defragmenting packs'
+    : `may be ${knowsHistory ? "deleted objects' " : ''}history${missed} or half-empty pages, and a snapshot would tell`;
+  const [found, inUse] = [bytesText(all.bytes), bytesText(database.inUseBytes)];
+  return {
+    clause: `${knowsHistory ? 'objects and their history' : 'objects'} explain only ${found} of the ${inUse} in use; the rest ${rest}`,
+    title: 'The objects do not explain the space in use',
+    figures: [`${inUse} in use`, `${found} found`],
+    nextStep: isSnapshot ? DEFRAGMENT : 'Measure a snapshot, which shows all history.',
+  };
+}

@@ -1,0 +1,281 @@
+/** The tables of a report on an etcd. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
+import { marginText, shareText } from '../../common/text/figures';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { joined } from '../../common/text/sentences';
+import { elideMiddle } from '../../common/text/shorten';
+import { isPrefix } from '../../engine/lists/request';
+import {
+  totalOf,
+  type EtcdUsage,
+  type FamilyTotals,
+  type LargeObject,
+  type ResourceUsage,
+  type RewrittenObject,
+  type UsedKey,
+  type Usage,
+} from '../../protocol/etcdUsage';
+import type { Cell, Row, Table } from '../../protocol/report';
+import type { UsageItem } from '../../protocol/usage';
+import {
+  estimated,
+  measured,
+  numberColumn,
+  tableOf,
+  textCell,
+  textColumn,
+  type ColumnOf,
+} from '../../protocol/reportLayout/table';
+
+/** A resource, a namespace, a prefix outside of the root, or an object. Absent figures are unknown. */
+interface Part extends Partial<Usage>, Omit<UsageItem, 'bar'> {
+  readonly name: string;
+  /** The size is an estimate, but has no margin. */
+  readonly isRough?: boolean;
+  readonly note?: string;
+  readonly parts?: readonly Part[];
+}
+
+interface OutsidePrefix {
+  readonly prefix: string;
+  readonly keys: number;
+  readonly bytes: number;
+  readonly historyBytes: number;
+  readonly isExact: boolean;
+}
+
+interface ResourceLimits {
+  readonly resources: number;
+  readonly namespaces: number;
+  /** Namespaces below this share of all data are left out. */
+  readonly minShare: number;
+  /** Adds a row for the sum of the namespaces that are left out. */
+  readonly sumsRest?: boolean;
+}
+
+const MAX_PREFIXES = 100;
+const MAX_FIELDS = 3;
+const NAME_WIDTH = 60;
+const DETAIL_WIDTH = 40;
+
+const allBytes = ({ bytes = 0, historyBytes = 0 }: Partial<Usage>): number => bytes + historyBytes;
+const sumBytes = (parts: readonly Partial<Usage>[]): number =>
+  parts.reduce((sum, part) => sum + allBytes(part), 0);
+const largestFirst = <T extends Partial<Usage>>(parts: readonly T[]): T[] =>
+  parts.toSorted((a, b) => allBytes(b) - allBytes(a));
+
+export const averageOf = ({ keys = 0, bytes = 0 }: Partial<Usage>): number =>
+  keys === 0 ? 0 : Math.round(bytes / keys);
+
+export const outsidePrefixes = ({ groups }: EtcdUsage): OutsidePrefix[] =>
+  groups
+    .filter(({ isOutside }) => isOutside)
+    .slice(0, MAX_PREFIXES)
+    .map(({ resource, live, historyBytes, isSampled }) => ({
+      prefix: resource,
+      keys: Math.round(live.objects),
+      bytes: Math.round(live.bytes),
+      historyBytes: Math.round(historyBytes),
+      isExact: !isSampled,
+    }));
+
+/** The bytes of all rows, with their history. */
+export const wholeBytesOf = (usage: EtcdUsage): number =>
+  sumBytes([...usage.resources, ...outsidePrefixes(usage)]);
+
+const figure = (value: number | undefined, isExact: boolean, format = bytesText): Cell =>
+  (isExact ? measured : estimated)(value && Math.round(value), format);
+
+/** `2.1 MB`, or of a sample `2.1 MB ± 4%`. */
+export function sizeCell({ bytes, marginBytes = 0, isRough = false }: Omit<Part, 'name'>): Cell {
+  if (marginBytes === 0) return figure(bytes, !isRough);
+  return estimated(
+    bytes,
+    (size) => `${bytesText(size)} ${marginText(marginBytes, size)}`.trimEnd(),
+    '',
+  );
+}
+
+const historyCell = (bytes: number | undefined, { history }: EtcdUsage): Cell =>
+  figure(history.kind === 'unknown' ? undefined : bytes, history.kind === 'exact');
+
+const isSampled = ({ marginBytes = 0, isRough = false }: Part): boolean =>
+  marginBytes > 0 || isRough;
+
+function partsTable(
+  parts: readonly Part[],
+  usage: EtcdUsage,
+  wholeBytes: number,
+  more = 0,
+): Table<UsageItem> {
+  const isExact = usage.history.kind !== 'estimated' && !usage.all.isSampled;
+  const shareOf = (part: Part): number => allBytes(part) / wholeBytes;
+  const share = (value: number): string => shareText(value, 1);
+  const groupColumn = (header: string, cell: (part: Part) => Cell): ColumnOf<Part> =>
+    numberColumn(header, (part) => (part.object ? textCell('') : cell(part)));
+  return tableOf<Part, UsageItem>(parts, {
+    title: 'Resources',
+    more,
+    columns: [
+      textColumn('Resource', ({ name }) => name),
+      groupColumn('Objects', ({ keys }) => measured(keys, thousands)),
+      numberColumn('Size', sizeCell),
+      numberColumn('History', ({ historyBytes }) => historyCell(historyBytes, usage)),
+      numberColumn('Share', (part) =>
+        isExact ? measured(shareOf(part), share) : estimated(shareOf(part), share, ''),
+      ),
+      groupColumn('Average', (part) => figure(averageOf(part), !isSampled(part))),
+      // A sample may have missed a larger object.
+      groupColumn('Largest', (part) =>
+        isSampled(part)
+          ? estimated(part.largestBytes, bytesText, '≥ ')
+          : measured(part.largestBytes, bytesText),
+      ),
+    ],
+    note: ({ note }) => note,
+    children: ({ parts: children = [] }) => children,
+    item: (part) => {
+      const { bytes = 0, historyBytes = 0, marginBytes = 0, list, scope, object } = part;
+      const bar = {
+        live: bytes,
+        history: historyBytes,
+        margin: marginBytes,
+        isEstimated: isSampled(part),
+      };
+      return { bar, list, scope, ...(object && { object }) };
+    },
+  });
+}
+
+export function usageTable(usage: EtcdUsage, limits: ResourceLimits): Table<UsageItem> {
+  const wholeBytes = wholeBytesOf(usage);
+  const outside = outsidePrefixes(usage).map(({ prefix, isExact, ...figures }): Part => ({
+    ...figures,
+    name: `${prefix} (outside the root)`,
+    isRough: !isExact,
+    // Other prefixes would be read as names of resources.
+    list: isKeyPrefix(prefix) ? { resource: prefix, namespace: '' } : undefined,
+  }));
+  const resources = usage.resources.map((each) => resourcePart(each, limits, wholeBytes));
+  const parts = largestFirst([...resources, ...outside]);
+  const shown = parts.slice(0, limits.resources);
+  return partsTable(shown, usage, wholeBytes, parts.length - shown.length);
+}
+
+function resourcePart(usage: ResourceUsage, limits: ResourceLimits, wholeBytes: number): Part {
+  const { resource, prefix } = usage;
+  const list = { resource, namespace: '' };
+  const namespaces = largestFirst(usage.namespaces).filter(
+    (each) => allBytes(each) >= limits.minShare * wholeBytes,
+  );
+  const parts = namespaces.slice(0, limits.namespaces).map(({ namespace, ...figures }): Part => ({
+    ...figures,
+    name: namespace,
+    list: isPrefix(usage)
+      ? { ...list, resource: `${prefix}${namespace}/` }
+      : { resource, namespace },
+    scope: { resource, namespace },
+  }));
+  const rest = namespaces.slice(limits.namespaces);
+  if (limits.sumsRest === true && rest.length > 0) {
+    const total = totalOf(rest);
+    parts.push({
+      ...total,
+      historyBytes: sumBytes(rest) - total.bytes,
+      name: counted(rest.length, 'smaller namespace'),
+      list,
+    });
+  }
+  return {
+    ...usage,
+    name: resource,
+    list,
+    scope: usage.namespaces.length === 0 ? list : undefined,
+    parts,
+  };
+}
+
+/** The largest and the most rewritten objects, as rows for below their resources. */
+export function objectRows(usage: EtcdUsage, wholeBytes: number): readonly Row<UsageItem>[] {
+  const parts = new Map<string, Part>();
+  for (const object of usage.largestObjects)
+    parts.set(object.key, { name: object.name, bytes: object.bytes, object });
+  for (const object of usage.mostRewritten) {
+    const { key, name, bytes } = object;
+    parts.set(key, {
+      ...parts.get(key),
+      name,
+      historyBytes: bytes,
+      note: rewritesText(object),
+      object,
+    });
+  }
+  return partsTable([...parts.values()], usage, wholeBytes).rows;
+}
+
+function rewritesText({ writes, writer, fields = [], isDeleted }: RewrittenObject): string {
+  const more = fields.length > MAX_FIELDS ? ` and ${fields.length - MAX_FIELDS} more` : '';
+  return joined([
+    `${counted(writes, 'write')}${writer === undefined ? '' : ` by ${writer}`}`,
+    fields.length === 0 ? '' : `changes ${fields.slice(0, MAX_FIELDS).join(', ')}${more}`,
+    isDeleted ? 'deleted' : '',
+  ]);
+}
+
+function objectName({ key, resource, namespace, name }: UsedKey): string {
+  const isKey = name === key || resource.startsWith('/');
+  return elideMiddle(
+    isKey ? key : `${resource} ${namespace === '' ? name : `${namespace}/${name}`}`,
+    NAME_WIDTH,
+  );
+}
+
+const detail = (text: string | undefined): string | undefined =>
+  text && elideMiddle(text, DETAIL_WIDTH);
+
+/** The tables of objects. Each has at most `rows` rows, of at least `minBytes`. */
+export function objectTables(
+  usage: EtcdUsage,
+  rows: number,
+  minBytes = 0,
+): Record<'rewritten' | 'largest' | 'families', Table<never>> {
+  const shown = <T extends { readonly bytes: number }>(all: readonly T[]): T[] =>
+    all.filter(({ bytes }) => bytes >= minBytes).slice(0, rows);
+  return {
+    rewritten: tableOf<RewrittenObject>(
+      shown(usage.mostRewritten.filter(({ writes }) => writes > 1)),
+      {
+        title: 'Most rewritten objects',
+        columns: [
+          textColumn(
+            'Object',
+            (each) => `${objectName(each)}${each.isDeleted ? ' (deleted)' : ''}`,
+          ),
+          numberColumn('Writes', ({ writes }) => measured(writes, thousands)),
+          numberColumn('History', ({ bytes }) => historyCell(bytes, usage)),
+          textColumn('Writer', ({ writer }) => detail(writer)),
+          textColumn('Changes', ({ fields }) => detail(fields && (fields.join(', ') || 'nothing'))),
+        ],
+      },
+    ),
+    largest: tableOf<LargeObject>(shown(usage.largestObjects), {
+      title: 'Largest objects read',
+      columns: [
+        textColumn('Object', objectName),
+        numberColumn('Size', ({ bytes }) => measured(bytes, bytesText)),
+      ],
+    }),
+    families: tableOf<FamilyTotals>(shown(usage.families), {
+      title: 'Objects of one origin',
+      columns: [
+        textColumn('Family', ({ resource, namespace, name }) =>
+          elideMiddle(`${resource}${namespace && ` in ${namespace}`}, ${name}`, NAME_WIDTH),
+        ),
+        numberColumn('Objects', (each) => figure(each.live.objects, !each.isSampled, thousands)),
+        numberColumn('Size', (each) => figure(each.live.bytes, !each.isSampled)),
+        numberColumn('History', ({ historyBytes }) => historyCell(historyBytes, usage)),
+        textColumn('Writer', ({ writer }) => detail(writer)),
+      ],
+    }),
+  };
+}

@@ -1,0 +1,145 @@
+/** Transport failures in one sentence for a person: what happened, where, what to do. */
+import { ConnectionConfigError } from './configError';
+import { utf8Lossy } from '../../common/bytes';
+import {
+  errorText,
+  EtcdError,
+  isLearnerRefusal,
+  type ConnectionFault,
+  type DeniedRead,
+  type EtcdErrorCode,
+} from './errors';
+
+/** What happened, and what to do. The advice names no flag or setting. */
+export type EtcdErrorParts = readonly [problem: string, advice?: string];
+
+type DescribeError = (error: EtcdError) => EtcdErrorParts;
+
+export const CHECK_TUNNEL = 'if it is a tunnel or proxy, check that etcd is running behind it';
+
+const UNREACHABLE_ADVICE: Partial<Record<ConnectionFault, string>> = {
+  closedOnPlainText: `if the port expects TLS, write https:// before the endpoint; ${CHECK_TUNNEL}`,
+  closedAtOnce: 'check that etcd is running, and any tunnel or proxy that leads to it',
+};
+
+const DESCRIPTIONS: Readonly<Record<EtcdErrorCode, DescribeError>> = {
+  compacted: ({ endpoint }) => [
+    `etcd at ${endpoint} has compacted this revision`,
+    'list again without it',
+  ],
+  futureRevision: ({ endpoint }) => [
+    `etcd at ${endpoint} has not reached this revision yet`,
+    'use an older one, or wait',
+  ],
+  unimplemented: ({ endpoint, message, method }) => {
+    const why = clean(message);
+    if (message.endsWith('by kine')) {
+      return [`kine at ${endpoint} does not support this read (${why})`, 'upgrade kine'];
+    }
+    return method === 'rangeStream'
+      ? [
+          `${endpoint} does not support this request (${why})`,
+          'RangeStream needs etcd 3.7 or later',
+        ]
+      : [`The server at ${endpoint} is not etcd, or older than 3.0 (${why})`, 'check the address'];
+  },
+  notEtcd: ({ endpoint, message }) => [
+    `The server at ${endpoint} is not an etcd client port (${clean(message)})`,
+    'check the address and whether it needs https://',
+  ],
+  unavailable: (error) => {
+    const { endpoint, message, fault } = error;
+    if (isLearnerRefusal(error)) return learnerParts(endpoint);
+    const why = clean(message);
+    // For example, the reply of a member without a leader.
+    if (why.startsWith('etcdserver:')) {
+      return [`etcd at ${endpoint} cannot answer now (${why})`, "check the member's health"];
+    }
+    return [
+      `etcd at ${endpoint} cannot be reached (${why})`,
+      (fault && UNREACHABLE_ADVICE[fault]) ?? "check the address and the member's health",
+    ];
+  },
+  deadline: ({ endpoint, message }) => [
+    `etcd at ${endpoint} timed out (${clean(message)})`,
+    'try again, or raise the timeout',
+  ],
+  cancelled: ({ endpoint }) => [`The request to ${endpoint} was cancelled`],
+  tls: ({ endpoint, message, fault }) => [
+    `The TLS connection to ${endpoint} failed (${clean(message.replace(NODE_ADVICE, ''))})`,
+    fault === 'closedInHandshake'
+      ? `check that the port uses TLS; ${CHECK_TUNNEL}`
+      : 'check the certificates, the server name, and that the port uses TLS',
+  ],
+  authentication: ({ endpoint }) => [`etcd at ${endpoint} refused this user name and password`],
+  permissionDenied: ({ endpoint, denied }) => [
+    `${whoOf(denied)} may not read ${denied === undefined ? 'this range' : placeOf(denied)} at ${endpoint}`,
+    'this needs a role with read access',
+  ],
+  userEmpty: ({ endpoint }) => [
+    `etcd at ${endpoint} requires a user`,
+    'set a user name and password',
+  ],
+  invalidAuthToken: ({ endpoint }) => [
+    `etcd at ${endpoint} accepted the password but refused the session twice`,
+    "check the member's clock and auth settings",
+  ],
+  replyTooLarge: ({ endpoint, message }) => [
+    `The reply from ${endpoint} is larger than the byte budget (${clean(message)})`,
+    'use a smaller page, or raise the budget',
+  ],
+  malformedReply: ({ endpoint, message }) => [
+    `The reply from ${endpoint} cannot be decoded (${clean(message)})`,
+    'check for a proxy between you and etcd',
+  ],
+  other: (error) => {
+    const { endpoint, message } = error;
+    const why = clean(message);
+    if (error.isSnapshot) return [`Cannot read ${clean(endpoint)}: ${why}`];
+    if (isLearnerRefusal(error)) return learnerParts(endpoint);
+    return requestTooLarge.test(message)
+      ? [`etcd at ${endpoint} refused the request as too large (${why})`, 'use shorter keys']
+      : [`etcd at ${endpoint} refused the call (${why})`, "see etcd's own log for more"];
+  },
+};
+
+const learnerParts = (endpoint: string): EtcdErrorParts => [
+  `The member at ${endpoint} is a learner`,
+  'connect to another member, or use serializable reads',
+];
+
+export const etcdErrorParts = (error: EtcdError): EtcdErrorParts => DESCRIPTIONS[error.code](error);
+
+/** Node.js 24 suggests a flag that our users cannot pass. */
+const NODE_ADVICE = /; if the root CA is installed locally, .*--use-system-ca/;
+
+/** grpc-go's error for a request that is too large. */
+const requestTooLarge = /^grpc: received message .*larger than max/;
+
+function whoOf(denied: DeniedRead | undefined): string {
+  if (denied?.user === undefined) return 'The user of this connection';
+  return `The etcd user ${JSON.stringify(clean(denied.user))}`;
+}
+
+/** The key, or the prefix that the range lies in, with dots for what follows. */
+function placeOf({ key, rangeEnd }: DeniedRead): string {
+  if (rangeEnd === undefined) return clean(utf8Lossy(key));
+  const last = rangeEnd.at(-1) ?? 0;
+  const prefix = Uint8Array.of(...rangeEnd.subarray(0, -1), last - 1);
+  const within = last > 0 && prefix.every((byte, i) => byte === key[i]);
+  return `${clean(utf8Lossy(within ? prefix : key))}…`;
+}
+
+/** Never holds a password or token; a server's own text is cut to one line of 300 characters. */
+export function describeEtcdError(error: unknown): string {
+  if (error instanceof ConnectionConfigError) return error.message;
+  if (error instanceof EtcdError) return `${etcdErrorParts(error).join(': ')}.`;
+  return errorText(error);
+}
+
+/** The text came from the network, so it may hold anything. */
+function clean(text: string): string {
+  const oneLine = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ').trim();
+  const short = oneLine.length > 300 ? `${oneLine.slice(0, 300)}…` : oneLine;
+  return short.replace(/\.$/, '');
+}

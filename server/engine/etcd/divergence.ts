@@ -1,0 +1,48 @@
+/** Finds members of one cluster that applied the same raft log and hold different data. */
+import { delay } from '../../common/clock';
+import { groupBy } from '../../common/groupBy';
+import { isEtcdError } from './errors';
+import type { EtcdReader, MemberStatus } from './interfaces';
+
+const MAX_ROUNDS = 10;
+const PAUSE_MS = 50;
+
+/** The members at one raft index, if their revisions differ. Empty is no proof that all agree. */
+export async function findDivergence(
+  etcd: Pick<EtcdReader, 'status'>,
+  endpoints: readonly string[],
+  signal: AbortSignal,
+): Promise<MemberStatus[]> {
+  const answering = new Set(endpoints);
+  const ask = (endpoint: string): Promise<MemberStatus[]> =>
+    settledStatus(etcd, endpoint, signal).catch((error: unknown) => {
+      if (signal.aborted || !isEtcdError(error)) throw error;
+      answering.delete(endpoint);
+      return [];
+    });
+  for (let round = 0; round < MAX_ROUNDS && answering.size > 1; round++) {
+    const settled = (await Promise.all([...answering].map(ask))).flat();
+    const groups = groupBy(settled, ({ clusterId, raft }) => `${clusterId} ${raft?.applied}`);
+    for (const group of groups.values()) {
+      if (new Set(group.map(({ revision }) => revision)).size > 1) return group;
+      if (group.length === answering.size) return [];
+    }
+    await delay(PAUSE_MS, signal);
+  }
+  return [];
+}
+
+/**
+ * etcd reads its revision first and its indexes afterwards, without a lock. They belong together
+ * only if all that is committed was already applied before the call. Empty otherwise.
+ */
+async function settledStatus(
+  etcd: Pick<EtcdReader, 'status'>,
+  endpoint: string,
+  signal: AbortSignal,
+): Promise<MemberStatus[]> {
+  const applied = (await etcd.status(endpoint, { signal })).raft?.applied ?? 0n;
+  const status = await etcd.status(endpoint, { signal });
+  const isSettled = status.raft?.committed === applied && status.raft.applied === applied;
+  return applied > 0n && isSettled ? [status] : [];
+}

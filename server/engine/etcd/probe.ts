@@ -1,0 +1,64 @@
+/** Asks an etcd whether it has the RangeStream RPC. A version number is no proof (rule S4). */
+import { prefixEnd, prefixStart } from '../../common/bytes';
+import { describeEtcdError } from './describe';
+import { EtcdError, isLearnerRefusal } from './errors';
+import type { CallOptions, EtcdReader } from './interfaces';
+
+export type RangeStreamProbe =
+  | { readonly answer: 'supported'; readonly endpoint: string }
+  | {
+      readonly answer: 'notSupported';
+      readonly endpoint: string;
+      /** True when etcd's own gRPC proxy answered, which has no RangeStream whatever is behind it. */
+      readonly proxy: boolean;
+      readonly reason: string;
+    }
+  | { readonly answer: 'unknown'; readonly endpoint: string; readonly reason: string };
+
+/** Streams at most one key below `prefix`, without its value. Never rejects with an `EtcdError`. */
+export async function probeRangeStream(
+  reader: Pick<EtcdReader, 'rangeStream' | 'currentEndpoint' | 'isKine'>,
+  prefix: Uint8Array,
+  options?: CallOptions,
+): Promise<RangeStreamProbe> {
+  const request = {
+    key: prefixStart(prefix),
+    rangeEnd: prefixEnd(prefix),
+    limit: 1n,
+    keysOnly: true,
+  };
+  try {
+    for await (const { endpoint } of reader.rangeStream(request, options)) {
+      return { answer: 'supported', endpoint };
+    }
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    return judged(error, reader.isKine === true);
+  }
+  return {
+    answer: 'unknown',
+    endpoint: reader.currentEndpoint,
+    reason: 'The stream ended without a message.',
+  };
+}
+
+function judged(error: EtcdError, isKine: boolean): RangeStreamProbe {
+  const { endpoint } = error;
+  if (error.method === 'rangeStream' && !isLearnerRefusal(error)) {
+    if (error.code === 'unimplemented') return refused(error, isKine);
+    // The RPC exists, even though it refused the call.
+    if (error.message.startsWith('etcdserver:')) return { answer: 'supported', endpoint };
+  }
+  return { answer: 'unknown', endpoint, reason: describeEtcdError(error) };
+}
+
+/** Newer proxies have their own error text. Older ones answer like an older etcd. */
+function refused({ endpoint, message }: EtcdError, isKine: boolean): RangeStreamProbe {
+  const proxy = /\bgRPC proxy\b/i.test(message);
+  const reason = proxy
+    ? `etcd's gRPC proxy at ${endpoint} never passes RangeStream on.`
+    : isKine
+      ? `The kine at ${endpoint} has no RangeStream (newer releases have it).`
+      : `The etcd at ${endpoint} has no RangeStream (etcd 3.7 and later have it).`;
+  return { answer: 'notSupported', endpoint, proxy, reason };
+}

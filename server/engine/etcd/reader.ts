@@ -1,0 +1,278 @@
+/** The read-only interface over a session: plain requests in, plain data out. */
+import type { Log } from '../../common/log';
+import type { Attempt } from './attempt';
+import { withDeniedRead } from './denied';
+import type {
+  CallOptions,
+  ConnectionObserver,
+  EtcdReader,
+  Member,
+  MemberStatus,
+  PingOptions,
+  RangeReply,
+  RangeRequest,
+  RangeStreamChunk,
+  WatchRequest,
+  WatchStream,
+} from './interfaces';
+import { isKineHeader, KineReads, refusedByKine, type PlainRead } from './kine';
+import { openServerStream, type MessageSource } from './messageStream';
+import { decodeReply, type WithHeader } from './replies';
+import type { Codec } from './rpc/codec';
+import {
+  memberListRequest,
+  memberListResponse,
+  rangeRequest,
+  rangeResponse,
+  rangeStreamResponse,
+  statusRequest,
+  statusResponse,
+} from './rpc/codecs';
+import type { RangeResponse } from './rpc/messages';
+import type { EndpointLanes, CallPlan, Session } from './session';
+import { unaryCall } from './unaryCall';
+import { openWatch } from './watchStream';
+import { EtcdError, isEtcdError } from './errors';
+
+const noSerializable =
+  'kine has no serializable reads: this connection makes linearizable ones instead';
+
+export interface ReaderOptions {
+  readonly session: Session;
+  readonly endpoints: readonly EndpointLanes[];
+  readonly serializable: boolean;
+  readonly byteBudget: number;
+  /** The user name for error messages, if any. */
+  readonly user: string | undefined;
+  readonly log: Log;
+}
+
+interface Reply<T> {
+  readonly message: T;
+  readonly bytes: number;
+  readonly endpoint: string;
+}
+
+export class Reader implements EtcdReader {
+  readonly #session: Session;
+  readonly #lanes: readonly EndpointLanes[];
+  readonly #user: string | undefined;
+  readonly #reads: KineReads;
+  readonly endpoints: readonly string[];
+  readonly serializable: boolean;
+  readonly byteBudget: number;
+
+  constructor(options: ReaderOptions) {
+    this.#session = options.session;
+    this.#lanes = options.endpoints;
+    this.#user = options.user;
+    this.#reads = new KineReads({
+      read: (request, callOptions) => this.#read(request, callOptions),
+      version: async (callOptions) =>
+        (await this.status(callOptions?.endpoint ?? this.currentEndpoint, callOptions)).version,
+      onKine: () => {
+        if (options.serializable) options.log.warn(noSerializable);
+      },
+    });
+    this.endpoints = options.endpoints.map(({ name }) => name);
+    this.serializable = options.serializable;
+    this.byteBudget = options.byteBudget;
+  }
+
+  get currentEndpoint(): string {
+    return this.#session.current.name;
+  }
+
+  get isKine(): boolean {
+    return this.#reads.isKine;
+  }
+
+  range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
+    return this.#reads.range(request, options);
+  }
+
+  async #read(request: RangeRequest, options?: CallOptions): Promise<PlainRead> {
+    const only = options?.endpoint === undefined ? undefined : this.#lanesOf(options.endpoint);
+    const plan: CallPlan = { method: 'range', lane: 'calls', options, ...(only && { only }) };
+    const { message, bytes, endpoint } = await this.#unary(
+      plan,
+      this.#encodeRange(request, options),
+      rangeResponse,
+    ).catch((error: unknown) => {
+      throw withDeniedRead(error, request, this.#user);
+    });
+    const { kvs, count, more, header } = message;
+    const revision = header?.revision ?? 0n;
+    const reply = { kvs, count, more, revision, bytes, endpoint, ...this.#linearized(options) };
+    return { reply, mayBeKine: isKineHeader(header) };
+  }
+
+  /**
+   * `deadlineMs` limits the time to the first message and then between two messages that the
+   * consumer waits for, not the stream as a whole: how long that lasts depends on its reader.
+   */
+  async *rangeStream(
+    request: RangeRequest,
+    options?: CallOptions,
+  ): AsyncGenerator<RangeStreamChunk, void, undefined> {
+    if (!(await this.#reads.canStream(request, options))) {
+      yield await this.range(request, options);
+      return;
+    }
+    const idleMs = this.#session.totalMs(options);
+    const opened = await this.#openStream(request, options).catch(async (error: unknown) => {
+      if (this.#reads.isIdentified || refusedByKine(error) === undefined) throw error;
+      await this.#reads.identify(options);
+      return this.#openStream(request, options);
+    });
+    try {
+      let message = opened.first;
+      while (message !== undefined) {
+        yield { ...chunkOf(message, opened.source.attempt), ...this.#linearized(options) };
+        message = await nextOf(opened.source, idleMs);
+      }
+    } catch (error) {
+      if (isEtcdError(error)) opened.source.attempt.observer?.failed(error);
+      if (isEtcdError(error, 'unavailable')) this.#session.leave(error.endpoint);
+      throw error;
+    } finally {
+      opened.source.cancel();
+    }
+  }
+
+  watch(request: WatchRequest, options?: CallOptions): WatchStream {
+    return openWatch(this.#session, request, options, this.#user);
+  }
+
+  async status(endpoint: string, options?: CallOptions): Promise<MemberStatus> {
+    const only = this.#lanesOf(endpoint);
+    const plan: CallPlan = { method: 'status', lane: 'calls', options, only };
+    const { message } = await this.#unary(plan, statusRequest.encode({}), statusResponse);
+    const isKine = isKineHeader(message.header);
+    if (isKine) this.#reads.note();
+    return {
+      endpoint,
+      version: message.version,
+      revision: message.header?.revision ?? 0n,
+      dbSizeBytes: message.dbSize,
+      dbSizeInUseBytes: message.dbSizeInUse,
+      quotaBytes: message.dbSizeQuota,
+      leader: message.leader,
+      memberId: message.header?.memberId ?? 0n,
+      clusterId: message.header?.clusterId ?? 0n,
+      raft: { committed: message.raftIndex, applied: message.raftAppliedIndex },
+      isLearner: message.isLearner,
+      errors: message.errors,
+      isKine,
+    };
+  }
+
+  /** etcd before 3.5 does not know `linearizable`, ignores it, and answers from the member asked. */
+  async members(options?: CallOptions): Promise<readonly Member[]> {
+    const linearizable = !(options?.serializable ?? this.serializable);
+    const plan: CallPlan = { method: 'memberList', lane: 'calls', options };
+    const request = memberListRequest.encode({ linearizable });
+    const { message } = await this.#unary(plan, request, memberListResponse);
+    return message.members.map(({ ID, name, clientURLs }) => ({
+      id: ID,
+      name,
+      clientUrls: clientURLs,
+    }));
+  }
+
+  ping(endpoint: string, options: PingOptions): Promise<void> {
+    return this.#session.ping(this.#lanesOf(endpoint), options);
+  }
+
+  observe(observer: ConnectionObserver): void {
+    this.#session.observe(observer);
+  }
+
+  close(): void {
+    this.#session.close();
+  }
+
+  #lanesOf(endpoint: string): EndpointLanes {
+    const lanes = this.#lanes.find(({ name }) => name === endpoint);
+    if (lanes === undefined) throw unknownEndpoint(endpoint);
+    return lanes;
+  }
+
+  #openStream(request: RangeRequest, options: CallOptions | undefined): Promise<Opened> {
+    const plan: CallPlan = { method: 'rangeStream', lane: 'streams', options };
+    const encoded = this.#encodeRange(request, options);
+    return this.#session
+      .run(plan, (attempt) => firstOf(attempt, encoded))
+      .catch((error: unknown) => {
+        throw withDeniedRead(error, request, this.#user);
+      });
+  }
+
+  #encodeRange(request: RangeRequest, options: CallOptions | undefined): Uint8Array {
+    const serializable = !this.#reads.isIdentified && this.#wantsSerializable(options);
+    return rangeRequest.encode({ ...request, serializable });
+  }
+
+  #wantsSerializable(options: CallOptions | undefined): boolean {
+    return options?.serializable ?? this.serializable;
+  }
+
+  #linearized(options: CallOptions | undefined): { readonly serializable?: false } {
+    return this.#reads.isIdentified && this.#wantsSerializable(options)
+      ? { serializable: false }
+      : {};
+  }
+
+  #unary<T extends WithHeader>(
+    plan: CallPlan,
+    request: Uint8Array,
+    codec: Codec<T>,
+  ): Promise<Reply<T>> {
+    return this.#session.run(plan, async (attempt) => {
+      const reply = await unaryCall(attempt, request);
+      const message = decodeReply(codec, reply, attempt);
+      return { message, bytes: reply.length, endpoint: attempt.lane.endpoint };
+    });
+  }
+}
+
+interface Opened {
+  readonly source: MessageSource;
+  readonly first: Buffer | undefined;
+}
+
+/** Waits for the first message: until it is here, another endpoint or token may still be tried. */
+async function firstOf(attempt: Attempt, request: Uint8Array): Promise<Opened> {
+  const source = openServerStream(attempt, request);
+  return { source, first: await source.next(attempt.timeoutMs) };
+}
+
+function nextOf(source: MessageSource, timeoutMs: number): Promise<Buffer | undefined> {
+  const { observer, lane } = source.attempt;
+  const endWait = observer?.waiting(lane.endpoint);
+  return source.next(timeoutMs).finally(endWait);
+}
+
+const emptyRange = (): RangeResponse => ({ header: undefined, kvs: [], more: false, count: 0n });
+
+function chunkOf(message: Buffer, attempt: Attempt): RangeStreamChunk {
+  const decoded = decodeReply(rangeStreamResponse, message, attempt);
+  const { header, kvs, count, more } = decoded.rangeResponse ?? emptyRange();
+  return {
+    kvs,
+    count,
+    more,
+    bytes: message.length,
+    endpoint: attempt.lane.endpoint,
+    ...(header !== undefined && { revision: header.revision }),
+  };
+}
+
+function unknownEndpoint(endpoint: string): EtcdError {
+  return new EtcdError({
+    code: 'other',
+    message: `${endpoint} is not one of this connection's endpoints`,
+    endpoint,
+    method: 'status',
+  });
+}

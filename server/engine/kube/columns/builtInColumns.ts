@@ -1,0 +1,93 @@
+/** The columns that kubectl's wide table shows of built-in resources. */
+import { qualifiedName, type GroupResource } from '../../../common/groupResource';
+import { openEnvelope } from '../decode/envelope';
+import { DecodeError } from '../decode/errors';
+import { readNamed } from '../kinds/readObject';
+import { partialShape, shapeOf, type Shape } from '../kinds/shapes';
+import { toPrintable } from '../print/printable';
+import { clusterColumns } from './clusterColumns';
+import { evictionColumns } from './evictionColumns';
+import { machineryColumns } from './machineryColumns';
+import { networkColumns } from './networkColumns';
+import { POD_MEMBERS } from './podColumns';
+import { policyColumns } from './policyColumns';
+import { parseLayout, type ResourceColumns } from './resourceColumns';
+import { storageColumns } from './storageColumns';
+import type { TableColumns } from './tableColumns';
+import { workloadColumns } from './workloadColumns';
+import type { JsonObject } from '../decode/jsonValue';
+import type { StoredObject } from '../decode/storedObject';
+
+const ALL: ReadonlyMap<string, ResourceColumns> = new Map(
+  [
+    clusterColumns,
+    evictionColumns,
+    machineryColumns,
+    networkColumns,
+    policyColumns,
+    storageColumns,
+    workloadColumns,
+  ].flatMap((table) => Object.entries(table)),
+);
+
+const METADATA_COLUMNS = ['Name', 'Age', 'Created At'];
+
+export const findColumns = (resource: GroupResource): ResourceColumns | undefined =>
+  ALL.get(qualifiedName(resource));
+
+/** The names of the columns that `cells` fills. */
+export const cellNames = ({ layout }: ResourceColumns): string[] =>
+  parseLayout(layout)
+    .map(({ name }) => name)
+    .filter((name) => !METADATA_COLUMNS.includes(name));
+
+/** Undefined for resources with a name and an age alone. */
+export function builtInColumns(resource: GroupResource): TableColumns | undefined {
+  const found = findColumns(resource);
+  if (found === undefined) return undefined;
+  const readObject = cellReader(resource);
+  return {
+    headers: cellNames(found).map((header) => header.toUpperCase()),
+    cells: (object, now) => {
+      const read = readObject(object);
+      return read === undefined ? [] : found.cells(read, now).map(cellText);
+    },
+  };
+}
+
+/** It returns undefined when an object cannot be read; its other columns show what is known. */
+export function cellReader(
+  resource: GroupResource,
+): (object: StoredObject) => JsonObject | undefined {
+  let pod: Shape | undefined;
+  return (object) => {
+    if (resource.resource !== 'pods' || object.encoding !== 'protobuf')
+      return readWhole(object, resource);
+    pod ??= partialShape(shapeOf({ message: 'core.v1.Pod' }), POD_MEMBERS);
+    return readNamed(pod, openEnvelope(object.value, object).raw).value;
+  };
+}
+
+function readWhole(object: StoredObject, { resource }: GroupResource): JsonObject | undefined {
+  // An object of another kind stored among Secrets may still contain one.
+  if (resource === 'secrets' && object.kind !== 'Secret') return undefined;
+  try {
+    const options = {
+      key: new Uint8Array(),
+      modRevision: 0n,
+      reveal: true,
+      dropsManagedFields: true,
+    };
+    return toPrintable(object, options).value;
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}
+
+/** kubectl shows the first line alone. */
+function cellText(cell: string | number | boolean): string {
+  const text = String(cell);
+  const lineEnd = text.search(/[\n\r\f]/);
+  return lineEnd < 0 ? text : `${text.slice(0, lineEnd)}...`;
+}

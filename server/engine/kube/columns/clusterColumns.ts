@@ -1,0 +1,151 @@
+/** The columns of nodes, events and other core kinds. Upstream: `pkg/printers/internalversion/printers.go`. */
+import { compareUtf8 } from '../../../common/goText';
+import { member } from '../decode/jsonText';
+import { columns, type ColumnTable } from './resourceColumns';
+import {
+  conditionAt,
+  isTrueAt,
+  printedListAt,
+  mapAt,
+  NONE,
+  numberAt,
+  sinceAt,
+  printedTextAt,
+  printedTextOf,
+  UNKNOWN_VALUE,
+  printedValueAt,
+} from './values';
+import type { JsonObject } from '../decode/jsonValue';
+
+const sizeAt = (object: JsonObject, path: string): number =>
+  Object.keys(mapAt(object, path)).length;
+
+function nodeStatus(node: JsonObject): string {
+  const ready = conditionAt(node, 'Ready');
+  const status = ready === undefined ? 'Unknown' : ready === 'True' ? 'Ready' : 'NotReady';
+  return isTrueAt(node, 'spec.unschedulable') ? `${status},SchedulingDisabled` : status;
+}
+
+const ROLE_PREFIX = 'node-role.kubernetes.io/';
+
+function nodeRoles(node: JsonObject): string {
+  const roles = Object.entries(mapAt(node, 'metadata.labels')).flatMap(([key, value]) => {
+    if (key.startsWith(ROLE_PREFIX)) return [key.slice(ROLE_PREFIX.length)];
+    return key === 'kubernetes.io/role' ? [printedTextOf(value)] : [];
+  });
+  return [...new Set(roles.filter((role) => role !== ''))].sort(compareUtf8).join(',') || NONE;
+}
+
+function nodeAddress(node: JsonObject, type: string): string {
+  const address = printedListAt(node, 'status.addresses').find(
+    (one) => printedTextAt(one, 'type') === type,
+  );
+  return address === undefined ? NONE : printedTextAt(address, 'address');
+}
+
+function nodeKernel(node: JsonObject): string {
+  const kernel = printedTextAt(node, 'status.nodeInfo.kernelVersion', UNKNOWN_VALUE);
+  const architecture = printedTextAt(node, 'status.nodeInfo.architecture');
+  return architecture === '' ? kernel : `${kernel} (${architecture})`;
+}
+
+/** `cpu: 1/4, pods: 2/10`, of limits or of all others. */
+function quotaUse(quota: JsonObject, ofLimits: boolean): string {
+  const used = mapAt(quota, 'status.used');
+  return Object.entries(mapAt(quota, 'status.hard'))
+    .filter(([name]) => name.startsWith('limits.') === ofLimits)
+    .sort(([a], [b]) => compareUtf8(a, b))
+    .map(
+      ([name, hard]) =>
+        `${name}: ${printedTextOf(member(used, name) ?? '0')}/${printedTextOf(hard)}`,
+    )
+    .join(', ');
+}
+
+/** The first of these members that has a text: events have other names for them in `events.k8s.io`. */
+function eitherAt(event: JsonObject, ...paths: readonly string[]): string {
+  return paths.map((path) => printedTextAt(event, path)).find((text) => text !== '') ?? '';
+}
+
+function eventTimes(event: JsonObject, now: number): readonly [last: string, first: string] {
+  const since = (...paths: readonly string[]): string => {
+    const path = paths.find((one) => printedTextAt(event, one) !== '');
+    return path === undefined ? UNKNOWN_VALUE : sinceAt(event, path, now);
+  };
+  const first = since('firstTimestamp', 'deprecatedFirstTimestamp', 'eventTime');
+  if (printedValueAt(event, 'series') !== undefined)
+    return [since('series.lastObservedTime'), first];
+  const last = since('lastTimestamp', 'deprecatedLastTimestamp');
+  return [last === UNKNOWN_VALUE ? first : last, first];
+}
+
+function eventCount(event: JsonObject): number {
+  if (printedValueAt(event, 'series') !== undefined) return numberAt(event, 'series.count');
+  return numberAt(event, 'count') || numberAt(event, 'deprecatedCount') || 1;
+}
+
+function eventSource(event: JsonObject): string {
+  const component = eitherAt(
+    event,
+    'source.component',
+    'deprecatedSource.component',
+    'reportingComponent',
+    'reportingController',
+  );
+  const host = eitherAt(event, 'source.host', 'deprecatedSource.host', 'reportingInstance');
+  return host === '' ? component : `${component}, ${host}`;
+}
+
+function eventObject(event: JsonObject): string {
+  const kind = eitherAt(event, 'involvedObject.kind', 'regarding.kind').toLowerCase();
+  const name = eitherAt(event, 'involvedObject.name', 'regarding.name');
+  return name === '' ? kind : `${kind}/${name}`;
+}
+
+const eventColumns = columns(
+  'Last Seen|Type|Reason|Object|Subobject+|Source+|Message|First Seen+|Count+|Name+',
+  (event, now) => {
+    const [last, first] = eventTimes(event, now);
+    return [
+      last,
+      printedTextAt(event, 'type'),
+      printedTextAt(event, 'reason'),
+      eventObject(event),
+      eitherAt(event, 'involvedObject.fieldPath', 'regarding.fieldPath'),
+      eventSource(event),
+      eitherAt(event, 'message', 'note').trim(),
+      first,
+      eventCount(event),
+    ];
+  },
+);
+
+export const clusterColumns: ColumnTable = {
+  namespaces: columns('Status|Age', (object) => [printedTextAt(object, 'status.phase')]),
+  configmaps: columns('Data|Age', (object) => [
+    sizeAt(object, 'data') + sizeAt(object, 'binaryData'),
+  ]),
+  secrets: columns('Type|Data|Age', (object) => [
+    printedTextAt(object, 'type'),
+    sizeAt(object, 'data'),
+  ]),
+  events: eventColumns,
+  'events.events.k8s.io': eventColumns,
+  nodes: columns(
+    'Status|Roles|Age|Version|Internal-IP+|External-IP+|OS-Image+|Kernel-Version+|Container-Runtime+',
+    (object) => [
+      nodeStatus(object),
+      nodeRoles(object),
+      printedTextAt(object, 'status.nodeInfo.kubeletVersion'),
+      nodeAddress(object, 'InternalIP'),
+      nodeAddress(object, 'ExternalIP'),
+      printedTextAt(object, 'status.nodeInfo.osImage', UNKNOWN_VALUE),
+      nodeKernel(object),
+      printedTextAt(object, 'status.nodeInfo.containerRuntimeVersion', UNKNOWN_VALUE),
+    ],
+  ),
+  resourcequotas: columns('Request|Limit|Age', (object) => [
+    quotaUse(object, false),
+    quotaUse(object, true),
+  ]),
+};

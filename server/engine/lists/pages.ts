@@ -1,0 +1,153 @@
+/** Reads a list page by page through its continue tokens. */
+import { compareBytes } from '../../common/bytes';
+import { decodeContinue, tokenCarriesKey } from '../store/continueToken';
+import { asError } from '../store/errors';
+import {
+  ListFailedError,
+  type ListHooks,
+  type ListItem,
+  type ListOptions,
+  type ListResult,
+  type Receipt,
+} from '../store/interfaces';
+import { TokenLoopError } from './errors';
+import { Totals } from './totals';
+
+export interface ListPage<T> extends Omit<ListResult<T>, 'receipt'> {
+  /** Absent for a list through an API server, which therefore has no totals. */
+  readonly receipt?: Receipt;
+}
+
+/** A `ListStore`, or an API server. */
+export interface PageStore<T> {
+  getList(options: ListOptions, hooks?: ListHooks<T>): Promise<ListPage<T>>;
+}
+
+export interface PagedList<T> {
+  readonly store: PageStore<T>;
+  readonly options: ListOptions;
+  /** The list's prefix in etcd, to which its tokens are relative. */
+  readonly keyPrefix: Uint8Array;
+  /** Follow the tokens to the last page. */
+  readonly toEnd: boolean;
+}
+
+export interface PageHooks<T> extends Omit<ListHooks<T>, 'onItems'> {
+  readonly signal: AbortSignal;
+  /** Receives the objects as they arrive. If it rejects, the list ends with that error. */
+  readonly onItems: (items: readonly ListItem<T>[]) => void | Promise<void>;
+  /** Called after each page, before the next is read. */
+  readonly onPage?: (page: ListPage<T>) => void | Promise<void>;
+  /** A token cannot hold this key: the next page skips or repeats keys. */
+  readonly onInexactToken?: (key: Uint8Array, effect: TokenEffect) => void;
+}
+
+export interface PagesOutcome<T> {
+  readonly totals: Totals;
+  /** The last page; undefined if the list failed. */
+  readonly last: ListPage<T> | undefined;
+  readonly error?: Error;
+  /** Number of objects passed to `onItems`. */
+  readonly rows: number;
+  /** Objects that were skipped because they cannot be read. */
+  readonly skipped: number;
+  /** The last page read: the token it started from (empty for the first page), and its rows. */
+  readonly page: { readonly token: string; readonly rows: number };
+}
+
+/** Never rejects. Pass `totals` to add to those of an earlier list. */
+export async function readPages<T>(
+  list: PagedList<T>,
+  hooks: PageHooks<T>,
+  totals = new Totals(list.options.predicate.limit),
+): Promise<PagesOutcome<T>> {
+  let [options, token, rowsBefore, rows, skipped] = [list.options, '', 0, 0, 0];
+  const onItems = async (items: readonly ListItem<T>[]): Promise<void> => {
+    await hooks.onItems(items);
+    rows += items.length;
+  };
+  const outcome = () => ({ totals, rows, skipped, page: { token, rows: rows - rowsBefore } });
+  try {
+    for (;;) {
+      const last = await readPage(list.store, options, { ...hooks, onItems }, totals);
+      skipped += last.unreadable.length;
+      await hooks.onPage?.(last);
+      const { continueToken } = last;
+      checkToken(list, last, hooks);
+      if (continueToken === '' || !list.toEnd) return { ...outcome(), last };
+      [options, token, rowsBefore] = [nextOptions(options, continueToken), continueToken, rows];
+    }
+  } catch (error) {
+    return { ...outcome(), last: undefined, error: asError(error) };
+  }
+}
+
+/** If `onItems` rejects, stops the store and waits for its totals. */
+async function readPage<T>(
+  store: PageStore<T>,
+  options: ListOptions,
+  hooks: PageHooks<T>,
+  totals: Totals,
+): Promise<ListPage<T>> {
+  const stop = new AbortController();
+  let consumerFailure: { readonly error: unknown } | undefined;
+  try {
+    const result = await store.getList(options, {
+      ...hooks,
+      signal: AbortSignal.any([hooks.signal, stop.signal]),
+      onRequest: (record, state) => hooks.onRequest?.(totals.numbered(record), state),
+      onItems: async (items) => {
+        if (consumerFailure !== undefined) return;
+        try {
+          await hooks.onItems(items);
+        } catch (error) {
+          consumerFailure = { error };
+          stop.abort();
+        }
+      },
+    });
+    if (result.receipt !== undefined) totals.add(result.receipt.total);
+    if (consumerFailure === undefined) return result;
+  } catch (error) {
+    if (error instanceof ListFailedError) totals.add(error.receipt.total);
+    if (consumerFailure === undefined) throw error;
+  }
+  throw consumerFailure.error;
+}
+
+function checkToken<T>(
+  { keyPrefix, toEnd, options }: PagedList<T>,
+  { continueToken, lastKey }: ListPage<T>,
+  { onInexactToken }: PageHooks<T>,
+): void {
+  if (continueToken === '' || lastKey === undefined || options.isRaw) return;
+  if (tokenCarriesKey(continueToken, keyPrefix, lastKey)) return;
+  const start = tokenStart(continueToken, keyPrefix);
+  const effect = start && compareBytes(start, lastKey) > 0 ? 'skipsKeys' : 'repeatsKeys';
+  onInexactToken?.(lastKey, effect);
+  if (effect === 'repeatsKeys' && toEnd) throw new TokenLoopError(lastKey);
+}
+
+/** Drops the resourceVersion, which the API server refuses together with a token. */
+export function nextOptions(options: ListOptions, continueToken: string): ListOptions {
+  return {
+    ...options,
+    resourceVersion: '',
+    resourceVersionMatch: '',
+    predicate: { ...options.predicate, continueToken },
+  };
+}
+
+/**
+ * Keys that are not UTF-8 change inside a token, so the next page may skip or repeat keys, and
+ * following the tokens might never end.
+ */
+export type TokenEffect = 'skipsKeys' | 'repeatsKeys';
+
+function tokenStart(token: string, keyPrefix: Uint8Array): Uint8Array | undefined {
+  try {
+    return decodeContinue(token, keyPrefix).key;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,119 @@
+/** Reads CustomResourceDefinitions out of etcd. */
+import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '../../../common/bytes';
+import type { EtcdReader, KeyValue } from '../../etcd/interfaces';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { readByKey, type Encryption } from '../../kube/encryption/encryption';
+import { rootBytes } from '../../kube/resources/resources';
+import { DEFINITIONS_PREFIX, parseDefinition, type CustomDefinition } from './customDefinition';
+
+export interface StorageRead {
+  readonly etcd: Pick<EtcdReader, 'range'>;
+  /** Storage root, such as `/registry`. */
+  readonly root: string;
+  readonly signal: AbortSignal;
+  readonly encryption?: Encryption | undefined;
+}
+
+/** Maximum number of definition names that completion uses. */
+export const MAX_DEFINITIONS = 2000n;
+const MAX_NAMES = 20_000n;
+/** Small, because one definition can exceed 100 kB. */
+const DEFINITIONS_PER_PAGE = 25;
+
+/** Reads one key; undefined when the definition does not exist. Throws `DecodeError` or `EtcdError`. */
+export async function readDefinition(
+  from: StorageRead,
+  name: string,
+): Promise<CustomDefinition | undefined> {
+  const { etcd, root, signal } = from;
+  const { kvs } = await etcd.range({ key: definitionKey(root, name) }, { signal });
+  return kvs[0] && decodeDefinition(kvs[0], from);
+}
+
+function decodeDefinition(
+  { key, value }: KeyValue,
+  { root, encryption }: StorageRead,
+): CustomDefinition {
+  try {
+    return parseDefinition(readByKey({ root, encryption }, value, key));
+  } catch (error) {
+    if (error instanceof TransformError) {
+      throw new DecodeError(`it is ${error.sentence}`, { cause: error });
+    }
+    throw error;
+  }
+}
+
+/** Names of the definitions, `PLURAL.GROUP`, in order: one keys-only read. */
+export function definitionNames(from: StorageRead, limit = MAX_NAMES): Promise<string[]> {
+  return readNamesBelow(from, `${DEFINITIONS_PREFIX}/`, limit);
+}
+
+/** The keys below a path of the root, without that path: one keys-only read. */
+export async function readNamesBelow(
+  { etcd, root, signal }: StorageRead,
+  path: string,
+  limit = MAX_NAMES,
+): Promise<string[]> {
+  const prefix = concatBytes(rootBytes(root), utf8(path));
+  const range = { key: prefix, rangeEnd: prefixEnd(prefix), keysOnly: true, limit };
+  const { kvs } = await etcd.range(range, { signal });
+  return kvs.map(({ key }) => utf8Lossy(key.subarray(prefix.length)));
+}
+
+export interface DefinitionsRead {
+  /** Omits unreadable definitions. */
+  readonly definitions: readonly CustomDefinition[];
+  /** Number of definitions skipped because of the byte limit. */
+  readonly left: number;
+}
+
+/**
+ * Reads these definitions. Neighbours in `all`, the sorted stored names, are read together. Stops
+ * after the page that reaches `maxBytes`.
+ */
+export async function readDefinitions(
+  from: StorageRead,
+  names: readonly string[],
+  all: readonly string[],
+  maxBytes: number,
+): Promise<DefinitionsRead> {
+  const { etcd, root, signal } = from;
+  const definitions: CustomDefinition[] = [];
+  let [left, bytesRead] = [names.length, 0];
+  for (const page of groupIntoPages(names, all)) {
+    if (bytesRead >= maxBytes) break;
+    const [first = '', last = first] = [page[0], page.at(-1)];
+    const rangeEnd = nextKey(definitionKey(root, last));
+    const range = { key: definitionKey(root, first), rangeEnd };
+    const { kvs, bytes } = await etcd.range(range, { signal });
+    definitions.push(...kvs.flatMap((kv) => decodeIfReadable(kv, from)));
+    left -= page.length;
+    bytesRead += bytes;
+  }
+  return { definitions, left };
+}
+
+function groupIntoPages(names: readonly string[], all: readonly string[]): string[][] {
+  const wanted = new Set(names);
+  const pages: string[][] = [[]];
+  for (const name of all) {
+    const page = pages.at(-1) ?? [];
+    if (!wanted.has(name)) pages.push([]);
+    else if (page.length < DEFINITIONS_PER_PAGE) page.push(name);
+    else pages.push([name]);
+  }
+  return pages.filter((page) => page.length > 0);
+}
+
+function definitionKey(root: string, name: string): Uint8Array {
+  return concatBytes(rootBytes(root), utf8(`${DEFINITIONS_PREFIX}/${name}`));
+}
+
+function decodeIfReadable(kv: KeyValue, from: StorageRead): CustomDefinition[] {
+  try {
+    return [decodeDefinition(kv, from)];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * Finds the custom resource that kubectl would choose for a word.
+ *
+ * Upstream: `client-go/restmapper/shortcut.go` and `apimachinery/pkg/api/meta/restmapper.go`.
+ */
+import { qualifiedName } from '../../../common/groupResource';
+import { compareUtf8 } from '../../../common/goText';
+import { servedVersions, type CustomDefinition } from './customDefinition';
+
+/** One way to read a word such as `widgets.v1.example.com`. */
+export interface ResourceWord {
+  readonly name: string;
+  /** Empty for any group. */
+  readonly group: string;
+  readonly version: string;
+}
+
+export interface DefinitionMatch {
+  readonly definition: CustomDefinition;
+  /** The version in the word, or empty. */
+  readonly version: string;
+  /** Other resources that the word could mean, as `PLURAL.GROUP`. */
+  readonly others: readonly string[];
+  readonly byShortName: boolean;
+}
+
+/**
+ * `a.b.c` means version `b` of group `c`, or group `b.c`. Returns the reading with a version first.
+ */
+export function parseResourceWord(word: string): ResourceWord[] {
+  const [name = '', ...rest] = word.trim().toLowerCase().split('.');
+  const whole = { name, version: '', group: rest.join('.') };
+  const [version = '', ...group] = rest;
+  return group.length === 0 ? [whole] : [{ name, version, group: group.join('.') }, whole];
+}
+
+/** Whether a resource's group is the one in the word, or begins with it. */
+export function isInGroup(group: string, word: ResourceWord, exactly: boolean): boolean {
+  if (word.group === '') return true;
+  return exactly ? group === word.group : word.version === '' && group.startsWith(word.group);
+}
+
+/** Singulars and plurals win over short names. If several groups match, the first by name wins. */
+export function matchDefinitions(
+  word: string,
+  definitions: readonly CustomDefinition[],
+): DefinitionMatch | undefined {
+  const sorted = definitions.toSorted((a, b) => compareUtf8(a.group, b.group));
+  for (const reading of parseResourceWord(word)) {
+    for (const exactly of [true, false]) {
+      const candidates = sorted.filter((each) => isServed(each, reading, exactly));
+      const match = matchIn(candidates, reading);
+      if (match !== undefined) return match;
+    }
+  }
+  return undefined;
+}
+
+function isServed(definition: CustomDefinition, word: ResourceWord, exactly: boolean): boolean {
+  if (!isInGroup(definition.group, word, exactly)) return false;
+  return word.version === '' || hasVersion(definition, word.version);
+}
+
+export function hasVersion(definition: CustomDefinition, version: string): boolean {
+  return servedVersions(definition).some(({ name }) => name === version);
+}
+
+function matchIn(
+  candidates: readonly CustomDefinition[],
+  { name, version }: ResourceWord,
+): DefinitionMatch | undefined {
+  const tests: readonly ((definition: CustomDefinition) => boolean)[] = [
+    ({ plural, singular }) => plural === name || singular === name,
+    ({ shortNames }) => shortNames.includes(name),
+    ({ kind }) => kind.toLowerCase() === name,
+  ];
+  for (const [i, test] of tests.entries()) {
+    const [definition, ...others] = candidates.filter(test);
+    if (definition === undefined) continue;
+    return { definition, version, others: others.map(definitionName), byShortName: i === 1 };
+  }
+  return undefined;
+}
+
+export const definitionName = ({ group, plural }: CustomDefinition): string =>
+  qualifiedName({ group, resource: plural });
+
+/** Splits `PLURAL.GROUP`. */
+export function splitDefinitionName(name: string): [plural: string, group: string] {
+  const dot = name.indexOf('.');
+  return [name.slice(0, dot), name.slice(dot + 1)];
+}
+
+/** Whether the word's group matches the definition with this name. */
+export function mayMatch(word: string, name: string): boolean {
+  const [, group] = splitDefinitionName(name);
+  return parseResourceWord(word).some(
+    (reading) => isInGroup(group, reading, true) || isInGroup(group, reading, false),
+  );
+}

@@ -1,0 +1,287 @@
+/** Finds the resource for a word, as kubectl does, from stored definitions or from discovery. */
+import { qualifiedName } from '../../../common/groupResource';
+import { nearest } from '../../../common/nearest';
+import { cellText } from '../../../common/text/escape';
+import { isEtcdError } from '../../etcd/errors';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { findResource, type FoundResource } from '../../kube/resources/resources';
+import { nearestText, suggestResources } from '../../kube/resources/suggest';
+import {
+  kubectlVersion,
+  servedVersions,
+  shownVersion,
+  type CustomDefinition,
+} from './customDefinition';
+import { TargetError } from './errors';
+import type { LookupNotice } from './lookupNotice';
+import {
+  hasVersion,
+  isInGroup,
+  matchDefinitions,
+  mayMatch,
+  definitionName,
+  splitDefinitionName,
+  parseResourceWord,
+  type DefinitionMatch,
+} from './matchDefinitions';
+import { checkShortName } from './shortNames';
+import { builtInTarget, customTarget, type ListTarget } from './target';
+import type { Lookup } from './lookup';
+
+/** A custom resource wins over a built-in one that this cluster does not serve. */
+export async function resolveResource(word: string, lookup: Lookup): Promise<ListTarget> {
+  const found = findResource(word);
+  const builtIn = found?.resource.custom === false ? found : undefined;
+  if (builtIn !== undefined && !(await mayBeCustom(word, builtIn, lookup))) {
+    const custom = await checkShortName(word, builtIn.resource, lookup);
+    if (custom !== undefined) return targetForMatch(word, custom, undefined, lookup);
+    const version = await builtInVersion(word, builtIn, lookup);
+    return builtInTarget({ ...builtIn, version }, lookup.root);
+  }
+  try {
+    return await resolveCustom(word, builtIn, lookup);
+  } catch (error) {
+    if (error instanceof DecodeError) return resolveUnreadable(word, error, lookup);
+    const isFullName = found?.resource.custom === true;
+    if (!lookup.catalog.isReadFailure(error) || isFullName) throw error;
+    if (builtIn !== undefined) return builtInTarget(builtIn, lookup.root);
+    if (!isEtcdError(error) || ['compacted', 'futureRevision'].includes(error.code)) throw error;
+    throw unknownResource(word, [], ', and custom resources could not be looked up in etcd', error);
+  }
+}
+
+/** The version in the word, or else the cluster's preferred version, or else our default. */
+async function builtInVersion(
+  word: string,
+  { resource, version }: FoundResource,
+  { catalog }: Lookup,
+): Promise<string> {
+  const served = await catalog.builtInVersions(resource).catch((error: unknown): string[] => {
+    if (catalog.isReadFailure(error)) return [];
+    throw error;
+  });
+  if (parseResourceWord(word)[0]?.version !== version) return served[0] ?? version;
+  if (served.length === 0 || served.includes(version)) return version;
+  throw unservedVersion(qualifiedName(resource), version, served);
+}
+
+/**
+ * Whether a custom resource may replace an unserved built-in one. Never if the word names a group.
+ */
+async function mayBeCustom(
+  word: string,
+  { resource }: FoundResource,
+  lookup: Lookup,
+): Promise<boolean> {
+  const name = qualifiedName(resource);
+  if (!resource.optional || word.includes('.') || lookup.servedBuiltIns?.has(name)) return false;
+  try {
+    if (!(await lookup.catalog.isServed(resource))) return true;
+    lookup.servedBuiltIns?.add(name);
+    return false;
+  } catch (error) {
+    if (!lookup.catalog.isReadFailure(error)) throw error;
+    return false;
+  }
+}
+
+async function resolveCustom(
+  word: string,
+  builtIn: FoundResource | undefined,
+  lookup: Lookup,
+): Promise<ListTarget> {
+  const { catalog, root, notice } = lookup;
+  const full = await findByFullName(word, lookup);
+  const names = full === undefined ? await catalog.definitionNames() : [];
+  const isPlural = builtIn?.resource.resource === word.trim().toLowerCase();
+  const match = full ?? (await findDefinition(word, names, lookup, isPlural));
+  if (match !== undefined) return targetForMatch(word, match, builtIn, lookup);
+  if (builtIn !== undefined) return builtInTarget(builtIn, root);
+  const other = await catalog.findOther(word, names, notice);
+  if (other !== undefined) return other;
+  const emptyRoot = names.length === 0 ? await catalog.findEmptyRoot() : undefined;
+  throw unknownResource(word, names, '', undefined, emptyRoot);
+}
+
+/** `builtIn`: a built-in resource of this name that the cluster does not serve. */
+function targetForMatch(
+  word: string,
+  match: DefinitionMatch,
+  builtIn: FoundResource | undefined,
+  { root, notice, onDefinition }: Lookup,
+): ListTarget {
+  onDefinition?.(match.definition);
+  for (const each of matchNotices(word, match, builtIn)) notice(each);
+  return customTarget(match.definition, match.version, root);
+}
+
+/** `widgets.example.com` and `widgets.v1.example.com` need one read. */
+async function findByFullName(word: string, lookup: Lookup): Promise<DefinitionMatch | undefined> {
+  const found = findResource(word);
+  if (found?.resource.custom !== true) return undefined;
+  const name = qualifiedName(found.resource);
+  lookup.notice({ kind: 'readingDefinition', name });
+  const definition = await lookup.catalog.readDefinition(name);
+  if (definition === undefined) return undefined;
+  return checkedMatch(definition, found.version, []);
+}
+
+function checkedMatch(
+  definition: CustomDefinition,
+  version: string,
+  others: readonly string[],
+): DefinitionMatch {
+  if (version !== '' && !hasVersion(definition, version)) {
+    const served = servedVersions(definition).map(({ name }) => name);
+    throw unservedVersion(definitionName(definition), version, served);
+  }
+  return { definition, version, others, byShortName: false };
+}
+
+function unservedVersion(name: string, version: string, served: readonly string[]): TargetError {
+  const advice = served.length === 0 ? '' : `: use ${served.map(cellText).join(' or ')}`;
+  const message = `${cellText(name)} is not served in version ${cellText(version)}${advice}`;
+  return new TargetError('unservedVersion', message);
+}
+
+/**
+ * Reads as few definitions as it can: one for a plural, all for a short name. Set `isPlural` if the
+ * word can only be a plural.
+ */
+async function findDefinition(
+  word: string,
+  names: readonly string[],
+  lookup: Lookup,
+  isPlural: boolean,
+): Promise<DefinitionMatch | undefined> {
+  const plurals = namesOfPlural(word, names);
+  const [plural, ...others] = plurals.names;
+  if (plural !== undefined) {
+    const definition = await lookup.catalog.readDefinition(plural);
+    if (definition !== undefined) return checkedMatch(definition, plurals.version, others);
+  }
+  if (isPlural) return undefined;
+  const cached = lookup.known && matchDefinitions(word, [...lookup.known]);
+  if (cached !== undefined) {
+    const definition = await lookup.catalog.readDefinition(definitionName(cached.definition));
+    const current = definition && matchDefinitions(word, [definition]);
+    if (current !== undefined) return { ...cached, definition: current.definition };
+  }
+  return searchAllDefinitions(word, names, lookup);
+}
+
+/** Maximum size of the definitions to read. Few clusters have more. */
+export const MAX_DEFINITIONS_MIB = 64;
+
+async function searchAllDefinitions(
+  word: string,
+  names: readonly string[],
+  lookup: Lookup,
+): Promise<DefinitionMatch | undefined> {
+  const read = (some: readonly string[]) =>
+    lookup.catalog.readDefinitions(some, names, MAX_DEFINITIONS_MIB * 1024 * 1024);
+  const inGroup = names.filter((name) => mayMatch(word, name));
+  const first = await read(inGroup.filter((name) => mayBeSingularOf(word, name)));
+  const match = matchDefinitions(word, first.definitions);
+  if (match !== undefined && !match.byShortName) return match;
+  const rest = inGroup.filter((name) => !mayBeSingularOf(word, name));
+  if (rest.length > 0) {
+    lookup.notice({ kind: 'searching', word, definitions: rest.length });
+  }
+  const more = await read(rest);
+  const all = [...first.definitions, ...more.definitions];
+  for (const definition of all) lookup.onDefinition?.(definition);
+  const found = matchDefinitions(word, all);
+  const skipped = first.left + more.left;
+  const unreadable = inGroup.length - skipped - all.length;
+  const searched = { total: inGroup.length, example: inGroup[0] ?? '' };
+  if (skipped > 0) {
+    const count = inGroup.length - skipped;
+    lookup.notice({ kind: 'searchEnded', limitMiB: MAX_DEFINITIONS_MIB, count, ...searched });
+  }
+  if (found === undefined && unreadable > 0) {
+    lookup.notice({ kind: 'unreadableDefinitions', count: unreadable, ...searched });
+  }
+  return found;
+}
+
+/** Names with this plural. An exact group wins over a prefix match. */
+function namesOfPlural(
+  word: string,
+  names: readonly string[],
+): { readonly names: readonly string[]; readonly version: string } {
+  for (const reading of parseResourceWord(word)) {
+    for (const exactly of [true, false]) {
+      const found = names.filter((name) => {
+        const [plural, group] = splitDefinitionName(name);
+        return plural === reading.name && isInGroup(group, reading, exactly);
+      });
+      if (found.length > 0) return { names: found, version: reading.version };
+    }
+  }
+  return { names: [], version: '' };
+}
+
+/** A singular differs from its plural at the end, as in `policy` and `policies`. */
+function mayBeSingularOf(word: string, name: string): boolean {
+  const singular = parseResourceWord(word)[0]?.name ?? '';
+  return singular.length > 2 && name.startsWith(singular.slice(0, -1));
+}
+
+function matchNotices(
+  word: string,
+  { definition, version, others, byShortName }: DefinitionMatch,
+  builtIn: FoundResource | undefined,
+): LookupNotice[] {
+  const name = definitionName(definition);
+  const notices: LookupNotice[] = [];
+  if (builtIn !== undefined) {
+    notices.push({ kind: 'resolved', word, name, unserved: qualifiedName(builtIn.resource) });
+  } else if (!word.includes('.')) notices.push({ kind: 'resolved', word, name });
+  for (const other of others) notices.push({ kind: 'alsoMatches', word, name: other, byShortName });
+  const [shown, wanted] = [shownVersion(definition, version), kubectlVersion(definition, version)];
+  if (shown !== undefined && wanted !== undefined && shown !== wanted) {
+    notices.push({ kind: 'storedVersion', name, shown: shown.name, wanted: wanted.name });
+  }
+  return notices;
+}
+
+/** Lists objects by their etcd keys if their definition cannot be decrypted. */
+async function resolveUnreadable(
+  word: string,
+  error: DecodeError,
+  lookup: Lookup,
+): Promise<ListTarget> {
+  const message = `the definition of "${cellText(word)}" cannot be read: ${cellText(error.message)}`;
+  const { cause } = error;
+  const lacksKey = cause instanceof TransformError && cause.lacksKey;
+  const [name] = lacksKey ? namesOfPlural(word, await lookup.catalog.definitionNames()).names : [];
+  const target =
+    name === undefined ? undefined : await lookup.catalog.findOther(name, [], () => undefined);
+  const unreadable = new TargetError('unreadableDefinition', message, error);
+  if (target === undefined) throw unreadable;
+  lookup.notice({ kind: 'encryptedDefinition', error: unreadable });
+  return target;
+}
+
+function unknownResource(
+  word: string,
+  customNames: readonly string[],
+  more = '',
+  cause?: unknown,
+  emptyRoot?: TargetError['emptyRoot'],
+): TargetError {
+  const names = nearestResources(word, customNames).map(cellText);
+  const near = names.length === 0 ? '' : `: ${nearestText(names)}`;
+  const message = `there is no resource "${cellText(word)}"${more}${near}`;
+  return new TargetError('unknownResource', message, cause, emptyRoot);
+}
+
+/** Built-in names to consider before filtering by distance. */
+const MAX_SUGGESTIONS = 8;
+
+/** Up to three similar names. They are untrusted text. */
+export function nearestResources(word: string, customNames: readonly string[]): string[] {
+  const known = [...customNames, ...suggestResources(word, MAX_SUGGESTIONS)];
+  return nearest(word.toLowerCase(), known, 3);
+}

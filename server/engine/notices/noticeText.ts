@@ -1,0 +1,129 @@
+/** The wording of a list's notices, shared by the command line and the editor. */
+import { utf8Lossy } from '../../common/bytes';
+import { cellText } from '../../common/text/escape';
+import { counted, thousands } from '../../common/text/numbers';
+import { keyText } from '../kube/print/keyText';
+import type { Unsearched } from '../kube/search/textSearch';
+import type { ListNotice } from '../lists/notices';
+import type { StorageNote } from '../lists/targets/itemNotes';
+import type { LookupNotice, SomeDefinitions } from '../lists/targets/lookupNotice';
+
+export interface NoticeAdvice {
+  /** A sentence: how to read encrypted objects. */
+  readonly addConfig: string;
+  /** How to list without a limit, such as `leave out the limit`. */
+  readonly dropLimit: string;
+}
+
+/** The result contains untrusted text. */
+export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
+  switch (notice.kind) {
+    case 'notNamespaced':
+      return `${notice.name} are not namespaced: the namespace has no effect`;
+    case 'forWatchCache':
+      return `with resourceVersion=${notice.resourceVersion} an API server answers from its watch cache, not from etcd: this is what etcd would have to read`;
+    case 'laterRevision':
+      return 'This list mixes two revisions: it continued at the latest one, so it lacks what has changed in its earlier pages since they were read. If a stream broke off, its objects may repeat.';
+    case 'notStreamed':
+      return notStreamedText(notice.because, advice);
+    case 'fallback':
+      return notice.reason;
+    case 'inexactToken':
+      return `the continue token cannot carry the key ${keyText(notice.key)}, which is not UTF-8 or not a clean path: the next page ${EFFECTS[notice.effect]}`;
+    case 'prefixIsKey':
+      return 'this prefix is itself a key, and has no keys below it';
+    case 'encrypted': {
+      const text = `${objectsAre(notice)} ${notice.error.sentence}.`;
+      return notice.error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
+    }
+    case 'notEncrypted':
+      return `${objectsAre(notice)} not encrypted.`;
+    case 'storedAs':
+      return `${objectsAre(notice)} stored as ${notice.stored}, not as ${notice.shown}.`;
+    case 'misplaced':
+      return `The object at ${utf8Lossy(notice.key)} is named ${JSON.stringify(notice.name)}.`;
+    case 'moreMisplaced':
+      return 'More objects have a name that differs from their key.';
+    case 'unconverted':
+      return `showing the stored version ${notice.shown}: only an API server converts it to ${notice.wanted}`;
+    case 'nonObjects':
+      return nonObjectsText(notice.values, notice.encoded);
+    case 'unsearched':
+      return unsearchedText(notice, 'object', advice);
+    case 'unsearchedInWatch':
+      return unsearchedText(notice, 'watched revision', advice);
+    default:
+      return lookupText(notice);
+  }
+}
+
+const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
+
+const notStreamedText = (because: string, { dropLimit }: NoticeAdvice): string =>
+  because === 'oneKey'
+    ? 'one key is read without a stream'
+    : `a list with both a limit and a selector is never streamed, so pages are read: ${dropLimit} to stream it`;
+
+function nonObjectsText(values: number, encoded: number): string {
+  const some = encoded > 0 ? `, ${thousands(encoded)} of them encrypted or CBOR` : '';
+  return `no selector selects ${thousands(values)} of the values read, because they are not objects that can be decoded${some}`;
+}
+
+function unsearchedText(
+  { masked, encrypted, damaged }: Unsearched,
+  unit: string,
+  advice: NoticeAdvice,
+): string {
+  const causes = Object.entries({ masked, encrypted, damaged })
+    .filter(([, count]) => count > 0)
+    .map(([cause, count]) => `${thousands(count)} ${cause}`);
+  const objects = counted(masked + encrypted + damaged, unit);
+  const text = `The search could not read all values of ${objects}: ${causes.join(', ')}.`;
+  return encrypted > 0 ? `${text} ${advice.addConfig}` : text;
+}
+
+function objectsAre({ count, total }: StorageNote): string {
+  if (total === 1) return 'This object is';
+  return `${thousands(count)} of ${thousands(total)} listed objects ${count === 1 ? 'is' : 'are'}`;
+}
+
+export function lookupText(notice: LookupNotice): string {
+  switch (notice.kind) {
+    case 'readingDefinition':
+      return `reading the definition of ${cellText(notice.name)}`;
+    case 'searching':
+      return `${reading(notice.definitions)} to find "${cellText(notice.word)}"`;
+    case 'checkingShortName':
+      return `${reading(notice.definitions)} to check the short name "${cellText(notice.word)}"`;
+    case 'searchEnded':
+      return `the search ended at ${notice.limitMiB} MiB, after ${share(notice)}: ${useFullName(notice)}`;
+    case 'unreadableDefinitions':
+      return `${share(notice)} cannot be read: ${useFullName(notice)}`;
+    case 'noDefinition':
+      return `${cellText(notice.name)} has no definition here: only its metadata can be selected`;
+    case 'failedGroups':
+      return `discovery failed for ${notice.groups.map((group) => cellText(group || 'the core group')).join(', ')}: the resource may be there`;
+    case 'noColumns':
+      return `the columns of ${cellText(notice.name)} are missing, because its definition cannot be read: ${notice.error.message}`;
+    case 'encryptedDefinition':
+      return `${notice.error.message}. Only metadata can be selected`;
+    case 'resolved':
+      return `"${cellText(notice.word)}" is ${cellText(notice.name)}${notServed(notice.unserved)}`;
+    case 'alsoMatches':
+      // In kubectl's words.
+      return `${notice.byShortName ? 'short name ' : ''}"${cellText(notice.word)}" could also match lower priority resource ${cellText(notice.name)}`;
+    case 'storedVersion':
+      return `showing ${cellText(notice.name)} in the stored version ${cellText(notice.shown)}: a webhook converts it to ${cellText(notice.wanted)} for kubectl`;
+  }
+}
+
+const reading = (count: number): string =>
+  `reading ${counted(count, 'definition')} of custom resources`;
+
+const share = ({ count, total }: SomeDefinitions): string => `${count} of ${total} definitions`;
+
+const useFullName = ({ example }: SomeDefinitions): string =>
+  `use the full name, such as ${cellText(example)}`;
+
+const notServed = (name: string | undefined): string =>
+  name === undefined ? '' : `, since this cluster does not serve ${name}`;

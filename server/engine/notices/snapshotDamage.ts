@@ -1,0 +1,48 @@
+/** How old and how whole a snapshot is. Each text is the inside of a sentence. */
+import { counted } from '../../common/text/numbers';
+import { duration } from '../../common/text/time';
+import { utcClock, utcDay } from '../../common/text/utcTime';
+import type { LostRevisions, SnapshotDamage, SnapshotHealth } from '../../protocol/snapshotHealth';
+import { plainMessage } from './failureText';
+
+const MAX_RANGES = 5;
+
+export const NO_CHECKSUM =
+  'this data file has no checksum, so some damage can go unseen. It lacks the writes that are only in the wal folder';
+
+/** For a snapshot that is read although it is damaged: it may be the only backup. */
+export function describeDamage(path: string, { why, lost }: SnapshotDamage): string {
+  const sentences = [`the snapshot ${plainMessage(path)} is damaged: ${why}`];
+  if (lost.length > 0) sentences.push(`Lost revisions: ${rangesText(lost)}`);
+  sentences.push(
+    'Objects may be missing or old, and deleted ones may be back',
+    'Use another copy if you have one',
+  );
+  return sentences.join('. ');
+}
+
+function rangesText(lost: readonly LostRevisions[]): string {
+  const ranges = lost.map(({ from, to }) => {
+    if (to === undefined) return `${from} and later`;
+    return from === to ? from : `${from} to ${to}`;
+  });
+  if (ranges.length <= MAX_RANGES) return ranges.join(', ');
+  // The newest losses matter most.
+  const older = counted(ranges.length - MAX_RANGES, 'older range');
+  return `${ranges.slice(-MAX_RANGES).join(', ')}, and ${older}`;
+}
+
+/** `at` is the result of `findWriteTime`, for `revision` if there is one. */
+export function describeWriteTime(
+  at: number | undefined,
+  now: number,
+  { snapshot }: { readonly snapshot?: SnapshotHealth | undefined },
+  revision?: bigint,
+): string {
+  const write = revision === undefined ? "the snapshot's newest write" : `revision ${revision}`;
+  if (at === undefined) return `the time of ${write} is unknown`;
+  // One revision, such as a deletion, may have no time of its own. Damage may hide newer writes.
+  const mayBeLater = revision !== undefined || snapshot?.damage !== undefined;
+  const age = now - at >= 1000 ? `, ${mayBeLater ? 'at most ' : ''}${duration(now - at)} ago` : '';
+  return `${write} is from ${utcDay(at)} ${utcClock(at)} UTC${mayBeLater ? ' or later' : ''}${age}`;
+}

@@ -1,0 +1,268 @@
+/**
+ * Samples the objects of a range in etcd. It reads all of a small range. Of a larger one it lists the
+ * keys and draws some at random, because neighbours have similar labels. A range with too many keys
+ * for that is read at a few places, which is not fair.
+ */
+import { copyBytes, nextKey } from '../../common/bytes';
+import { seededRandom } from '../../common/seededRandom';
+import { isEtcdError } from '../etcd/errors';
+import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '../etcd/interfaces';
+import { readKeyPages } from '../store/readPages';
+import { FIRST_PAGE_SIZE, MAX_PLACES, SampleBudget } from './sampleBudget';
+import { findSplitKeys, type RankedKey } from './samplePlaces';
+
+export interface RangeToSample {
+  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget' | 'visitOldRevisions'>;
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+  readonly signal: AbortSignal;
+  /** Called with the number of keys of each reply. */
+  readonly onExamined?: (keys: number) => void;
+  /** Overrides parts of `DEFAULT_SHAPE`. */
+  readonly sample?: Partial<SampleShape>;
+}
+
+export interface SampleShape {
+  /** Objects to read of a large range. */
+  readonly objects: number;
+  /** Up to this many objects, all of them are read. */
+  readonly exactUpTo: number;
+  /** Maximum number of keys to list for a fair sample. A snapshot has no limit. */
+  readonly listedKeys: number;
+  /** At how many places to read a range that has too many keys to list. */
+  readonly places: number;
+  /** Maximum number of single-key reads to find these places. */
+  readonly probes: number;
+}
+
+export interface SampledObject<R> {
+  readonly result: R;
+  /** The object's share of the reply's bytes. */
+  readonly bytes: number;
+}
+
+export interface RangeSample<R> {
+  /** Keys in the range. */
+  readonly keys: number;
+  /** The objects in key order, grouped by parts of the range. */
+  readonly places: readonly (readonly SampledObject<R>[])[];
+  /** Every object had the same chance to be in the sample. */
+  readonly isFair: boolean;
+  /** All objects were read, at one revision. */
+  readonly isWhole: boolean;
+  readonly cost: { readonly requests: number; readonly keys: number; readonly bytes: number };
+}
+
+const DEFAULT_SHAPE: SampleShape = {
+  objects: 500,
+  exactUpTo: 0,
+  listedKeys: 200_000,
+  places: MAX_PLACES + 1,
+  probes: 24,
+};
+/** Larger ranges are not listed: etcd loads the values even if it sends only the keys. */
+const MAX_LISTED_BYTES = 1024 ** 3;
+const PARALLEL_READS = 8;
+const DRAWS_PER_PART = 10;
+
+/**
+ * Keeps only what `inspect` returns for an object, and reads about 16 MiB of values at most. Passes
+ * transport errors on.
+ */
+export function sampleRange<R>(
+  range: RangeToSample,
+  inspect: (kv: KeyValue) => R,
+): Promise<RangeSample<R>> {
+  return new Sampler(range, inspect).read();
+}
+
+/** Consecutive objects. */
+interface Run<R> {
+  readonly objects: SampledObject<R>[];
+  next: Uint8Array;
+}
+
+type Read = Omit<RangeRequest, 'revision'>;
+
+class Sampler<R> {
+  private readonly cost = { requests: 0, keys: 0, bytes: 0 };
+  private total = 0;
+  private revision = 0n;
+  /** The first reply's revision was compacted, so later reads used newer ones. */
+  private revisionChanged = false;
+  /** Bytes that a reply adds to each key and value. */
+  private framing: number | undefined;
+  private readonly budget: SampleBudget;
+  private readonly shape: SampleShape;
+
+  constructor(
+    private readonly range: RangeToSample,
+    private readonly inspect: (kv: KeyValue) => R,
+  ) {
+    this.budget = new SampleBudget(range.etcd.byteBudget);
+    this.shape = { ...DEFAULT_SHAPE, ...range.sample };
+  }
+
+  async read(): Promise<RangeSample<R>> {
+    const { budget, shape, cost } = this;
+    const head: Run<R> = { objects: [], next: this.range.start };
+    const first = await this.readPage(head, Math.min(FIRST_PAGE_SIZE, shape.objects));
+    const keys = (this.total = Number(first.count));
+    // Later objects may be larger, so check the size again after each page.
+    const fits = (): boolean =>
+      keys <= Math.min(budget.capacity, Math.max(shape.objects, shape.exactUpTo));
+    await this.readRun(head, () => (fits() ? keys : 0));
+    if (head.objects.length >= keys) {
+      const places = keys === 0 ? [] : [head.objects];
+      return { keys, places, isFair: true, isWhole: !this.revisionChanged, cost };
+    }
+    const drawn = this.canListKeys ? await this.readRandom(head) : [];
+    const isFair = drawn.length > 0;
+    const places = isFair ? splitIntoParts(drawn) : await this.readPlaces(head, first);
+    return { keys, places, isFair, isWhole: false, cost };
+  }
+
+  private get canListKeys(): boolean {
+    const { total, shape, budget, range } = this;
+    const isSnapshot = range.etcd.visitOldRevisions !== undefined && shape.listedKeys > 0;
+    return isSnapshot || (total <= shape.listedKeys && total * budget.mean <= MAX_LISTED_BYTES);
+  }
+
+  /** Reads in random order, so the sample stays fair if the budget ends early. */
+  private async readRandom(head: Run<R>): Promise<SampledObject<R>[]> {
+    const { budget, total } = this;
+    const ranks = drawRanks(total, Math.min(this.shape.objects, total));
+    const keys = await this.listKeys(head, new Set(ranks));
+    const drawn: { readonly rank: number; readonly object: SampledObject<R> }[] = [];
+    const readOne = async (rank: number): Promise<void> => {
+      const key = keys.get(rank);
+      const object = key ? this.objectsIn(await this.send({ key }))[0] : head.objects[rank];
+      if (object !== undefined) drawn.push({ rank, object });
+    };
+    while (ranks.length > 0 && !budget.isUsedUp) {
+      await Promise.all(ranks.splice(0, budget.pageSize(PARALLEL_READS)).map(readOne));
+    }
+    return drawn.sort((a, b) => a.rank - b.rank).map(({ object }) => object);
+  }
+
+  /** Lists the keys after `head`, and keeps those at these positions. */
+  private async listKeys(
+    head: Run<R>,
+    ranks: ReadonlySet<number>,
+  ): Promise<Map<number, Uint8Array>> {
+    const etcd = { range: (request: Read) => this.send(request) };
+    const rest = { ...this.range, etcd, start: head.next };
+    const keys = new Map<number, Uint8Array>();
+    let rank = head.objects.length;
+    for await (const { kvs } of readKeyPages(rest, this.total, this.budget.mean)) {
+      for (const { key } of kvs) {
+        if (ranks.has(rank)) keys.set(rank, copyBytes(key));
+        rank++;
+      }
+    }
+    return keys;
+  }
+
+  private async readPlaces(head: Run<R>, first: RangeReply): Promise<SampledObject<R>[][]> {
+    const { total, shape, budget } = this;
+    const { start, end } = this.range;
+    const goal = Math.min(total, shape.objects, budget.capacity);
+    const starts = await findSplitKeys(
+      { first: first.kvs[0]?.key ?? start, end, total, places: shape.places, reads: shape.probes },
+      (key) => this.rank(key),
+    );
+    const places: SampledObject<R>[][] = [];
+    for (const [i, { key, rank }] of starts.entries()) {
+      const keys = (starts[i + 1]?.rank ?? total) - rank;
+      const share = Math.min(keys, Math.max(1, Math.round((goal * keys) / total)));
+      const run = i === 0 ? head : { objects: [], next: key };
+      await this.readRun(run, () => share);
+      // More of the first page would outweigh the other places, and may overlap them.
+      if (run.objects.length > 0) places.push(run.objects.slice(0, share));
+    }
+    return places;
+  }
+
+  private async rank(key: Uint8Array): Promise<RankedKey | undefined> {
+    const rangeEnd = this.range.end;
+    const { kvs, count } = await this.send({ key, rangeEnd, limit: 1n, keysOnly: true });
+    const [found] = kvs;
+    return found && { key: copyBytes(found.key), rank: Math.max(0, this.total - Number(count)) };
+  }
+
+  private async readRun(run: Run<R>, goal: () => number): Promise<void> {
+    while (run.objects.length < goal() && !this.budget.isUsedUp) {
+      const { kvs } = await this.readPage(run, this.budget.pageSize(goal() - run.objects.length));
+      if (kvs.length === 0) return;
+    }
+  }
+
+  private async readPage(run: Run<R>, limit: number): Promise<RangeReply> {
+    const rangeEnd = this.range.end;
+    const reply = await this.send({ key: run.next, rangeEnd, limit: BigInt(limit) });
+    for (const object of this.objectsIn(reply)) run.objects.push(object);
+    const last = reply.kvs.at(-1);
+    if (last !== undefined) run.next = nextKey(last.key);
+    return reply;
+  }
+
+  private objectsIn({ kvs, bytes }: RangeReply): SampledObject<R>[] {
+    this.budget.spend(bytes, kvs.length);
+    const sizeOf = ({ key, value }: KeyValue): number => key.length + value.length;
+    const extra = (bytes - kvs.reduce((sum, kv) => sum + sizeOf(kv), 0)) / kvs.length;
+    // A reply's header would make a single object seem larger than it is in a list.
+    const framing = kvs.length > 1 ? extra : (this.framing ?? extra);
+    if (kvs.length > 0) this.framing = framing;
+    return kvs.map((kv) => ({ result: this.inspect(kv), bytes: sizeOf(kv) + framing }));
+  }
+
+  private async send(request: Read): Promise<RangeReply> {
+    const reply = await this.readAtRevision(request);
+    this.cost.requests++;
+    this.cost.keys += reply.kvs.length;
+    this.cost.bytes += reply.bytes;
+    this.range.onExamined?.(reply.kvs.length);
+    return reply;
+  }
+
+  /** Reads at the first reply's revision, or at the latest once that is compacted. */
+  private async readAtRevision(request: Read): Promise<RangeReply> {
+    const { etcd, signal } = this.range;
+    if (this.revision !== 0n) {
+      try {
+        return await etcd.range({ ...request, revision: this.revision }, { signal });
+      } catch (error) {
+        if (!isEtcdError(error, 'compacted')) throw error;
+      }
+      this.revisionChanged = true;
+      this.cost.requests++;
+    }
+    const reply = await etcd.range({ ...request, revision: 0n }, { signal });
+    this.revision = reply.revision;
+    return reply;
+  }
+}
+
+/**
+ * Shuffled positions without repeats. Each part of the range gets its share of them, so a large app
+ * cannot be missed by chance. The same total gives the same positions.
+ */
+function drawRanks(total: number, count: number): number[] {
+  const randomBelow = seededRandom(total);
+  const border = (draws: number): number => Math.floor((Math.min(draws, count) * total) / count);
+  const seen = new Set<number>();
+  const ranks: number[] = [];
+  while (ranks.length < count) {
+    const first = ranks.length - (ranks.length % DRAWS_PER_PART);
+    const rank = border(first) + randomBelow(border(first + DRAWS_PER_PART) - border(first));
+    if (!seen.has(rank)) ranks.splice(randomBelow(ranks.length + 1), 0, rank);
+    seen.add(rank);
+  }
+  return ranks;
+}
+
+function splitIntoParts<T>(all: readonly T[]): T[][] {
+  return Array.from({ length: Math.ceil(all.length / DRAWS_PER_PART) }, (_, i) =>
+    all.slice(i * DRAWS_PER_PART, (i + 1) * DRAWS_PER_PART),
+  );
+}

@@ -1,0 +1,51 @@
+/** The paths under which an API server serves a resource, and its replies as JSON. */
+import { text } from 'node:stream/consumers';
+import { cellText } from '../../../common/text/escape';
+import { parseJsonValue } from '../../kube/decode/jsonText';
+import { escapeFieldValue } from '../../kube/selectors';
+import type { ListRequest } from '../../lists/request';
+import type { ListTarget } from '../../lists/targets/target';
+import { ClusterError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import type { JsonValue } from '../../kube/decode/jsonValue';
+
+export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
+  return parseReply(await text(get(path)), path);
+}
+
+export function parseReply(reply: string, path: string): JsonValue {
+  try {
+    return parseJsonValue(reply);
+  } catch (error) {
+    throw new ClusterError(`the reply to ${cellText(path)} is not JSON`, { cause: error });
+  }
+}
+
+/** Such as `/apis/apps/v1`. */
+export const versionPath = (group: string, version: string): string =>
+  `${group === '' ? '/api' : `/apis/${encodeURIComponent(group)}`}/${encodeURIComponent(version)}`;
+
+/** A get ignores `resourceVersionMatch`, so with it one object is read as a list. */
+export const isGet = ({ name, resourceVersionMatch }: ListRequest): boolean =>
+  name !== undefined && resourceVersionMatch === '';
+
+/** The URL path and query for one page of a list, or for one object. */
+export function requestPath(target: ListTarget, request: ListRequest): string {
+  const { groupResource, version, namespaced } = target;
+  const { namespace, name, limit } = request;
+  const scope = namespaced && namespace !== '' ? ['namespaces', namespace] : [];
+  const parts = [...scope, groupResource.resource, ...(isGet(request) ? [name ?? ''] : [])];
+  const path = [versionPath(groupResource.group, version), ...parts.map(encodeURIComponent)];
+  const byName = name !== undefined && !isGet(request);
+  const query = new URLSearchParams(
+    Object.entries({
+      labelSelector: request.labelSelector,
+      fieldSelector: byName ? `metadata.name=${escapeFieldValue(name)}` : request.fieldSelector,
+      limit: limit > 0n ? limit.toString() : '',
+      resourceVersion: request.resourceVersion,
+      resourceVersionMatch: request.resourceVersionMatch,
+      continue: request.continueToken,
+    }).filter(([, value]) => value !== ''),
+  );
+  return path.join('/') + (query.size === 0 ? '' : `?${query.toString()}`);
+}

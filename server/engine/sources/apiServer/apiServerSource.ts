@@ -1,0 +1,334 @@
+/** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
+import { definitionName } from '../../lists/targets/matchDefinitions';
+import { MeasuredStore } from './apiServerStore';
+import { ContextClient, type ClientOptions } from './client/contextClient';
+import { AllNamespacesError, ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { startCounting, type UnknownCost } from './serverCost';
+import type { Clock } from '../../../common/clock';
+import { DEFAULT_ROOT, findResource } from '../../kube/resources/resources';
+import {
+  checkListRequest,
+  listForTarget,
+  resolveTarget,
+  type PreparedList,
+  type PrepareOptions,
+} from '../../lists/prepare';
+import { isPrefix, type ListRequest } from '../../lists/request';
+import type { SampleRequest, ServedSample } from '../../lists/servedSample';
+import type { Scrape } from '../../scrape/model';
+import type { LiveScrapes } from '../../scrape/serverHealth';
+import { readScrape } from '../../scrape/readScrape';
+import type { ServerUsage } from '../../scrape/serverUsage';
+import type { StoredResource } from '../../../protocol/explorer';
+import type { CustomDefinition } from '../../lists/targets/customDefinition';
+import { MAX_DEFINITIONS } from '../../lists/targets/definitions';
+import {
+  customTarget,
+  namesBuiltInVersion,
+  type ListTarget,
+  type StoredValue,
+} from '../../lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../lists/targets/tokenOnEtcd';
+import type {
+  ListedObject,
+  OpenList,
+  OpenOptions,
+  ReadObject,
+  ResourceNames,
+  Source,
+} from '../source';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import type { ListWatchEvent, ListWatchOptions } from '../../store/watchList';
+import { describeScrape } from '../describe/describeScrape';
+import { readServerVersion } from '../describe/readServerVersion';
+import { Discovery } from './discovery';
+import type { ScrapeOptions } from './scrapeServers';
+import { metadataOnlyRead, readNamespaces, readServedObject } from './smallReads';
+import { checkTokenOnServer } from './tokenOnServer';
+
+const CANNOT = {
+  keys: 'an API server has no etcd prefixes: name a resource, such as pods',
+  receipt: 'an API server does not report the etcd requests of a list',
+  chooseStream: 'an API server decides by itself whether it streams from etcd',
+  skipUnreadable: 'an API server cannot skip unreadable objects',
+  search: 'an API server cannot search inside objects, which needs etcd or a snapshot',
+  watchCache: 'an API server decides by itself whether it uses its watch cache',
+  compare: 'an API server decides by itself how it reads etcd, so there are no ways to compare',
+  history: 'an API server has no history of objects: connect to etcd or open a snapshot',
+  exactUsage: 'an API server reports only estimates: connect to etcd or open a snapshot',
+} as const;
+
+const NOT_COUNTED: UnknownCost = { unknown: 'the counters were not read' };
+
+export type ServerClient = Pick<ContextClient, 'get' | 'close'> &
+  Partial<Pick<ContextClient, 'name' | 'server' | 'namespace' | 'readContext'>>;
+
+export function openContextSource(name: string, options: ClientOptions): ApiServerSource {
+  return new ApiServerSource(
+    new ContextClient(name, options),
+    options.clock,
+    options.byteBudget.value,
+  );
+}
+
+/** Sorted first when the object counts are unknown. */
+const OFTEN_LARGE = ['pods', 'events', 'configmaps', 'secrets', 'replicasets.apps', 'nodes'];
+
+const rank = ({ resource }: StoredResource): number =>
+  OFTEN_LARGE.includes(resource) ? OFTEN_LARGE.indexOf(resource) : OFTEN_LARGE.length;
+
+export class ApiServerSource implements Source {
+  readonly cannot = CANNOT;
+  readonly etcd = undefined;
+  readonly root = DEFAULT_ROOT;
+  /** Only whole definitions: discovery has neither columns nor selectable fields. */
+  readonly definitions = new Map<string, CustomDefinition>();
+  readonly servedBuiltIns = new Set<string>();
+  /** Called after each request that was not cancelled, with its error if it failed. */
+  onRequestEnded: (error?: unknown) => void = () => undefined;
+
+  constructor(
+    readonly client: ServerClient,
+    private readonly clock: Clock,
+    readonly byteBudget: number,
+  ) {}
+
+  get contextNamespace(): string | undefined {
+    return this.client.namespace;
+  }
+
+  get contextName(): string | undefined {
+    return this.client.name;
+  }
+
+  async readContext(): Promise<void> {
+    await this.client.readContext?.();
+  }
+
+  /** Sends GET requests until the signal aborts. */
+  getter(signal: AbortSignal): GetPath {
+    return (path, options) => {
+      const either = options?.signal ? AbortSignal.any([signal, options.signal]) : signal;
+      return this.observeReply(this.client.get(path, { ...options, signal: either }), either);
+    };
+  }
+
+  private async *observeReply(
+    reply: AsyncIterable<string>,
+    signal: AbortSignal,
+  ): AsyncGenerator<string> {
+    try {
+      yield* reply;
+      this.onRequestEnded();
+    } catch (error) {
+      if (!signal.aborted) this.onRequestEnded(error);
+      throw error;
+    }
+  }
+
+  /** Throws `ScrapeError` in addition to the usual errors. */
+  scrape(signal: AbortSignal): Promise<Scrape> {
+    return readScrape('/metrics', this.getter(signal)('/metrics'), { clock: this.clock, signal });
+  }
+
+  async describeServer(signal: AbortSignal): Promise<ServerDescription> {
+    const version = await readServerVersion(this.getter(signal));
+    const scraped = await this.scrape(signal).then(describeScrape, () => ({}));
+    signal.throwIfAborted();
+    return { ...scraped, ...version };
+  }
+
+  async sampleServed(request: SampleRequest, signal: AbortSignal): Promise<ServedSample> {
+    const { ServedSampler } = await import('./sampleServed');
+    signal.throwIfAborted();
+    const get = this.offeringNamespace(this.getter(signal), request.target, request);
+    return new ServedSampler(get, request, this.byteBudget).read();
+  }
+
+  async findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    { signal, notice }: Pick<PrepareOptions, 'signal' | 'notice'>,
+  ): Promise<ListTarget> {
+    if (isPrefix(request)) throw new ClusterError(CANNOT.keys);
+    return resolveTarget(request, {
+      catalog: new Discovery(this.getter(signal)),
+      root: this.root,
+      servedBuiltIns: this.servedBuiltIns,
+      notice: (lookupNotice) => {
+        // These two notices announce large reads of etcd, which do not happen here.
+        if (lookupNotice.kind !== 'searching' && lookupNotice.kind !== 'checkingShortName')
+          notice(lookupNotice);
+      },
+    });
+  }
+
+  async prepare(request: ListRequest, options: PrepareOptions): Promise<PreparedList> {
+    checkListRequest(request);
+    if (request.stream !== 'auto') throw new ClusterError(CANNOT.chooseStream);
+    if (request.skipUnreadable) throw new ClusterError(CANNOT.skipUnreadable);
+    if (request.contains) throw new ClusterError(CANNOT.search);
+    const listed = await this.findListTarget(request, options);
+    const isCustom = listed.objectKind !== undefined;
+    const needsDefinition = options.needsColumns === true || request.fieldSelector !== '';
+    const target =
+      isCustom && needsDefinition ? await this.withDefinition(listed, options) : listed;
+    // The server checks the fields: it may know more of them than we do.
+    return { ...listForTarget({ ...request, fieldSelector: '' }, target), request };
+  }
+
+  /** Our columns of a built-in resource read its preferred version, and a table shows no version. */
+  private async findListTarget(request: ListRequest, options: PrepareOptions): Promise<ListTarget> {
+    const target = await this.findTarget(request, options);
+    if (options.needsColumns !== true || !namesBuiltInVersion(request.resource, target))
+      return target;
+    return this.findQuietly(target.name, options.signal);
+  }
+
+  private findQuietly(resource: string, signal: AbortSignal): Promise<ListTarget> {
+    return this.findTarget({ resource, namespace: '' }, { signal, notice: () => undefined });
+  }
+
+  /** Adds the target's definition. Not every user may read it: then the target is unchanged. */
+  private async withDefinition(
+    target: ListTarget,
+    { needsColumns, notice, signal }: PrepareOptions,
+  ): Promise<ListTarget> {
+    try {
+      const definition = await new Discovery(this.getter(signal)).readFullDefinition(target.name);
+      if (definition === undefined) return target;
+      this.definitions.set(target.name, definition);
+      return customTarget(definition, target.version, target.root);
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      if (needsColumns === true) notice({ kind: 'noColumns', name: target.name, error });
+      return target;
+    }
+  }
+
+  async open(list: PreparedList, options: OpenOptions): Promise<OpenList> {
+    const { signal, countsCost = false, onServedPage } = options;
+    const { clock } = this;
+    const get = this.getter(signal);
+    const readCost = countsCost
+      ? await startCounting(get, list.target, { clock, signal })
+      : undefined;
+    const getPage = options.metadataOnly === true ? metadataOnlyRead(get) : get;
+    const store = new MeasuredStore(
+      this.offeringNamespace(getPage, list.target, list.request),
+      list,
+      clock,
+      onServedPage,
+    );
+    const counters = {
+      requests: () => store.served.requests,
+      cost: () => readCost?.(store.served.lists) ?? Promise.resolve(NOT_COUNTED),
+    };
+    return { store, counters, servedFrom: 'apiServer' };
+  }
+
+  async *watch(
+    list: PreparedList,
+    options: ListWatchOptions,
+  ): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
+    const { watchServer } = await import('./serverWatch');
+    yield* watchServer(this.getter(options.signal), list, options, this.byteBudget);
+  }
+
+  isTransient(error: unknown): boolean {
+    if (error instanceof StatusError) return error.status === 429 || error.status >= 500;
+    if (!(error instanceof ClusterError) || error.duringLogin) return false;
+    return error.kind === 'unreachable' || error.kind === 'timeout';
+  }
+
+  private offeringNamespace(
+    get: GetPath,
+    { namespaced }: ListTarget,
+    { namespace }: Pick<ListRequest, 'namespace'>,
+  ): GetPath {
+    if (!namespaced || namespace !== '') return get;
+    const { client } = this;
+    return async function* (path, options) {
+      try {
+        yield* get(path, options);
+      } catch (error) {
+        const isForbidden = error instanceof StatusError && error.status === 403;
+        throw isForbidden ? new AllNamespacesError(error, client.namespace) : error;
+      }
+    };
+  }
+
+  async readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject> {
+    const target = await this.findQuietly(object.resource, signal);
+    return readServedObject(this.getter(signal), target, object);
+  }
+
+  measureUsage(): Promise<never> {
+    return Promise.reject(new ClusterError(CANNOT.exactUsage));
+  }
+
+  async reportedUsage(signal: AbortSignal): Promise<ServerUsage> {
+    const { reportedUsage } = await import('./reportedUsage');
+    return reportedUsage({ get: this.getter(signal), clock: this.clock, signal });
+  }
+
+  async scrapeServers(options: ScrapeOptions): Promise<LiveScrapes> {
+    const { scrapeServers } = await import('./scrapeServers');
+    return scrapeServers(this.getter(options.signal), options);
+  }
+
+  checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd> {
+    const findTarget = (name: string): Promise<ListTarget> => this.findQuietly(name, signal);
+    return checkTokenOnServer({ get: this.getter(signal), findTarget }, token, search);
+  }
+
+  /** Has counts only if the user may read the metrics. Then it leaves out empty resources, as etcd does. */
+  async resources(signal: AbortSignal): Promise<StoredResource[]> {
+    const [served, scrape] = await Promise.all([
+      new Discovery(this.getter(signal)).listableResources(),
+      this.scrape(signal).catch(() => undefined),
+    ]);
+    signal.throwIfAborted();
+    const all = served.map((definition): StoredResource => {
+      const resource = definitionName(definition);
+      const { keys, bytes } = scrape?.stored.get(resource) ?? {};
+      return {
+        resource,
+        prefix: `${this.root}/${findResource(resource)?.resource.prefix ?? resource}/`,
+        namespaced: definition.namespaced,
+        ...(keys !== undefined && { keys }),
+        ...(bytes !== undefined && { bytes }),
+      };
+    });
+    return all
+      .filter(({ keys }) => keys !== 0)
+      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || rank(a) - rank(b));
+  }
+
+  async resourceNames(signal: AbortSignal): Promise<ResourceNames> {
+    const names = await this.definitionNames(signal);
+    return { stored: new Set(), others: new Map(names.map((name) => [name, undefined])) };
+  }
+
+  /** Includes the resources of Kubernetes' own groups that our table lacks, as they are not stored. */
+  async definitionNames(
+    signal: AbortSignal,
+    onFailedGroup?: (group: string) => void,
+  ): Promise<string[]> {
+    const discovery = new Discovery(this.getter(signal));
+    const served = await discovery.listableResources();
+    for (const group of discovery.failedGroups) onFailedGroup?.(group);
+    return served
+      .map(definitionName)
+      .filter((name) => findResource(name)?.resource.custom !== false)
+      .slice(0, Number(MAX_DEFINITIONS));
+  }
+
+  namespaces(signal: AbortSignal): Promise<string[]> {
+    return readNamespaces(this.getter(signal));
+  }
+
+  close(): void {
+    this.client.close();
+  }
+}

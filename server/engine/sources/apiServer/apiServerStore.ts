@@ -1,0 +1,210 @@
+/** Reads the pages of one list from an API server. */
+import type { Clock } from '../../../common/clock';
+import { RequestError } from '../../lists/errors';
+import type { ListPage, PageStore } from '../../lists/pages';
+import type { PreparedList } from '../../lists/prepare';
+import { parseFilters, type ListRequest } from '../../lists/request';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import type { StoredValue } from '../../lists/targets/target';
+import type { ServedPage } from '../../../protocol/served';
+import { decodeContinue, encodeContinue, TokenError } from '../../store/continueToken';
+import { StoreError, type StoreErrorCode } from '../../store/errors';
+import type { ListHooks, ListOptions } from '../../store/interfaces';
+import { getJson, isGet, requestPath } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetOptions, GetPath } from './client/kubectl';
+import { cellText } from '../../../common/text/escape';
+import { isInteger, isObject } from '../../kube/decode/jsonText';
+import { resourceVersionOf, servedItem } from './servedItem';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+
+type Page = ListPage<StoredValue>;
+
+const EMPTY_PAGE: Page = {
+  items: [],
+  resourceVersion: 0n,
+  continueToken: '',
+  remainingItemCount: null,
+  unreadable: [],
+  lastKey: undefined,
+};
+
+export class ApiServerStore implements PageStore<StoredValue> {
+  requests = 0;
+
+  constructor(
+    private readonly get: GetPath,
+    private readonly list: PreparedList,
+  ) {}
+
+  /** How many of the requests the server counts as lists. */
+  get lists(): number {
+    return isGet(this.list.request) ? 0 : this.requests;
+  }
+
+  async getList(options: ListOptions, { onItems }: ListHooks<StoredValue> = {}): Promise<Page> {
+    const { request, target } = this.list;
+    const { resourceVersion, resourceVersionMatch, predicate } = options;
+    const { continueToken, limit } = predicate;
+    const pageRequest = { ...request, resourceVersion, resourceVersionMatch, continueToken, limit };
+    const path = requestPath(target, pageRequest);
+    const reply = await this.send(path, pageRequest);
+    if (reply === undefined) return EMPTY_PAGE;
+    const objects = isGet(pageRequest) ? [requireObject(reply, path)] : requireItems(reply, path);
+    const next = textAt(reply, 'metadata', 'continue');
+    if (next !== '' && next === continueToken) {
+      throw new ClusterError('the API server returned the same continue token again');
+    }
+    const items = objects.map((object) => servedItem(object, target));
+    if (items.length > 0) await onItems?.(items);
+    const remaining = valueAt(reply, 'metadata', 'remainingItemCount') ?? null;
+    return {
+      ...EMPTY_PAGE,
+      items: onItems === undefined ? items : [],
+      resourceVersion: resourceVersionOf(reply),
+      continueToken: next,
+      remainingItemCount: isInteger(remaining, 64) ? BigInt(remaining) : null,
+    };
+  }
+
+  /** Undefined for a get of an object that does not exist. */
+  private async send(path: string, request: ListRequest): Promise<JsonValue | undefined> {
+    try {
+      this.requests++;
+      return await getJson(this.get, path);
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      if (isGet(request) && isMissingObject(error)) return undefined;
+      throw listError(error, this.list, request.continueToken);
+    }
+  }
+}
+
+/** An unknown path is a 404 too, but with another message. */
+const isMissingObject = ({ status, upstream }: StatusError): boolean =>
+  status === 404 && upstream.endsWith('" not found');
+
+const hasName = (value: JsonValue): value is JsonObject =>
+  isObject(value) && textAt(value, 'metadata', 'name') !== '';
+
+export function requireObject(reply: JsonValue, path: string): JsonObject {
+  if (hasName(reply) && textAt(reply, 'kind') !== '') return reply;
+  throw new ClusterError(`the reply to ${cellText(path)} is not a Kubernetes object`);
+}
+
+/** The objects of a list do not repeat their type. Go writes an empty list as `null`. */
+function requireItems(reply: JsonValue, path: string): JsonObject[] {
+  const [kind, rawItems] = [textAt(reply, 'kind'), valueAt(reply, 'items')];
+  const items = listAt(reply, 'items');
+  if (kind === '' || !(rawItems === null || Array.isArray(rawItems)) || !items.every(hasName)) {
+    throw new ClusterError(`the reply to ${cellText(path)} is not a list of Kubernetes objects`);
+  }
+  const type = { apiVersion: textAt(reply, 'apiVersion'), kind: kind.replace(/List$/, '') };
+  return items.map((item) => ({ ...type, ...item }));
+}
+
+/** Measures the time and bytes of each request. */
+export class MeasuredStore implements PageStore<StoredValue> {
+  readonly served: ApiServerStore;
+  private bytes = 0;
+  private durationMs = 0;
+
+  constructor(
+    private readonly get: GetPath,
+    list: PreparedList,
+    private readonly clock: Clock,
+    private readonly onPage?: (page: ServedPage, done: boolean) => void,
+  ) {
+    this.served = new ApiServerStore(onPage ? this.measuredGet.bind(this) : get, list);
+  }
+
+  async getList(
+    options: ListOptions,
+    hooks: ListHooks<StoredValue> = {},
+  ): Promise<ListPage<StoredValue>> {
+    const { onPage, served } = this;
+    const { onItems } = hooks;
+    if (onPage === undefined || onItems === undefined) return served.getList(options, hooks);
+    const limit = Math.max(0, Number(options.predicate.limit));
+    const page = { n: served.requests + 1, limit, rows: 0, bytes: 0, durationMs: 0 };
+    onPage({ ...page }, false);
+    [this.bytes, this.durationMs] = [0, 0];
+    try {
+      return await served.getList(options, {
+        ...hooks,
+        onItems: (items) => {
+          page.rows += items.length;
+          return onItems(items);
+        },
+      });
+    } finally {
+      onPage({ ...page, bytes: this.bytes, durationMs: this.durationMs }, true);
+    }
+  }
+
+  /** Counts only the time spent waiting for the server, not for the consumer of the rows. */
+  private async *measuredGet(path: string, options?: GetOptions): AsyncGenerator<string> {
+    let since: number | undefined = this.clock.monotonic();
+    try {
+      for await (const piece of this.get(path, options)) {
+        this.durationMs += this.clock.monotonic() - since;
+        this.bytes += Buffer.byteLength(piece);
+        since = undefined;
+        yield piece;
+        since = this.clock.monotonic();
+      }
+    } finally {
+      if (since !== undefined) this.durationMs += this.clock.monotonic() - since;
+    }
+  }
+}
+
+/** `token` is the one that was sent. Errors with no etcd equivalent are returned unchanged. */
+export function listError(error: StatusError, list: PreparedList, token: string): Error {
+  const { status, reason, upstream } = error;
+  const storeError = (code: StoreErrorCode, more: { continueToken?: string } = {}): StoreError =>
+    new StoreError({
+      code,
+      message: upstream || error.message,
+      status,
+      reason,
+      cause: error,
+      ...more,
+    });
+  if (status === 400 || status === 422)
+    return fieldError(list, upstream) ?? storeError('badRequest');
+  if (status === 410) {
+    const continueToken = error.continueToken || renewedToken(error, list, token);
+    return continueToken === ''
+      ? storeError('expired')
+      : storeError('expiredWithContinue', { continueToken });
+  }
+  return upstream.includes('Too large resource version')
+    ? storeError('tooLargeResourceVersion')
+    : error;
+}
+
+/** Our own error for the field that the server refused: it has the position, and advice. */
+function fieldError({ request, target }: PreparedList, upstream: string): Error | undefined {
+  try {
+    parseFilters(request, target.fieldTransform);
+    return undefined;
+  } catch (error) {
+    return error instanceof RequestError && upstream.includes(error.message) ? error : undefined;
+  }
+}
+
+/** kubectl does not print the token that a 410 offers. It is the old one at revision -1 (rule E1). */
+function renewedToken(
+  { upstream }: StatusError,
+  { keyPrefix }: PreparedList,
+  token: string,
+): string {
+  if (!upstream.includes('use the continue token in this response')) return '';
+  try {
+    return encodeContinue(decodeContinue(token, keyPrefix).key, keyPrefix, -1n);
+  } catch (error) {
+    if (error instanceof TokenError) return '';
+    throw error;
+  }
+}

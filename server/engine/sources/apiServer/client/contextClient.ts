@@ -1,0 +1,289 @@
+/** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
+import { decodedText } from '../../../../common/decodedText';
+import { cellText } from '../../../../common/text/escape';
+import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
+import { Deadline } from './deadline';
+import { bothFailed, ClusterError, NeedsKubectlError, StatusError } from './errors';
+import type { HttpTransport } from './httpTransport';
+import {
+  getRaw,
+  kubectlContexts,
+  kubectlCurrentContext,
+  checkKubectlTarget,
+  mayBePluginLine,
+  type GetOptions,
+  type KubectlOptions,
+  type KubectlTarget,
+} from './kubectl';
+import { LoginWait } from './loginWait';
+import { shortOutput } from './runProgram';
+import type { SharedLoginOptions } from './sharedLogin';
+
+/** Stands for the current context, unless a context has this name. */
+export const CURRENT_CONTEXT = '.';
+
+export interface Limit {
+  readonly value: number;
+  /** The value as the user writes it. */
+  readonly text: string;
+  /** The last part of the error message. */
+  readonly advice: string;
+}
+
+/** Each request reads the two limits when it starts, so they may be getters. */
+export interface ClientOptions extends ServerCallOptions, SharedLoginOptions {
+  /** Milliseconds that one request may wait for the server; 0 for no limit. */
+  readonly timeout: Limit;
+  /** Bytes of one reply, unpacked. */
+  readonly byteBudget: Limit;
+}
+
+class TimedCall implements Call {
+  readonly deadline: Deadline;
+  readonly programs: StartedPrograms;
+  isLoggingIn = false;
+  private readonly timeout: Limit;
+
+  constructor(
+    options: ClientOptions,
+    private readonly signal: AbortSignal,
+  ) {
+    this.timeout = options.timeout;
+    this.deadline = new Deadline(this.timeout.value, signal, options.clock);
+    this.programs = new StartedPrograms(options, this.deadline.signal);
+  }
+
+  /** The error to throw in place of this one. */
+  explain(error: unknown, what: string): unknown {
+    if (this.signal.aborted) return this.signal.reason;
+    if (!this.deadline.hasExpired) return this.programs.withDetails(error);
+    const { text, advice } = this.timeout;
+    return new ClusterError(
+      `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
+      { kind: 'timeout', duringLogin: this.isLoggingIn },
+    );
+  }
+}
+
+/** A kubectl that only reads its kubeconfig needs far less. */
+const CONTEXT_NAMES_TIMEOUT_MS = 5000;
+
+/**
+ * The sorted names of all contexts. Runs no login plugin, and contacts no server. Throws only for a
+ * kubeconfig that exists and cannot be read, or was named and is missing.
+ */
+export async function contextNames(options: ClientOptions): Promise<string[]> {
+  const { loadKubeconfig } = await import('./kubeconfig');
+  let unreadable: NeedsKubectlError | undefined;
+  try {
+    const { contexts } = await loadKubeconfig(options);
+    if (contexts.size > 0) return [...contexts.keys()].toSorted();
+  } catch (error) {
+    if (!(error instanceof NeedsKubectlError)) throw error;
+    unreadable = error;
+  }
+  // A wrapper, such as that of k3s, has a kubeconfig of its own.
+  const deadline = new Deadline(CONTEXT_NAMES_TIMEOUT_MS, options.signal, options.clock);
+  try {
+    const quiet = { ...options, signal: deadline.signal, onStderr: () => undefined };
+    return (await kubectlContexts(quiet)).toSorted();
+  } catch {
+    options.signal.throwIfAborted();
+    if (unreadable !== undefined) throw unreadable;
+    return [];
+  } finally {
+    deadline.pause();
+  }
+}
+
+/** Reads nothing, and starts nothing, before the first `get`. Requests may overlap. */
+export class ContextClient {
+  private readonly closing = new AbortController();
+  private readonly opening = new SharedWork(({ options }) => this.open(options));
+  private readonly targeting = new SharedWork(({ options }) => this.findTarget(options));
+  private http: HttpTransport | undefined;
+  private target: KubectlTarget | undefined;
+  /** Until kubectl has reached the server, each request tries the direct way first. */
+  private kubectlWorks = false;
+  private directWorks = false;
+  private keepsKuberc = false;
+  private contextName: string | undefined;
+  private serverUrl: string | undefined;
+  private contextNamespace: string | undefined;
+
+  constructor(
+    context: string,
+    private readonly options: ClientOptions,
+  ) {
+    this.contextName = context === CURRENT_CONTEXT ? undefined : context;
+  }
+
+  /** For `CURRENT_CONTEXT`, the first request finds the name. It never changes after that. */
+  get name(): string | undefined {
+    return this.contextName;
+  }
+
+  /** The server's URL without user info, once a request has found it. */
+  get server(): string | undefined {
+    return this.serverUrl;
+  }
+
+  /** The context's namespace, after `readContext` or a request. Undefined if it sets none. */
+  get namespace(): string | undefined {
+    return this.contextNamespace === '' ? undefined : this.contextNamespace;
+  }
+
+  /** Contacts no server, and does not log in. Returns why the context is unusable, if it is. */
+  async readContext(): Promise<ClusterError | undefined> {
+    const { signal } = this.options;
+    const call = new TimedCall(this.options, AbortSignal.any([signal, this.closing.signal]));
+    try {
+      await this.opening.join(call).catch(async (direct: unknown) => {
+        if (!(direct instanceof NeedsKubectlError)) throw direct;
+        if (this.contextNamespace !== undefined) return;
+        await this.targeting.join(call).catch((error: unknown) => {
+          throw bothFailed(direct, error);
+        });
+      });
+      return undefined;
+    } catch (error) {
+      if (error instanceof ClusterError) return error;
+      throw call.explain(error, 'the kubeconfig');
+    } finally {
+      call.deadline.pause();
+    }
+  }
+
+  /** Implements `GetPath`. */
+  readonly get = (path: string, options: GetOptions = {}): AsyncIterable<string> =>
+    decodedText(this.readWithinLimits(path, options));
+
+  /** Cancels the running requests, and all later ones. */
+  close(): void {
+    this.http?.close();
+    this.closing.abort();
+  }
+
+  private async *readWithinLimits(path: string, options: GetOptions): AsyncGenerator<Uint8Array> {
+    const { byteBudget, signal } = this.options;
+    const signals = [options.signal ?? [], signal, this.closing.signal].flat();
+    const call = new TimedCall(this.options, AbortSignal.any(signals));
+    let size = 0;
+    try {
+      call.deadline.signal.throwIfAborted();
+      for await (const piece of this.read(path, options, call)) {
+        size += piece.length;
+        if (size > byteBudget.value && options.onStream === undefined) {
+          throw new ClusterError(
+            `the API server sent more than ${byteBudget.text}. ${byteBudget.advice}`,
+            { kind: 'overBudget' },
+          );
+        }
+        call.deadline.pause();
+        yield piece;
+        call.deadline.resume();
+      }
+    } catch (error) {
+      const context = this.name === undefined ? 'the current context' : `context ${this.name}`;
+      throw call.explain(error, cellText(`${path.replace(/\?.*/s, '')} in ${context}`));
+    } finally {
+      call.deadline.pause();
+    }
+  }
+
+  private async *read(
+    path: string,
+    options: GetOptions,
+    call: Call,
+  ): AsyncGenerator<Uint8Array, void> {
+    if (this.kubectlWorks) return yield* this.readWithKubectl(path, options, call);
+    let direct: NeedsKubectlError;
+    try {
+      const http = this.http ?? (await this.opening.join(call));
+      yield* http.get(path, options, call);
+      this.directWorks = true;
+      return;
+    } catch (error) {
+      if (!(error instanceof NeedsKubectlError)) throw error;
+      direct = error;
+    }
+    try {
+      yield* this.readWithKubectl(path, options, call);
+    } catch (error) {
+      throw bothFailed(direct, error);
+    }
+  }
+
+  /** Loads the parsers and the library only now, for a fast start. */
+  private async open(options: KubectlOptions): Promise<HttpTransport> {
+    const { loadKubeconfig, missingContext, restrictsPlugins } = await import('./kubeconfig');
+    const { contextNamespace, contextSettings } = await import('./contextSettings');
+    this.keepsKuberc = await restrictsPlugins(options);
+    const config = await loadKubeconfig(options);
+    if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
+    this.contextName ??= config.currentContext || undefined;
+    if (this.contextName === undefined || !config.contexts.has(this.contextName)) {
+      throw missingContext(config, this.contextName);
+    }
+    this.contextNamespace ??= contextNamespace(config, this.contextName);
+    const settings = contextSettings(config, this.contextName, options.env);
+    this.serverUrl = settings.cluster.server;
+    if (settings.user.exec && this.keepsKuberc) {
+      throw new NeedsKubectlError('only kubectl can apply the credentialPluginPolicy of kuberc');
+    }
+    const { HttpTransport } = await import('./httpTransport');
+    return (this.http ??= new HttpTransport(settings, this.options));
+  }
+
+  private async *readWithKubectl(
+    path: string,
+    { needsAccept, onStream }: GetOptions,
+    call: Call,
+  ): AsyncGenerator<Uint8Array, void> {
+    if (needsAccept === true) throw new ClusterError('kubectl can only ask for whole objects');
+    if (onStream) {
+      // kubectl does not show when a quiet watch begins, so check that it reaches the server.
+      await shortOutput(this.readWithKubectl('/version', {}, call));
+      call.deadline.lift();
+      onStream();
+    }
+    const target = this.target ?? (await this.targeting.join(call));
+    const { canPrompt, showLogin } = this.options;
+    // We cannot see when kubectl's login ends, so only wait if somebody can cancel.
+    const wait = new LoginWait(showLogin, () => {
+      if (canPrompt || showLogin !== undefined) call.deadline.pause();
+    });
+    try {
+      const options = wait.watch(this.forKubectl(call.programs.options), mayBePluginLine);
+      for await (const piece of getRaw(target, path, options)) {
+        wait.end();
+        yield piece;
+      }
+      this.kubectlWorks = true;
+    } catch (error) {
+      this.kubectlWorks ||= error instanceof StatusError;
+      throw error;
+    } finally {
+      wait.end();
+    }
+  }
+
+  private async findTarget(options: KubectlOptions): Promise<KubectlTarget> {
+    this.contextName ??= await kubectlCurrentContext(this.forKubectl(options));
+    const target = await checkKubectlTarget(this.contextName, this.forKubectl(options));
+    // A wrapper with its own kubeconfig may have another cluster under the same name.
+    if (this.directWorks && target.server !== this.serverUrl) {
+      const name = cellText(this.contextName);
+      const message = `cannot log in to context ${name} again, and kubectl has another server for it`;
+      throw new ClusterError(message, { kind: 'login' });
+    }
+    this.serverUrl = target.server;
+    this.contextNamespace ??= target.namespace;
+    return (this.target = target);
+  }
+
+  private forKubectl(options: KubectlOptions): KubectlOptions {
+    // A kuberc can set default flags that `get --raw` refuses.
+    return this.keepsKuberc ? options : { ...options, env: { ...options.env, KUBERC: 'off' } };
+  }
+}

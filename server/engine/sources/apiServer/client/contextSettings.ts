@@ -1,0 +1,140 @@
+/** The cluster and user of a context. A setting that is not listed here leaves the context to kubectl. */
+import { isAbsolute, resolve, sep } from 'node:path';
+import * as v from 'valibot';
+import { cellText } from '../../../../common/text/escape';
+import { environmentProxy } from './environmentProxy';
+import { NeedsKubectlError } from './errors';
+import type { Entry, Kubeconfig } from './kubeconfig';
+import type { ProgramEnvironment } from './runProgram';
+
+const text = v.nullish(v.string(), '');
+const flag = v.nullish(v.boolean(), false);
+const extensions = v.nullish(v.array(v.object({ name: text, extension: v.unknown() })), []);
+
+const ContextFields = v.strictObject({ cluster: text, user: text, namespace: text, extensions });
+
+const ClusterFields = v.strictObject({
+  server: v.pipe(v.string(), v.regex(/^https?:\/\/[^@?#]+$/), v.url()),
+  'certificate-authority': text,
+  'certificate-authority-data': text,
+  'insecure-skip-tls-verify': flag,
+  'tls-server-name': text,
+  'proxy-url': text,
+  'disable-compression': flag,
+  extensions,
+});
+
+const PluginFields = v.strictObject({
+  apiVersion: v.picklist([
+    'client.authentication.k8s.io/v1',
+    'client.authentication.k8s.io/v1beta1',
+  ]),
+  command: v.string(),
+  args: v.nullish(v.array(v.string()), []),
+  env: v.nullish(v.array(v.object({ name: v.string(), value: text })), []),
+  installHint: text,
+  provideClusterInfo: flag,
+  interactiveMode: v.nullish(v.picklist(['Never', 'IfAvailable', 'Always']), 'IfAvailable'),
+});
+
+/**
+ * Without `auth-provider`, whose renewed tokens must be written back to the kubeconfig, and without
+ * `as-groups` and its like, which the library drops.
+ */
+const UserFields = v.strictObject({
+  'client-certificate': text,
+  'client-certificate-data': text,
+  'client-key': text,
+  'client-key-data': text,
+  token: text,
+  tokenFile: text,
+  username: text,
+  password: text,
+  as: text,
+  exec: v.nullish(PluginFields),
+  extensions,
+});
+
+export type ClusterSettings = v.InferOutput<typeof ClusterFields>;
+export type PluginSettings = v.InferOutput<typeof PluginFields>;
+export type UserSettings = v.InferOutput<typeof UserFields>;
+
+/** All paths are absolute. */
+export interface ContextSettings {
+  readonly name: string;
+  readonly cluster: ClusterSettings;
+  /** From the cluster or the environment; empty for none. May hold a password. */
+  readonly proxyUrl: string;
+  /** Has `exec` only if the plugin must run. */
+  readonly user: UserSettings;
+}
+
+/** Throws `NeedsKubectlError`. */
+export function contextSettings(
+  config: Kubeconfig,
+  name: string,
+  env: ProgramEnvironment,
+): ContextSettings {
+  const context = parseEntry(ContextFields, config.contexts.get(name), `context ${name}`).fields;
+  const { fields, folder } = parseEntry(
+    ClusterFields,
+    config.clusters.get(context.cluster),
+    `cluster ${context.cluster}`,
+  );
+  const ca = inFolder(folder, fields['certificate-authority']);
+  const cluster = { ...fields, 'certificate-authority': ca };
+  const proxyUrl = findProxy(cluster, env);
+  const user = userSettings(config, context.user);
+  // Like kubectl, send no credentials in plain text.
+  const isPlain = cluster.server.startsWith('http:');
+  return { name, cluster, proxyUrl, user: isPlain ? v.parse(UserFields, { as: user.as }) : user };
+}
+
+/** Empty if the context sets none. Undefined if the kubeconfig lacks the context. */
+export function contextNamespace(config: Kubeconfig, name: string): string | undefined {
+  const result = v.safeParse(v.object({ namespace: text }), config.contexts.get(name)?.fields);
+  return result.success ? result.output.namespace : undefined;
+}
+
+function userSettings({ users }: Kubeconfig, name: string): UserSettings {
+  if (name === '') return v.parse(UserFields, {});
+  const { fields: user, folder } = parseEntry(UserFields, users.get(name), `user ${name}`);
+  const { exec, token, tokenFile, username } = user;
+  const certificate = user['client-certificate'] + user['client-certificate-data'];
+  const needsPlugin = exec && [token, tokenFile, username, certificate].every((set) => set === '');
+  return {
+    ...user,
+    'client-certificate': inFolder(folder, user['client-certificate']),
+    'client-key': inFolder(folder, user['client-key']),
+    tokenFile: inFolder(folder, tokenFile),
+    exec: needsPlugin ? { ...exec, command: pluginPath(folder, exec.command) } : undefined,
+  };
+}
+
+const inFolder = (folder: string, path: string): string =>
+  path === '' || isAbsolute(path) ? path : resolve(folder, path);
+
+/** A bare name is looked up in PATH. */
+const pluginPath = (folder: string, command: string): string =>
+  command.includes(sep) ? inFolder(folder, command) : command;
+
+function parseEntry<Schema extends v.GenericSchema>(
+  schema: Schema,
+  entry: Entry | undefined,
+  what: string,
+): { fields: v.InferOutput<Schema>; folder: string } {
+  if (entry === undefined) throw new NeedsKubectlError(`the kubeconfig has no ${cellText(what)}`);
+  const result = v.safeParse(schema, entry.fields);
+  if (result.success) return { fields: result.output, folder: entry.folder };
+  const field = v.getDotPath(result.issues[0]) ?? 'settings';
+  throw new NeedsKubectlError(cellText(`only kubectl can read the ${field} of ${what}`));
+}
+
+/** The library reads no proxy variables, and tunnels plain HTTP, which most proxies refuse. */
+function findProxy(cluster: ClusterSettings, env: ProgramEnvironment): string {
+  const server = new URL(cluster.server);
+  const proxy = cluster['proxy-url'] || environmentProxy(server, env);
+  const known = server.protocol === 'https:' ? /^(?:https?|socks5h?):\/\// : /^socks5h?:\/\//;
+  if (proxy === '' || (known.test(proxy) && URL.canParse(proxy))) return proxy;
+  throw new NeedsKubectlError('only kubectl can use the proxy of this context');
+}

@@ -1,0 +1,47 @@
+import type { Clock } from '../../../../common/clock';
+import { MAX_TIMER_MS } from '../../../etcd/limits';
+
+/** A timeout that can be paused, so that a slow reader or a prompt does not use it up. */
+export class Deadline {
+  /** Aborts when the time is up, or with `outer`. */
+  readonly signal: AbortSignal;
+  private readonly expiry = new AbortController();
+  private timer: NodeJS.Timeout | undefined;
+  private leftMs: number;
+  private resumedAt = 0;
+
+  /** Starts at once. A timeout of 0 never expires. */
+  constructor(
+    timeoutMs: number,
+    outer: AbortSignal,
+    private readonly clock: Clock,
+  ) {
+    this.leftMs = timeoutMs || Infinity;
+    this.signal = AbortSignal.any([outer, this.expiry.signal]);
+    this.resume();
+  }
+
+  get hasExpired(): boolean {
+    return this.expiry.signal.aborted;
+  }
+
+  resume(): void {
+    if (this.timer !== undefined || this.leftMs > MAX_TIMER_MS) return;
+    this.resumedAt = this.clock.monotonic();
+    const expire = (): void => this.expiry.abort();
+    this.timer = setTimeout(expire, Math.max(this.leftMs, 0));
+  }
+
+  /** Removes the limit for good. */
+  lift(): void {
+    this.pause();
+    this.leftMs = Infinity;
+  }
+
+  pause(): void {
+    if (this.timer === undefined) return;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    this.leftMs -= this.clock.monotonic() - this.resumedAt;
+  }
+}

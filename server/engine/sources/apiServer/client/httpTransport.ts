@@ -1,0 +1,208 @@
+/** Sends GET requests to the API server of a context. */
+import { once } from 'node:events';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { addAbortSignal, pipeline } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
+import { createGunzip } from 'node:zlib';
+import * as v from 'valibot';
+import { maskMessage } from '../../../../common/maskSecrets';
+import { cellText } from '../../../../common/text/escape';
+import type { Call } from './call';
+import type { ContextSettings } from './contextSettings';
+import { ClusterError, NeedsKubectlError, StatusError } from './errors';
+import type { GetOptions } from './kubectl';
+import { numberedOptions, type Login } from './login';
+import { shortOutput } from './runProgram';
+import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
+
+/** As in client-go, for replies with `Retry-After`. */
+const MAX_RETRIES = 10;
+const MAX_MESSAGE_LENGTH = 1000;
+/** A firewall or a laptop's sleep ends an idle connection without a word. */
+const MAX_IDLE_MS = 90_000;
+
+/** Errors of the network. After any other error, kubectl may still connect: it has other TLS rules and CAs. */
+const NETWORK_ERRORS: ReadonlyMap<string, string> = new Map([
+  ['ECONNREFUSED', 'connection refused'],
+  ['ECONNRESET', 'the connection was closed'],
+  ['EPIPE', 'the connection was closed'],
+  ['ETIMEDOUT', 'the connection timed out'],
+  ['EHOSTUNREACH', 'no route to the host'],
+  ['ENETUNREACH', 'no route to the host'],
+  ['ENOTFOUND', 'unknown host'],
+  ['EAI_AGAIN', 'unknown host'],
+]);
+
+const CREDENTIAL_ERRORS: ReadonlyMap<string, string> = new Map([
+  ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', 'the client key does not belong to the client certificate'],
+  ['ERR_INVALID_CHAR', 'the token or user name has a line break or another invalid character'],
+]);
+
+const UNKNOWN_CA = /SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF|UNABLE_TO_GET_ISSUER|CERT_SIGNATURE/;
+
+const text = v.fallback(v.string(), '');
+const StatusBody = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    reason: text,
+    message: text,
+    metadata: v.fallback(v.object({ continue: text }), { continue: '' }),
+  }),
+);
+
+interface Request {
+  readonly path: string;
+  readonly accept: string;
+  readonly connection: number;
+  readonly onSend: GetOptions['onSend'];
+}
+
+export class HttpTransport {
+  private readonly server: URL;
+  private readonly login: SharedLogin;
+  private hasAnswered = false;
+  private usedAt = 0;
+
+  constructor(
+    private readonly settings: ContextSettings,
+    private readonly options: SharedLoginOptions,
+  ) {
+    this.server = new URL(settings.cluster.server);
+    this.login = new SharedLogin(settings, options);
+  }
+
+  /** Throws `ClusterError`. */
+  async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array, void> {
+    const { signal } = call.deadline;
+    const { accept = 'application/json, */*', connection = 0, alsoStatus = 200, onSend } = options;
+    const now = this.options.clock.now();
+    if (now - this.usedAt > MAX_IDLE_MS) this.login.disconnect();
+    this.usedAt = now;
+    try {
+      const response = await this.sendWithRetries({ path, accept, connection, onSend }, call);
+      const body = readBody(response, signal);
+      if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
+        throw statusError(this.cannotRead(path), response, await shortOutput(body));
+      }
+      if (options.onStream) call.deadline.lift();
+      options.onStream?.();
+      yield* body;
+    } catch (error) {
+      signal.throwIfAborted();
+      throw error instanceof ClusterError ? error : this.connectionError(path, error as Error);
+    }
+  }
+
+  close(): void {
+    this.login.close();
+  }
+
+  private async sendWithRetries(request: Request, call: Call): Promise<IncomingMessage> {
+    const { signal } = call.deadline;
+    let hasRenewed = false;
+    for (let retries = 0; ; retries++) {
+      const login = await this.login.current(call);
+      request.onSend?.();
+      const response = await this.send(request, login, signal);
+      this.hasAnswered = true;
+      if (response.statusCode === 200) this.login.accepted(login);
+      const renews: boolean =
+        response.statusCode === 401 && !hasRenewed && this.login.refused(login);
+      hasRenewed ||= renews;
+      const seconds = renews ? 0 : retryAfterSeconds(response);
+      if (seconds === undefined || retries === MAX_RETRIES) return response;
+      await shortOutput(readBody(response, signal));
+      await setTimeout(seconds * 1000, undefined, { signal });
+    }
+  }
+
+  private async send(sent: Request, login: Login, signal: AbortSignal): Promise<IncomingMessage> {
+    const { protocol, pathname } = this.server;
+    const request = (protocol === 'https:' ? httpsRequest : httpRequest)(this.server, {
+      ...numberedOptions(login, sent.connection),
+      method: 'GET',
+      path: pathname.replace(/\/$/, '') + sent.path,
+      headers: {
+        Accept: sent.accept,
+        'User-Agent': 'etcd-list',
+        ...(!this.settings.cluster['disable-compression'] && { 'Accept-Encoding': 'gzip' }),
+        ...Object.fromEntries(Object.entries(login.options.headers ?? {})),
+      },
+    });
+    // Later errors also end the response, which reports them.
+    request.on('error', () => undefined).end();
+    try {
+      const [response] = (await once(request, 'response', { signal })) as [IncomingMessage];
+      return response;
+    } catch (error) {
+      request.destroy();
+      // The server may close an idle connection just as we use it.
+      if (request.reusedSocket && !signal.aborted) return this.send(sent, login, signal);
+      throw error;
+    }
+  }
+
+  private cannotRead(path: string): string {
+    return cellText(`cannot read ${path.replace(/\?.*/s, '')} in context ${this.settings.name}`);
+  }
+
+  private connectionError(path: string, cause: NodeJS.ErrnoException): ClusterError {
+    const fault = CREDENTIAL_ERRORS.get(cause.code ?? '');
+    if (fault !== undefined) {
+      return new ClusterError(`${this.cannotRead(path)}: ${fault}`, { kind: 'login', cause });
+    }
+    const known = NETWORK_ERRORS.get(cause.code ?? '');
+    const proxy = this.settings.proxyUrl === '' ? '' : ' through its proxy';
+    const hint = UNKNOWN_CA.test(cause.code ?? '')
+      ? " (check the cluster's certificate-authority)"
+      : '';
+    const why = known ?? cellText(cause.message.trim()) + hint;
+    const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
+    const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
+    return new (isFinal ? ClusterError : NeedsKubectlError)(message, {
+      kind: 'unreachable',
+      cause,
+    });
+  }
+}
+
+function readBody(response: IncomingMessage, signal: AbortSignal): AsyncIterable<Uint8Array> {
+  const isGzip = response.headers['content-encoding'] === 'gzip';
+  // The last stream of a pipeline gets its errors.
+  const body = isGzip
+    ? pipeline(response, createGunzip({ chunkSize: 64 * 1024 }), () => undefined)
+    : response;
+  return addAbortSignal(signal, body);
+}
+
+function retryAfterSeconds({ statusCode = 0, headers }: IncomingMessage): number | undefined {
+  const seconds = headers['retry-after'] ?? '';
+  // Before a 504 the server has waited already, as for a revision that it has not reached.
+  const mayRetry = statusCode === 429 || (statusCode >= 500 && statusCode !== 504);
+  return mayRetry && /^\d{1,5}$/.test(seconds) ? Number(seconds) : undefined;
+}
+
+function statusError(what: string, response: IncomingMessage, body: string): StatusError {
+  const { statusCode: status = 0, statusMessage = '', headers } = response;
+  const parsed = v.safeParse(StatusBody, body);
+  // Go sends no type when it refuses plain HTTP on a TLS port.
+  const plain = (headers['content-type'] ?? 'text/plain').startsWith('text/plain')
+    ? body.trim()
+    : '';
+  const { reason, message, metadata } = parsed.success
+    ? parsed.output
+    : { reason: '', message: plain, metadata: { continue: '' } };
+  const upstream = cellText(maskMessage(message).slice(0, MAX_MESSAGE_LENGTH));
+  const title = cellText(`${status} ${reason || statusMessage}`.trim());
+  const isRedirect = status >= 300 && status < 400;
+  const detail = isRedirect ? "redirects are not followed: check the server's URL" : upstream;
+  const parts = [what, title, ...(detail === '' || detail === reason ? [] : [detail])];
+  return new StatusError(parts.join(': '), {
+    status,
+    reason: cellText(reason),
+    upstream,
+    continueToken: cellText(metadata.continue),
+  });
+}

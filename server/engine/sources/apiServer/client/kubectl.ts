@@ -1,0 +1,181 @@
+/** The fallback transport: the user's own kubectl. `kubectl get --raw` only sends GET requests. */
+import { cellText } from '../../../../common/text/escape';
+import { ClusterError, StatusError, type ClusterErrorKind, type StatusFields } from './errors';
+import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
+
+export interface GetOptions {
+  /** Cancels this request alone, which then throws the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** The Accept header. kubectl cannot send it, so expect plain JSON too. */
+  readonly accept?: string;
+  /** Fail with `ClusterError` rather than send the request without `accept`. */
+  readonly needsAccept?: boolean;
+  /** Requests with the same number share a connection, and so an API server. kubectl always opens a new one. */
+  readonly connection?: number;
+  /** Read the body of a reply with this status too. With kubectl, the `StatusError` has it. */
+  readonly alsoStatus?: number;
+  /** Called when the login is done and the wait for the server begins. kubectl does not show that. */
+  readonly onSend?: () => void;
+  /** For a watch. Called when the reply begins; from then on, its time and size have no limit. */
+  readonly onStream?: () => void;
+}
+
+/** Reads a path of one API server, in pieces. Throws `ClusterError`. */
+export type GetPath = (path: string, options?: GetOptions) => AsyncIterable<string>;
+
+export interface KubectlOptions extends ProgramOptions {
+  /** The file of `--kubeconfig`. */
+  readonly kubeconfig?: string | undefined;
+}
+
+export interface KubectlTarget {
+  readonly context: string;
+  /** The server's URL without user info. Undefined if a `kubectl` wrapper does not show it. */
+  readonly server: string | undefined;
+  /** The path of the server's URL, if this kubectl would drop it. */
+  readonly prefix: string;
+  /** Empty if the context sets none. */
+  readonly namespace: string;
+}
+
+/** The first pattern that matches a line of kubectl's errors tells their kind. */
+const KIND_BY_LINE: readonly (readonly [RegExp, ClusterErrorKind])[] = [
+  [/getting credentials: |You must be logged in/, 'login'],
+  [/^(?:Unable to connect|The connection) to the server/, 'unreachable'],
+  [/^error: (?:unexpected EOF|http2: |stream error: |read tcp )/, 'unreachable'],
+  [
+    /^(?:Error in configuration|error: invalid configuration|error: error loading config)/,
+    'config',
+  ],
+];
+
+/** What kubectl prints itself: errors, warnings and log lines. Other lines may be a login plugin's. */
+const OWN_LINE = /^(?:[Ee]rror\b|Warning: |Unable to connect |The connection to |[IWEF]\d{4} )/;
+
+export const mayBePluginLine = (line: string): boolean => !OWN_LINE.test(line);
+
+/** An error that `kubectl config` prints is not passed on: it becomes the `cause` of ours. */
+function runKubectl(
+  args: readonly string[],
+  what: string,
+  options: KubectlOptions,
+): AsyncGenerator<Uint8Array> {
+  const file = options.kubeconfig === undefined ? [] : [`--kubeconfig=${options.kubeconfig}`];
+  let kind: ClusterErrorKind = args[0] === 'config' ? 'config' : 'other';
+  let cause: string | undefined;
+  const onStderr = (line: string): void => {
+    kind = KIND_BY_LINE.find(([pattern]) => pattern.test(line))?.[1] ?? kind;
+    if (args[0] === 'config' && line.startsWith('error: ')) cause ??= line.replace('error: ', '');
+    else options.onStderr(line);
+  };
+  const failure = (): ClusterError =>
+    new ClusterError(`kubectl could not read ${what}${cause ? `: ${cause}` : ''}`, { kind, cause });
+  return runProgram(['kubectl', ...args, ...file], failure, { ...options, onStderr });
+}
+
+export async function* getRaw(
+  { context, prefix }: KubectlTarget,
+  path: string,
+  options: KubectlOptions,
+): AsyncGenerator<Uint8Array> {
+  const what = `${cellText(path)} in context ${cellText(context)}`;
+  let status: StatusFields | undefined;
+  const onStderr = (line: string): void => {
+    status ??= parseStatusLine(line);
+    options.onStderr(line);
+  };
+  try {
+    const args = [`--context=${context}`, 'get', '--raw', prefix + path];
+    yield* runKubectl(args, what, { ...options, onStderr });
+  } catch (error) {
+    if (status === undefined || !(error instanceof ClusterError)) throw error;
+    throw new StatusError(error.message, status);
+  }
+}
+
+/** Contacts no server. */
+export async function kubectlContexts(options: KubectlOptions): Promise<string[]> {
+  const args = ['config', 'get-contexts', '--output=name'];
+  const names = await shortOutput(runKubectl(args, 'the kubeconfig', options));
+  return names.split(/\r?\n/).filter((name) => name !== '');
+}
+
+/** Without a current context this fails, where `kubectl get` would try localhost:8080. */
+export async function kubectlCurrentContext(options: KubectlOptions): Promise<string> {
+  const args = ['config', 'current-context'];
+  const name = (await shortOutput(runKubectl(args, 'the current context', options))).trim();
+  if (name === '') throw new ClusterError('current-context is not set', { kind: 'config' });
+  return name;
+}
+
+/** Before this minor version, `get --raw` drops the path of the server's URL. */
+const KEEPS_PATH_SINCE = 34;
+
+/** Makes sure that `get --raw` reaches the context's own cluster. Contacts no server. */
+export async function checkKubectlTarget(
+  context: string,
+  options: KubectlOptions,
+): Promise<KubectlTarget> {
+  const { url, namespace = '' } = await viewContext(context, options);
+  const server = url?.replace(/(?<=^|\/\/)[^/]*@/, '');
+  if (server === '')
+    throw new ClusterError(`context ${cellText(context)} names no server`, { kind: 'config' });
+  const path = /^(?:\w+:\/\/)?[^/]*([^?#]*)/.exec(server ?? '')?.[1]?.replace(/\/$/, '') ?? '';
+  if (path === '') return { context, server, namespace, prefix: '' };
+  const args = ['version', '--client', '--output=json'];
+  const version = await shortOutput(runKubectl(args, 'its version', options));
+  const minor = /"gitVersion":\s*"v1\.(\d+)/.exec(version)?.[1];
+  if (minor === undefined) {
+    throw new ClusterError(
+      `the server URL of context ${cellText(context)} has a path, and a kubectl of unknown version may drop it and read another cluster: use kubectl 1.34 or later`,
+      { kind: 'config' },
+    );
+  }
+  return { context, server, namespace, prefix: Number(minor) < KEEPS_PATH_SINCE ? path : '' };
+}
+
+/** Empty if `kubectl` is a wrapper that has no `config view`. */
+async function viewContext(
+  context: string,
+  options: KubectlOptions,
+): Promise<Partial<Record<'url' | 'namespace', string>>> {
+  const format =
+    '--output=jsonpath=server={.clusters[*].cluster.server} namespace={.contexts[*].context.namespace}';
+  const args = ['config', 'view', '--minify', `--context=${context}`, format];
+  try {
+    const what = `the server's URL in context ${cellText(context)}`;
+    const quiet = { ...options, onStderr: () => undefined };
+    const output = await shortOutput(runKubectl(args, what, quiet));
+    return /^server=(?<url>.*?)(?: namespace=(?<namespace>.*))?$/m.exec(output)?.groups ?? {};
+  } catch (error) {
+    if (error instanceof ClusterError && error.cause === undefined) return {};
+    throw error;
+  }
+}
+
+/** kubectl prints the reason of a Status, but not its code. */
+const STATUS_BY_REASON: ReadonlyMap<string, number> = new Map([
+  ['BadRequest', 400],
+  ['Unauthorized', 401],
+  ['Forbidden', 403],
+  ['NotFound', 404],
+  ['MethodNotAllowed', 405],
+  ['NotAcceptable', 406],
+  ['Expired', 410],
+  ['Gone', 410],
+  ['Invalid', 422],
+  ['TooManyRequests', 429],
+  ['InternalError', 500],
+  ['ServerTimeout', 500],
+  ['ServiceUnavailable', 503],
+  ['Timeout', 504],
+]);
+
+function parseStatusLine(line: string): StatusFields | undefined {
+  const [, reason = '', upstream = ''] =
+    /^Error from server \((\w+)\): (.*)$/.exec(line) ??
+    /^error: You must be logged in to the server \(((Unauthorized))\)$/.exec(line) ??
+    [];
+  const status = STATUS_BY_REASON.get(reason);
+  return status === undefined ? undefined : { status, reason, upstream, continueToken: '' };
+}

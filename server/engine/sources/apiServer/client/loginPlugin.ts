@@ -1,0 +1,79 @@
+/**
+ * Runs a kubeconfig's `exec` plugin. The runner of `@kubernetes/client-node` hides the plugin's
+ * prompts, gives it no input and no `KUBERNETES_EXEC_INFO`, and cannot be cancelled.
+ */
+import { readFile } from 'node:fs/promises';
+import * as v from 'valibot';
+import type { Clock } from '../../../../common/clock';
+import { cellText } from '../../../../common/text/escape';
+import type { ClusterSettings, PluginSettings } from './contextSettings';
+import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
+import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
+
+export interface LoginOptions extends ProgramOptions {
+  /** Standard input is a terminal. */
+  readonly canPrompt: boolean;
+  readonly clock: Clock;
+}
+
+const text = v.nullish(v.string(), '');
+const Credential = v.pipe(
+  v.object({
+    token: text,
+    clientCertificateData: text,
+    clientKeyData: text,
+    expirationTimestamp: text,
+  }),
+  v.check(({ token, clientCertificateData }) => token !== '' || clientCertificateData !== ''),
+);
+const PluginOutput = v.pipe(v.string(), v.parseJson(), v.object({ status: Credential }));
+
+export type Credential = v.InferOutput<typeof Credential>;
+
+export async function runLoginPlugin(
+  plugin: PluginSettings,
+  cluster: ClusterSettings,
+  options: LoginOptions,
+): Promise<Credential> {
+  const { apiVersion, command, args, interactiveMode } = plugin;
+  const name = `the login plugin ${cellText(command)}`;
+  const failure = (what: string): ClusterError =>
+    new ClusterError(`${name} ${what}`, { kind: 'login' });
+  if (interactiveMode === 'Always' && !options.canPrompt) {
+    throw failure('needs a terminal: its interactiveMode is Always');
+  }
+  const interactive = options.canPrompt && interactiveMode !== 'Never';
+  const spec = { interactive, ...(plugin.provideClusterInfo && (await clusterInfo(cluster))) };
+  const env = {
+    ...options.env,
+    ...Object.fromEntries(plugin.env.map((each) => [each.name, each.value])),
+    KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
+  };
+  const stdin = interactive ? 'inherit' : 'ignore';
+  const running = runProgram([command, ...args], () => failure('failed'), {
+    ...options,
+    env,
+    stdin,
+  });
+  const output = await shortOutput(running).catch((error: unknown) => {
+    // kubectl also starts Windows' .cmd files, and prints the plugin's installHint.
+    if (!(error instanceof ProgramStartError)) throw error;
+    throw new NeedsKubectlError(`${name} did not start`, { kind: 'login', cause: error });
+  });
+  const result = v.safeParse(PluginOutput, output);
+  if (!result.success) throw failure('printed no token and no certificate');
+  return result.output.status;
+}
+
+async function clusterInfo({
+  extensions,
+  'certificate-authority': caFile,
+  ...cluster
+}: ClusterSettings): Promise<object> {
+  const fields = {
+    ...cluster,
+    ...(caFile !== '' && { 'certificate-authority-data': await readFile(caFile, 'base64') }),
+    config: extensions.find(({ name }) => name === 'client.authentication.k8s.io/exec')?.extension,
+  };
+  return { cluster: Object.fromEntries(Object.entries(fields).filter(([, value]) => value)) };
+}

@@ -1,0 +1,82 @@
+/** Runs kubectl or a login plugin. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { addAbortSignal } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { maskMessage } from '../../../../common/maskSecrets';
+import { cellText } from '../../../../common/text/escape';
+import { ProgramStartError, type ClusterError } from './errors';
+
+export type ProgramEnvironment = Readonly<Record<string, string | undefined>>;
+
+export interface ProgramOptions {
+  readonly env: ProgramEnvironment;
+  /** Aborting it ends the program. */
+  readonly signal: AbortSignal;
+  /** `inherit` lets a login plugin prompt in the terminal. */
+  readonly stdin: 'inherit' | 'ignore';
+  /** Called with each line of standard error, made safe to print. */
+  readonly onStderr: (line: string) => void;
+}
+
+/** A login may leave a program behind that keeps standard error open. */
+const STDERR_WAIT_MS = 200;
+
+/** Yields standard output. Throws `ProgramStartError`, or the error of `failure`. */
+export async function* runProgram(
+  [command, ...args]: readonly [string, ...string[]],
+  failure: () => ClusterError,
+  { env, signal, stdin, onStderr }: ProgramOptions,
+): AsyncGenerator<Uint8Array> {
+  signal.throwIfAborted();
+  let kill: (() => void) | undefined;
+  try {
+    const child = spawn(command, args, {
+      env: { ...env },
+      signal,
+      stdio: [stdin, 'pipe', 'pipe'],
+      windowsHide: true,
+    });
+    if (child.pid !== undefined) kill = () => child.kill();
+    const exited = once(child, 'exit') as Promise<[number | null]>;
+    // Awaited below, after the output.
+    exited.catch(() => undefined);
+    child.stderr.setEncoding('utf8').on('data', (lines: string) => {
+      for (const line of lines.trimEnd().split(/\r?\n/)) onStderr(cellText(withoutPasswords(line)));
+    });
+    yield* addAbortSignal(signal, child.stdout) as AsyncIterable<Uint8Array>;
+    const [code] = await exited;
+    if (code === 0) return;
+    const wait = { signal: AbortSignal.timeout(STDERR_WAIT_MS) };
+    await finished(child.stderr, wait).catch(() => undefined);
+  } catch (error) {
+    signal.throwIfAborted();
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const why = isMissing
+      ? 'was not found: install it, or add its folder to PATH'
+      : 'did not start';
+    throw new ProgramStartError(`${cellText(command)} ${why}`, { cause: error });
+  } finally {
+    // The caller may stop reading early.
+    kill?.();
+  }
+  throw failure();
+}
+
+/** kubectl quotes a proxy's URL that it refuses. */
+const withoutPasswords = (line: string): string =>
+  maskMessage(line).replace(/:\/\/[^\s/]*@/g, '://***@');
+
+const MAX_OUTPUT_BYTES = 1024 ** 2;
+
+/** The output of a program that prints little. A longer one is cut off. */
+export async function shortOutput(output: AsyncIterable<Uint8Array>): Promise<string> {
+  const pieces: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of output) {
+    pieces.push(piece);
+    size += piece.length;
+    if (size > MAX_OUTPUT_BYTES) break;
+  }
+  return Buffer.concat(pieces).toString();
+}

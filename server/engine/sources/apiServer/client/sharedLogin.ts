@@ -1,0 +1,114 @@
+/** The one login of all requests to a context, renewed when it has expired or is refused. */
+import type { Agent } from 'node:http';
+import type { Clock } from '../../../../common/clock';
+import { SharedWork, type Call, type StartedPrograms } from './call';
+import type { ContextSettings } from './contextSettings';
+import type { Deadline } from './deadline';
+import { logIn, type Login } from './login';
+import { LoginWait, type ShowLogin } from './loginWait';
+
+/** A bad login is not repeated sooner, so the requests of one command ask the user once. */
+const LOGIN_PAUSE_MS = 3000;
+
+export interface SharedLoginOptions {
+  /** Standard input is a terminal. A login then has no timeout. */
+  readonly canPrompt: boolean;
+  /** For a front end without a terminal. A login then has no timeout either. */
+  readonly showLogin?: ShowLogin;
+  /** Without `canPrompt` or `showLogin`, the timeout goes on after a plugin prints a message. */
+  readonly limitsLogin?: boolean;
+  readonly clock: Clock;
+}
+
+export class SharedLogin {
+  private readonly renewal = new SharedWork((programs) => this.renew(programs));
+  private login: Login | undefined;
+  private failure: Error | undefined;
+  /** Monotonic. Until then, a login that failed or was never accepted is not repeated. */
+  private pausedUntil = 0;
+  /** The deadlines of the requests that wait for the login. */
+  private readonly deadlines = new Set<Deadline>();
+  /** Whether the latest plugin has printed a message, such as a device code. */
+  private hasMessage = false;
+
+  constructor(
+    private readonly settings: ContextSettings,
+    private readonly options: SharedLoginOptions,
+  ) {}
+
+  async current(call: Call): Promise<Login> {
+    const { canPrompt, showLogin, clock } = this.options;
+    if (this.login !== undefined && this.login.expiresAt > clock.now()) return this.login;
+    if (this.failure !== undefined && this.isPaused) throw this.failure;
+    const isShown = showLogin !== undefined && Boolean(this.settings.user.exec);
+    if (canPrompt || isShown || (this.hasMessage && this.deadlines.size > 0)) call.deadline.pause();
+    this.deadlines.add(call.deadline);
+    try {
+      call.isLoggingIn = true;
+      const login = await this.renewal.join(call);
+      call.isLoggingIn = false;
+      return login;
+    } finally {
+      this.deadlines.delete(call.deadline);
+      call.deadline.resume();
+    }
+  }
+
+  accepted(login: Login): void {
+    if (login === this.login) this.pausedUntil = 0;
+  }
+
+  /** Call this after a 401. Returns whether a retry would use a different login. */
+  refused(login: Login): boolean {
+    if (login !== this.login) return true;
+    if (this.isPaused) return false;
+    this.close();
+    return true;
+  }
+
+  /** The next request opens a new connection. */
+  disconnect(): void {
+    if (this.login !== undefined) closeIdleSockets(this.login.agent);
+  }
+
+  /** Requests that are running may finish. */
+  close(): void {
+    if (this.login !== undefined) Object.assign(this.login.agent, { keepAlive: false });
+    this.disconnect();
+    this.login = undefined;
+  }
+
+  private get isPaused(): boolean {
+    return this.options.clock.monotonic() < this.pausedUntil;
+  }
+
+  private async renew({ options }: StartedPrograms): Promise<Login> {
+    const { canPrompt, showLogin, clock } = this.options;
+    this.close();
+    this.failure = undefined;
+    this.hasMessage = false;
+    const wait = new LoginWait(showLogin, () => {
+      if (this.options.limitsLogin === true) return;
+      this.hasMessage = true;
+      for (const deadline of this.deadlines) deadline.pause();
+    });
+    // A plugin that opens a browser may print nothing.
+    if (this.settings.user.exec) wait.show();
+    try {
+      const login = await logIn(this.settings, { ...wait.watch(options), canPrompt, clock });
+      options.signal.throwIfAborted();
+      this.login = login;
+      return login;
+    } catch (error) {
+      if (!options.signal.aborted) this.failure = error as Error;
+      throw error;
+    } finally {
+      wait.end();
+      if (!options.signal.aborted) this.pausedUntil = clock.monotonic() + LOGIN_PAUSE_MS;
+    }
+  }
+}
+
+function closeIdleSockets({ freeSockets }: Agent): void {
+  for (const socket of Object.values(freeSockets).flatMap((each) => each ?? [])) socket.destroy();
+}

@@ -1,0 +1,253 @@
+/** An API server's discovery, as the catalog that resource names are resolved from. */
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import { getJson, versionPath } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { compareUtf8 } from '../../../common/goText';
+import { cellText } from '../../../common/text/escape';
+import { isObject } from '../../kube/decode/jsonText';
+import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
+import { DEFAULT_ROOT, type Resource } from '../../kube/resources/resources';
+import type { Catalog } from '../../lists/targets/catalog';
+import { toCustomDefinition, type CustomDefinition } from '../../lists/targets/customDefinition';
+import type { DefinitionsRead } from '../../lists/targets/definitions';
+import type { LookupNotice } from '../../lists/targets/lookupNotice';
+import {
+  definitionName,
+  matchDefinitions,
+  mayMatch,
+  splitDefinitionName,
+} from '../../lists/targets/matchDefinitions';
+import { customTarget, type ListTarget } from '../../lists/targets/target';
+import type { JsonValue } from '../../kube/decode/jsonValue';
+
+const MAX_PARALLEL_GROUPS = 8;
+
+const DEFINITIONS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+/** Aggregated discovery, beta before Kubernetes 1.30. Other servers, and kubectl, get the plain list. */
+const ACCEPT_AGGREGATED = ['v2', 'v2beta1']
+  .map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`)
+  .concat('application/json')
+  .join(',');
+
+interface GroupVersion {
+  readonly version: string;
+  /** The resources from aggregated discovery. If absent, the version needs its own request. */
+  readonly entries?: readonly JsonValue[];
+}
+
+/** Reads each group at most once, so make a new one for each lookup. */
+export class Discovery implements Catalog {
+  /** The versions of each group, once `/apis` has been read. */
+  private groups: ReadonlyMap<string, readonly GroupVersion[]> | undefined;
+  private readonly resources = new Map<string, Promise<CustomDefinition[]>>();
+  /** The groups that were skipped, since their discovery failed. */
+  readonly failedGroups = new Set<string>();
+  /** Resources that cannot be listed, such as `tokenreviews`. */
+  private readonly unlistable = new Set<string>();
+
+  constructor(private readonly get: GetPath) {}
+
+  async definitionNames(): Promise<string[]> {
+    const groups = (await this.groupNames()).filter(isCustomGroup);
+    return (await this.readGroups(groups)).map(definitionName).sort(compareUtf8);
+  }
+
+  /** The resources of all groups, sorted by name. */
+  async listableResources(): Promise<CustomDefinition[]> {
+    const all = await this.readGroups(['', ...(await this.groupNames())]);
+    return all
+      .filter((each) => !this.unlistable.has(definitionName(each)))
+      .sort((a, b) => compareUtf8(definitionName(a), definitionName(b)));
+  }
+
+  async readDefinition(name: string): Promise<CustomDefinition | undefined> {
+    const [plural, group] = splitDefinitionName(name);
+    return (await this.readGroup(group)).find((each) => each.plural === plural);
+  }
+
+  async readDefinitions(names: readonly string[]): Promise<DefinitionsRead> {
+    const definitions = await Promise.all(names.map((name) => this.readDefinition(name)));
+    return { definitions: definitions.filter((each) => each !== undefined), left: 0 };
+  }
+
+  async isServed(resource: Resource): Promise<boolean> {
+    return (await this.builtInVersions(resource)).length > 0;
+  }
+
+  async builtInVersions({ group, resource }: Resource): Promise<readonly string[]> {
+    if (group === '') return ['v1'];
+    const definition = await this.readDefinition(`${resource}.${group}`);
+    return definition?.versions.map(({ name }) => name) ?? [];
+  }
+
+  /** Kubernetes' own groups have resources that are not stored, or are newer than our table. */
+  async findOther(
+    word: string,
+    _names: readonly string[],
+    notice: (notice: LookupNotice) => void,
+  ): Promise<ListTarget | undefined> {
+    const mayMatchGroup = (group: string): boolean => mayMatch(word, `.${group}`);
+    const groups = ['', ...(await this.groupNames())].filter((each) => !isCustomGroup(each));
+    const match = matchDefinitions(word, await this.readGroups(groups.filter(mayMatchGroup)));
+    if (match !== undefined) return customTarget(match.definition, match.version, DEFAULT_ROOT);
+    const failed = [...this.failedGroups].filter(mayMatchGroup).sort(compareUtf8);
+    if (failed.length > 0) notice({ kind: 'failedGroups', groups: failed });
+    return undefined;
+  }
+
+  findEmptyRoot(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  isReadFailure(error: unknown): boolean {
+    return error instanceof ClusterError;
+  }
+
+  /** Includes columns and selectable fields. Undefined for an aggregated API server's resource. */
+  async readFullDefinition(name: string): Promise<CustomDefinition | undefined> {
+    const reply = await this.getIfFound(`${DEFINITIONS_PATH}/${encodeURIComponent(name)}`);
+    const definition = isObject(reply) ? toCustomDefinition(reply) : undefined;
+    // The API server calls the webhook, so every served version can be shown.
+    return definition && { ...definition, hasWebhook: false };
+  }
+
+  private async groupNames(): Promise<string[]> {
+    const get: GetPath = (path) => this.get(path, { accept: ACCEPT_AGGREGATED });
+    this.groups ??= parseGroups(await getJson(get, '/apis'));
+    return [...this.groups.keys()];
+  }
+
+  /** Skips groups that fail, as kubectl does: an aggregated API server is often down. */
+  private async readGroups(groups: readonly string[]): Promise<CustomDefinition[]> {
+    const definitions: CustomDefinition[] = [];
+    const waiting = groups.values();
+    const work = async (): Promise<void> => {
+      for (const group of waiting) {
+        try {
+          definitions.push(...(await this.readGroup(group)));
+        } catch (error) {
+          if (!this.isReadFailure(error)) throw error;
+          this.failedGroups.add(group);
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: MAX_PARALLEL_GROUPS }, work));
+    return definitions;
+  }
+
+  private readGroup(group: string): Promise<CustomDefinition[]> {
+    const read = this.resources.get(group) ?? this.fetchGroup(group);
+    this.resources.set(group, read);
+    return read;
+  }
+
+  private async fetchGroup(group: string): Promise<CustomDefinition[]> {
+    const byPlural = new Map<string, CustomDefinition>();
+    for (const { version, entries } of await this.groupVersions(group)) {
+      const path = versionPath(group, version);
+      const listed = entries ?? requireList(await getJson(this.get, path), 'resources', path);
+      for (const entry of listed) {
+        const definition = parseResource(entry, group, version);
+        if (definition === undefined) continue;
+        const verbs = valueAt(entry, 'verbs');
+        if (Array.isArray(verbs) && !verbs.includes('list'))
+          this.unlistable.add(definitionName(definition));
+        const before = byPlural.get(definition.plural);
+        const versions = [...(before?.versions ?? []), ...definition.versions];
+        byPlural.set(definition.plural, { ...(before ?? definition), versions });
+      }
+    }
+    return [...byPlural.values()];
+  }
+
+  /** For one group, its own documents are far smaller than aggregated discovery. */
+  private async groupVersions(group: string): Promise<readonly GroupVersion[]> {
+    if (group === '') return [{ version: 'v1' }];
+    if (this.groups !== undefined) return this.groups.get(group) ?? [];
+    const path = `/apis/${encodeURIComponent(group)}`;
+    const reply = await this.getIfFound(path);
+    if (reply === undefined) return [];
+    requireList(reply, 'versions', path);
+    return plainVersions(reply);
+  }
+
+  private async getIfFound(path: string): Promise<JsonValue | undefined> {
+    try {
+      return await getJson(this.get, path);
+    } catch (error) {
+      if (error instanceof StatusError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+const isCustomGroup = (group: string): boolean => group.includes('.') && !DOTTED_GROUPS.has(group);
+
+function requireList(reply: JsonValue, name: string, path: string): readonly JsonValue[] {
+  if (valueAt(reply, name) !== undefined) return listAt(reply, name);
+  throw new ClusterError(`the reply to ${cellText(path)} is not a discovery document`);
+}
+
+function parseGroups(reply: JsonValue): Map<string, GroupVersion[]> {
+  if (textAt(reply, 'kind') !== 'APIGroupDiscoveryList') {
+    const groups = requireList(reply, 'groups', '/apis');
+    return new Map(groups.map((group) => [textAt(group, 'name'), plainVersions(group)]));
+  }
+  return new Map(
+    listAt(reply, 'items').map((group) => [
+      textAt(group, 'metadata', 'name'),
+      listAt(group, 'versions').map(aggregatedVersion),
+    ]),
+  );
+}
+
+/** Upstream: `SplitGroupsAndResources` in `client-go/discovery/aggregated_discovery.go`. */
+function aggregatedVersion(entry: JsonValue): GroupVersion {
+  const version = textAt(entry, 'version');
+  if (textAt(entry, 'freshness') === 'Stale') return { version };
+  // A resource without a kind only holds subresources.
+  const resources = listAt(entry, 'resources').filter(
+    (each) => textAt(each, 'responseKind', 'kind') !== '',
+  );
+  return { version, entries: resources.map(toPlainResource) };
+}
+
+function toPlainResource(resource: JsonValue): JsonValue {
+  return {
+    name: textAt(resource, 'resource'),
+    singularName: textAt(resource, 'singularResource'),
+    kind: textAt(resource, 'responseKind', 'kind'),
+    namespaced: textAt(resource, 'scope') === 'Namespaced',
+    shortNames: listAt(resource, 'shortNames'),
+    verbs: listAt(resource, 'verbs'),
+  };
+}
+
+/** The group's versions, the preferred one first. */
+function plainVersions(group: JsonValue): GroupVersion[] {
+  const all = [valueAt(group, 'preferredVersion') ?? null, ...listAt(group, 'versions')];
+  const names = all.map((each) => textAt(each, 'groupVersion').split('/')[1] ?? '');
+  return [...new Set(names)].filter((name) => name !== '').map((version) => ({ version }));
+}
+
+/** Undefined for a subresource. */
+function parseResource(
+  entry: JsonValue,
+  group: string,
+  version: string,
+): CustomDefinition | undefined {
+  const [plural, kind] = [textAt(entry, 'name'), textAt(entry, 'kind')];
+  if (!/^[^./]+$/.test(plural)) return undefined;
+  return {
+    group,
+    plural,
+    singular: textAt(entry, 'singularName') || kind.toLowerCase(),
+    kind,
+    shortNames: listAt(entry, 'shortNames').filter((name) => typeof name === 'string'),
+    namespaced: valueAt(entry, 'namespaced') === true,
+    versions: [{ name: version, served: true, storage: false, selectablePaths: [], columns: [] }],
+    hasWebhook: false,
+  };
+}

@@ -1,0 +1,128 @@
+/** Asks an API server what it stores: its metrics, and a list of one object where they lack a count. */
+import type { Clock } from '../../../common/clock';
+import { findResource } from '../../kube/resources/resources';
+import type { CustomDefinition } from '../../lists/targets/customDefinition';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import { definitionName } from '../../lists/targets/matchDefinitions';
+import { readScrape } from '../../scrape/readScrape';
+import {
+  isEmptyUsage,
+  rankResources,
+  serverUsage,
+  type ReportedResource,
+  type ServerUsage,
+} from '../../scrape/serverUsage';
+import { STORAGE_ROLES } from '../../scrape/storageRoles';
+import { getJson, versionPath } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { Discovery } from './discovery';
+
+const MAX_PARALLEL_LISTS = 4;
+/** A table without objects has no annotations either, where `kubectl apply` copies a Secret's values. */
+const TABLE = 'application/json;as=Table;g=meta.k8s.io;v=v1';
+
+interface Reading {
+  readonly get: GetPath;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Throws `ClusterError` and `ScrapeError`. */
+export async function reportedUsage(reading: Reading): Promise<ServerUsage> {
+  const { get, clock, signal } = reading;
+  let usage: ServerUsage;
+  try {
+    const options = { clock, signal, roles: STORAGE_ROLES };
+    usage = serverUsage(await readScrape('/metrics', get('/metrics'), options), clock.now());
+  } catch (error) {
+    if (!(error instanceof StatusError) || error.status !== 403) throw error;
+    return listedUsage(reading, error);
+  }
+  if (isEmptyUsage(usage)) {
+    throw new ClusterError('the metrics of this API server do not say how many objects it stores');
+  }
+  const unknown = new Set(
+    usage.rows.flatMap((row) => (row.keys === undefined ? row.resource : [])),
+  );
+  if (unknown.size === 0) return usage;
+  const listed = await countResources(get, (name) => unknown.has(name));
+  signal.throwIfAborted();
+  const rows = usage.rows.map((row) => {
+    const keys = listed.get(row.resource);
+    return keys === undefined ? row : { ...row, keys, isListed: true };
+  });
+  return { ...usage, rows: rankResources(rows) };
+}
+
+/** For an account that may not read the metrics. Throws `refusal` if it may list nothing either. */
+async function listedUsage({ get, clock, signal }: Reading, refusal: Error): Promise<ServerUsage> {
+  const listed = await countResources(get, isStored);
+  signal.throwIfAborted();
+  const rows = [...listed].map(([resource, keys]): ReportedResource => ({
+    resource,
+    keys,
+    bytes: undefined,
+    isListed: keys !== undefined,
+  }));
+  if (rows.every(({ keys }) => keys === undefined)) throw refusal;
+  return {
+    rows: rankResources(rows),
+    hasAllResources: true,
+    hasMetrics: false,
+    databases: [],
+    writes: [],
+    failedWrites: 0,
+    countsClientWrites: false,
+    servers: 0,
+    seconds: undefined,
+    scrapedAt: clock.now(),
+  };
+}
+
+/** Discovery also names resources that are computed, such as `componentstatuses` and those of metrics. */
+function isStored(name: string, { group }: CustomDefinition): boolean {
+  if (name === 'events.events.k8s.io' || /(?:^|\.)metrics\.k8s\.io$/.test(group)) return false;
+  return group.includes('.') || findResource(name) !== undefined;
+}
+
+/** Undefined for a resource that could not be counted. Stops asking a server that does not answer. */
+async function countResources(
+  get: GetPath,
+  wants: (name: string, definition: CustomDefinition) => boolean,
+): Promise<Map<string, number | undefined>> {
+  const counts = new Map<string, number | undefined>();
+  try {
+    const served = await new Discovery(get).listableResources();
+    const wanted = served.filter((each) => wants(definitionName(each), each));
+    for (const definition of wanted) counts.set(definitionName(definition), undefined);
+    const waiting = wanted.values();
+    const work = async (): Promise<void> => {
+      for (const each of waiting) counts.set(definitionName(each), await countObjects(get, each));
+    };
+    await Promise.allSettled(Array.from({ length: MAX_PARALLEL_LISTS }, work));
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+  }
+  return counts;
+}
+
+async function countObjects(
+  get: GetPath,
+  { group, plural, versions }: CustomDefinition,
+): Promise<number | undefined> {
+  const path = `${versionPath(group, versions[0]?.name ?? 'v1')}/${encodeURIComponent(plural)}`;
+  const options = { accept: TABLE, needsAccept: group === '' && plural === 'secrets' };
+  try {
+    const reply = await getJson((each) => get(each, options), `${path}?limit=1&includeObject=None`);
+    if (!/(?:List|^Table)$/.test(textAt(reply, 'kind'))) return undefined;
+    const returned = listAt(reply, 'rows').length + listAt(reply, 'items').length;
+    if (textAt(reply, 'metadata', 'continue') === '') return returned;
+    const remaining = Number(valueAt(reply, 'metadata', 'remainingItemCount'));
+    return remaining > 0 ? returned + remaining : undefined;
+  } catch (error) {
+    if (error instanceof ClusterError && !['timeout', 'unreachable'].includes(error.kind))
+      return undefined;
+    throw error;
+  }
+}

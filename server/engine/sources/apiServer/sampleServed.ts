@@ -1,0 +1,191 @@
+/** Measures a list through an API server, with small requests that all have a limit. */
+import { concatBytes, utf8 } from '../../../common/bytes';
+import { isInteger } from '../../kube/decode/jsonText';
+import { compactJson } from '../../kube/print/json';
+import { listForTarget } from '../../lists/prepare';
+import { activeFilters, plainRequest, type ListRequest } from '../../lists/request';
+import type {
+  SampleRequest,
+  ServedMatches,
+  ServedSample,
+  SizedPlace,
+} from '../../lists/servedSample';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import { encodeContinue } from '../../store/continueToken';
+import { MAX_METADATA_BYTES, SampleBudget } from '../../samples/sampleBudget';
+import { getJson, requestPath } from './apiPath';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { resourceVersionOf } from './servedItem';
+import { metadataOnlyRead, readNamespaces } from './smallReads';
+import type { JsonValue } from '../../kube/decode/jsonValue';
+
+/** Full objects to read at each place in the key range, to measure their size. */
+const MAX_OBJECTS_PER_PLACE = 3;
+const MAX_EXTRA_PLACES = 5;
+/** Assumed if no object was read whole. */
+const USUAL_METADATA_BYTES = 2048;
+/** First letters of names, spread over the alphabet, at which a sample can start. */
+const LETTERS = 'bdfhkmprtw'.split('');
+
+interface Page {
+  readonly items: readonly JsonValue[];
+  readonly token: string;
+  /** Undefined if the server does not say, as with a selector. */
+  readonly remaining: number | undefined;
+  readonly revision: bigint;
+}
+
+export class ServedSampler {
+  private readonly cost = { requests: 0, bytes: 0 };
+  private readonly get: GetPath;
+  private namespaces: Promise<string[]> | undefined;
+
+  constructor(
+    get: GetPath,
+    private readonly request: SampleRequest,
+    private readonly byteBudget: number,
+  ) {
+    const { cost } = this;
+    this.get = async function* (path, options) {
+      cost.requests++;
+      for await (const piece of get(path, options)) {
+        cost.bytes += Buffer.byteLength(piece);
+        yield piece;
+      }
+    };
+  }
+
+  /** Throws `ClusterError`. */
+  async read(): Promise<ServedSample> {
+    const { target, namespace, storedBytes } = this.request;
+    const isSecret = target.name === 'secrets';
+    // Read at most one full Secret, and only if nothing else gives their size.
+    const needsSizes = !isSecret || storedBytes === undefined;
+    const first = await this.readPage(
+      { limit: isSecret ? 1n : BigInt(MAX_OBJECTS_PER_PLACE) },
+      !needsSizes,
+    );
+    const keys = countObjects(first);
+    const later = isSecret || first.token === '' ? [] : await this.readExtraPlaces(first);
+    const sizes = needsSizes ? measureSizes([first, ...later]) : [];
+    const resourceKeys = namespace === '' ? keys : await this.countAll();
+    const isFiltered = activeFilters(this.request).length > 0 && keys > 0;
+    const matches = isFiltered ? await this.countMatches(keys, sizes) : undefined;
+    return { keys, resourceKeys, sizes, matches, cost: this.cost };
+  }
+
+  private listRequest(overrides: Partial<ListRequest>): ListRequest {
+    return { ...plainRequest(this.request.target.name, this.request.namespace, 1n), ...overrides };
+  }
+
+  private async readPage(overrides: Partial<ListRequest>, isMetadata: boolean): Promise<Page> {
+    const get = isMetadata ? metadataOnlyRead(this.get) : this.get;
+    const reply = await getJson(get, requestPath(this.request.target, this.listRequest(overrides)));
+    const token = textAt(reply, 'metadata', 'continue');
+    const remaining = token === '' ? 0 : (valueAt(reply, 'metadata', 'remainingItemCount') ?? null);
+    return {
+      items: listAt(reply, 'items'),
+      token,
+      remaining: isInteger(remaining, 64) ? Number(remaining) : undefined,
+      revision: resourceVersionOf(reply),
+    };
+  }
+
+  private async countAll(): Promise<number | undefined> {
+    try {
+      return countObjects(await this.readPage({ namespace: '' }, true));
+    } catch (error) {
+      if (error instanceof StatusError && error.status === 403) return undefined;
+      throw error;
+    }
+  }
+
+  private async startPrefixes(): Promise<readonly string[]> {
+    const { target, namespace } = this.request;
+    if (!target.namespaced || namespace !== '') return LETTERS;
+    const names = await (this.namespaces ??= readNamespaces(this.get));
+    return names.length === 0 ? LETTERS : names.toSorted();
+  }
+
+  /** Neighbours have similar sizes, so a few more objects come from other parts of the range. */
+  private async readExtraPlaces(first: Page): Promise<Page[]> {
+    const { keyPrefix } = listForTarget(this.listRequest({}), this.request.target);
+    const prefixes = await this.startPrefixes();
+    const count = Math.min(MAX_EXTRA_PLACES, prefixes.length);
+    const budget = new SampleBudget(this.byteBudget);
+    const pages: Page[] = [];
+    for (let i = 0, spent = 0, last = first; i < count; i++) {
+      budget.spend(this.cost.bytes - spent, last.items.length);
+      spent = this.cost.bytes;
+      if (budget.isUsedUp || last.token === '' || first.revision === 0n) break;
+      const start = utf8(prefixes[Math.floor(((i + 0.5) * prefixes.length) / count)] ?? '');
+      const continueToken = encodeContinue(
+        concatBytes(keyPrefix, start),
+        keyPrefix,
+        first.revision,
+      );
+      last = await this.readPage(
+        { limit: BigInt(budget.pageSize(MAX_OBJECTS_PER_PLACE)), continueToken },
+        false,
+      );
+      pages.push(last);
+    }
+    return pages;
+  }
+
+  /**
+   * Counts all matches in one list of metadata, because the first ones say nothing of the rest.
+   * Undefined if there are too many, or if the selector could make etcd send a large range.
+   */
+  private async countMatches(
+    keys: number,
+    sizes: readonly SizedPlace[],
+  ): Promise<ServedMatches | undefined> {
+    const { labelSelector, fieldSelector, isCached, storedBytes = 0 } = this.request;
+    const fromEtcd = new SampleBudget(this.byteBudget);
+    const sent = new SampleBudget(this.byteBudget, MAX_METADATA_BYTES);
+    for (const { bytes, metadataBytes, objects } of sizes) {
+      fromEtcd.spend(bytes, objects);
+      sent.spend(metadataBytes, objects);
+    }
+    if (sizes.length === 0) {
+      fromEtcd.spend(storedBytes, 1);
+      sent.spend(Math.min(storedBytes, USUAL_METADATA_BYTES), 1);
+    }
+    if (!isCached && keys > fromEtcd.capacity) return undefined;
+    const limit = BigInt(Math.max(1, Math.min(2 * keys, sent.capacity)));
+    const { items, token } = await this.readPage({ labelSelector, fieldSelector, limit }, true);
+    if (token !== '') return undefined;
+    return {
+      by: 'server',
+      objects: Math.max(keys, items.length),
+      matched: items.length,
+      places: 1,
+    };
+  }
+}
+
+function countObjects({ items, remaining }: Page): number {
+  if (remaining !== undefined) return items.length + remaining;
+  throw new ClusterError('the API server does not say how many objects there are');
+}
+
+/** Places can overlap, and an object counts once. */
+function measureSizes(pages: readonly Page[]): SizedPlace[] {
+  const seen = new Set<string>();
+  const jsonBytes = (value: JsonValue): number => Buffer.byteLength(compactJson(value));
+  const type = { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1' };
+  return pages.flatMap(({ items }) => {
+    const place = { objects: 0, bytes: 0, metadataBytes: 0 };
+    for (const item of items) {
+      const id = `${textAt(item, 'metadata', 'namespace')}/${textAt(item, 'metadata', 'name')}`;
+      if (seen.has(id)) continue;
+      seen.add(id);
+      place.objects++;
+      place.bytes += jsonBytes(item);
+      place.metadataBytes += jsonBytes({ ...type, metadata: valueAt(item, 'metadata') ?? null });
+    }
+    return place.objects === 0 ? [] : [place];
+  });
+}

@@ -1,0 +1,45 @@
+/** An object from an API server's reply, as a row of a list. */
+import { utf8 } from '../../../common/bytes';
+import { jsonMetadata } from '../../kube/decode/jsonMetadata';
+import { compactJson } from '../../kube/print/json';
+import { textAt } from '../../lists/targets/jsonFields';
+import type { ListItem } from '../../store/interfaces';
+import type { ListTarget, StoredValue } from '../../lists/targets/target';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import type { StoredObject } from '../../kube/decode/storedObject';
+
+/** Zero if an aggregated API server sends no resourceVersion, or one that is not a number. */
+export const resourceVersionOf = (object: JsonValue): bigint =>
+  BigInt(/^\d+$/.exec(textAt(object, 'metadata', 'resourceVersion'))?.[0] ?? 0);
+
+/** Serializes the object lazily, since names and labels need no bytes. */
+export function servedItem(members: JsonObject, target: ListTarget): ListItem<StoredValue> {
+  let bytes: Uint8Array | undefined;
+  const object: StoredObject = {
+    apiVersion: textAt(members, 'apiVersion'),
+    kind: textAt(members, 'kind'),
+    encoding: 'json',
+    metadata: jsonMetadata(members, 'drop'),
+    // The server has applied the field selector.
+    fields: new Map(),
+    members,
+    get value() {
+      return (bytes ??= utf8(compactJson(members)));
+    },
+  };
+  const { namespace, name } = object.metadata;
+  return {
+    object: {
+      object,
+      get value() {
+        return object.value;
+      },
+    },
+    // Masking goes by the key, so it is the one that the object would have in etcd.
+    key: utf8(`${target.root}${target.path}/${target.namespaced ? `${namespace}/` : ''}${name}`),
+    modRevision: resourceVersionOf(members),
+    get size() {
+      return object.value.length;
+    },
+  };
+}

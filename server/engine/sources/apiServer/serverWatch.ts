@@ -1,0 +1,122 @@
+/** One watch request to an API server, which sends one JSON event on each line. */
+import { text } from 'node:stream/consumers';
+import { maskMessage } from '../../../common/maskSecrets';
+import { cellText } from '../../../common/text/escape';
+import type { JsonValue } from '../../kube/decode/jsonValue';
+import { wholeList } from '../../lists/followList';
+import type { PreparedList } from '../../lists/prepare';
+import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import type { StoredValue } from '../../lists/targets/target';
+import { API_SERVER_PING_MS, unlessHung } from '../../store/watchHangs';
+import type { ListWatchEvent, ListWatchOptions } from '../../store/watchList';
+import { getJson, isGet, parseReply, requestPath } from './apiPath';
+import { listError, requireObject } from './apiServerStore';
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { resourceVersionOf, servedItem } from './servedItem';
+
+const WATCH_SECONDS = 300;
+/** The server should have ended the watch by now, so its connection is dead. */
+const MAX_SILENT_PINGS = (WATCH_SECONDS * 1000) / API_SERVER_PING_MS + 1;
+
+export async function* watchServer(
+  get: GetPath,
+  list: PreparedList,
+  options: ListWatchOptions,
+  byteBudget: number,
+): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
+  try {
+    const resourceVersion = String(await startRevision(get, list, options.afterRevision));
+    const listPath = requestPath(list.target, {
+      ...wholeList(list).request,
+      limit: 0n,
+      resourceVersion,
+    });
+    const path = `${listPath}&watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_SECONDS}`;
+    for await (const line of readLines(get, path, options, byteBudget)) {
+      const event = parseEvent(parseReply(line, path), list, path);
+      if (event.type !== 'BOOKMARK') options.onRead?.(Buffer.byteLength(line), true);
+      yield event;
+    }
+  } catch (error) {
+    throw error instanceof StatusError ? listError(error, list, '') : error;
+  }
+}
+
+/** A get returns the revision of the object's last change, which may have expired long ago. */
+async function startRevision(get: GetPath, list: PreparedList, known: bigint): Promise<bigint> {
+  if (!isGet(list.request)) return known;
+  const reply = await getJson(get, requestPath(list.target, wholeList(list).request));
+  const isUnchanged = listAt(reply, 'items').some((item) => resourceVersionOf(item) === known);
+  return isUnchanged ? resourceVersionOf(reply) : known;
+}
+
+/** Drops a last line that was cut off: the next watch sends it again. */
+async function* readLines(
+  get: GetPath,
+  path: string,
+  { onOpened }: ListWatchOptions,
+  byteBudget: number,
+): AsyncGenerator<string, void> {
+  const stop = new AbortController();
+  let isOpen = false;
+  let silentPings = 0;
+  const onStream = (): void => {
+    isOpen = true;
+    onOpened?.();
+  };
+  const ping = async (): Promise<void> => {
+    // Until the watch is open, the request's own timeout applies, and a login may take its time.
+    if (!isOpen || (++silentPings <= MAX_SILENT_PINGS && (await answers(get)))) return;
+    throw new ClusterError('the API server stopped answering', { kind: 'unreachable' });
+  };
+  const pieces = get(path, { signal: stop.signal, onStream })[Symbol.asyncIterator]();
+  let unfinished = '';
+  try {
+    for (;;) {
+      const piece = await unlessHung(pieces.next(), API_SERVER_PING_MS, ping);
+      if (piece.done === true) return;
+      silentPings = 0;
+      const [first = '', ...others] = piece.value.split('\n');
+      const lines = [unfinished + first, ...others];
+      unfinished = lines.pop() ?? '';
+      yield* lines.filter((line) => line !== '');
+      if (unfinished.length > byteBudget) {
+        throw new ClusterError('a watch event is larger than the byte budget', {
+          kind: 'overBudget',
+        });
+      }
+    }
+  } finally {
+    stop.abort();
+    await pieces.return?.();
+  }
+}
+
+/** A refusal is an answer too. */
+const answers = (get: GetPath): Promise<boolean> =>
+  text(get('/version', { signal: AbortSignal.timeout(API_SERVER_PING_MS) })).then(
+    () => true,
+    (error: unknown) => error instanceof StatusError && error.status < 500,
+  );
+
+function parseEvent(
+  event: JsonValue,
+  { target }: PreparedList,
+  path: string,
+): ListWatchEvent<StoredValue> {
+  const type = textAt(event, 'type');
+  const object = valueAt(event, 'object') ?? null;
+  if (type === 'BOOKMARK') return { type, revision: resourceVersionOf(object) };
+  if (type === 'ADDED' || type === 'MODIFIED' || type === 'DELETED') {
+    return { type, item: servedItem(requireObject(object, path), target) };
+  }
+  if (type !== 'ERROR') throw new ClusterError(`the reply to ${cellText(path)} is not a watch`);
+  const upstream = cellText(maskMessage(textAt(object, 'message')));
+  throw new StatusError(`the API server ended the watch: ${upstream}`, {
+    status: Number(valueAt(object, 'code')),
+    reason: cellText(textAt(object, 'reason')),
+    upstream,
+    continueToken: '',
+  });
+}

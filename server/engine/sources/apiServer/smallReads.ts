@@ -1,0 +1,74 @@
+/** Our own small reads from an API server: one object, or the names of the namespaces. */
+import { listAt, textAt } from '../../lists/targets/jsonFields';
+import { getJson } from './apiPath';
+import { StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { utf8Lossy } from '../../../common/bytes';
+import { keyPrefixOf, listForTarget } from '../../lists/prepare';
+import { plainRequest, type ListRequest } from '../../lists/request';
+import { StoreError } from '../../store/errors';
+import type { ListItem } from '../../store/interfaces';
+import type { ListTarget, StoredValue } from '../../lists/targets/target';
+import { MAX_NAMESPACES, type ListedObject, type ReadObject } from '../source';
+import { ApiServerStore } from './apiServerStore';
+
+const METADATA_ONLY =
+  'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
+
+/** Asks for lists of metadata only. A server that lacks this form sends whole objects. */
+export const metadataOnlyRead =
+  (get: GetPath): GetPath =>
+  (path, options) =>
+    get(path, { ...options, accept: METADATA_ONLY });
+
+/** Empty for a user who may not list them, as in many shared clusters. */
+export async function readNamespaces(get: GetPath): Promise<string[]> {
+  try {
+    const reply = await getJson(
+      metadataOnlyRead(get),
+      `/api/v1/namespaces?limit=${MAX_NAMESPACES}`,
+    );
+    return listAt(reply, 'items').map((item) => textAt(item, 'metadata', 'name'));
+  } catch (error) {
+    if (error instanceof StatusError && error.status === 403) return [];
+    throw error;
+  }
+}
+
+/** `path` is `NAME` or `NAMESPACE/NAME`. It reads a list of one name, since a get has no exact revision. */
+export async function readAtRevision(
+  get: GetPath,
+  target: ListTarget,
+  path: string,
+  revision: bigint,
+): Promise<ListItem<StoredValue> | undefined> {
+  const slash = target.namespaced ? path.indexOf('/') : -1;
+  const request: ListRequest = {
+    ...plainRequest(target.name, path.slice(0, Math.max(0, slash)), 0n),
+    name: path.slice(slash + 1),
+    ...(revision > 0n && { resourceVersion: revision.toString(), resourceVersionMatch: 'Exact' }),
+  };
+  const list = listForTarget(request, target);
+  return (await new ApiServerStore(get, list).getList(list.options)).items[0];
+}
+
+export const isExpiredAnswer = (error: unknown): boolean =>
+  error instanceof StoreError && error.status === 410;
+
+export async function readServedObject(
+  get: GetPath,
+  target: ListTarget,
+  { key, revision }: ListedObject,
+): Promise<ReadObject> {
+  const path = utf8Lossy(key.subarray(keyPrefixOf(target).length));
+  const read = async (at: bigint): Promise<ReadObject['stored']> => {
+    const item = await readAtRevision(get, target, path, at);
+    return item && { key, value: item.object.value, modRevision: item.modRevision };
+  };
+  try {
+    return { stored: await read(revision), compacted: false };
+  } catch (error) {
+    if (!isExpiredAnswer(error)) throw error;
+    return { stored: await read(0n), compacted: true };
+  }
+}

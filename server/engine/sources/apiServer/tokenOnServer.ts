@@ -1,0 +1,93 @@
+/** Checks a continue token through an API server: with lists of one name at the token's revision. */
+import { ClusterError, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+import { utf8Lossy } from '../../../common/bytes';
+import { qualifiedName } from '../../../common/groupResource';
+import { DEFAULT_ROOT, resourceOfPrefix } from '../../kube/resources/resources';
+import { RequestError } from '../../lists/errors';
+import { isStoreError } from '../../store/errors';
+import { TargetError } from '../../lists/targets/errors';
+import type { ListTarget } from '../../lists/targets/target';
+import {
+  checkTokenInStore,
+  type KeyLookup,
+  type TokenOnEtcd,
+  type TokenPosition,
+  type TokenSearch,
+} from '../../lists/targets/tokenOnEtcd';
+import { isExpiredAnswer, metadataOnlyRead, readAtRevision } from './smallReads';
+
+export interface ServerLookup {
+  readonly get: GetPath;
+  readonly findTarget: (resource: string) => Promise<ListTarget>;
+}
+
+export async function checkTokenOnServer(
+  server: ServerLookup,
+  token: TokenPosition,
+  search: TokenSearch,
+): Promise<TokenOnEtcd> {
+  // A token without a revision cannot expire.
+  if (token.resourceVersion <= 0n) return { kind: 'unconfirmed', because: 'noLastKey' };
+  const isAboutSecrets = splitKey(search.prefix ?? new Uint8Array())?.resource === 'secrets';
+  const exists: KeyLookup['exists'] = async (key, revision) => {
+    const named = splitKey(key);
+    // Never list Secrets on a guess, not even their metadata.
+    if (named?.resource === 'secrets' && !isAboutSecrets) return false;
+    const found = named && (await objectExists(server, named, revision));
+    if (found !== undefined) return found;
+    // No object can have this key. Any list shows whether the revision is there.
+    await objectExists(server, { resource: 'namespaces', path: 'default' }, revision);
+    return false;
+  };
+  return checkTokenInStore(
+    { root: DEFAULT_ROOT, exists, refusal: classifyRefusal },
+    token,
+    search,
+  ).catch((error: unknown) => {
+    if (search.prefix !== undefined || classifyRefusal(error) !== 'denied') throw error;
+    const message =
+      "a token does not name its resource, and this user may not list all that it could be from: give the list's URL or prefix with it";
+    throw new ClusterError(message, { cause: error });
+  });
+}
+
+interface NamedObject {
+  readonly resource: string;
+  readonly path: string;
+}
+
+/** Undefined if the server has no such resource, or the name is not valid. */
+async function objectExists(
+  { get, findTarget }: ServerLookup,
+  { resource, path }: NamedObject,
+  revision: bigint,
+): Promise<boolean | undefined> {
+  try {
+    const target = await findTarget(resource);
+    return (await readAtRevision(metadataOnlyRead(get), target, path, revision)) !== undefined;
+  } catch (error) {
+    const isInvalid = error instanceof RequestError || isStoreError(error, 'invalidKey');
+    if (isInvalid || error instanceof TargetError) return undefined;
+    throw error;
+  }
+}
+
+/** The prefix of a resource has one or two parts. */
+function splitKey(key: Uint8Array): NamedObject | undefined {
+  const parts = utf8Lossy(key)
+    .slice(DEFAULT_ROOT.length + 1)
+    .split('/');
+  for (const length of [2, 1]) {
+    const owner = resourceOfPrefix(parts.slice(0, length).join('/'));
+    if (owner.type !== 'resource') continue;
+    return { resource: qualifiedName(owner.resource), path: parts.slice(length).join('/') };
+  }
+  return undefined;
+}
+
+const classifyRefusal: KeyLookup['refusal'] = (error) => {
+  if (isExpiredAnswer(error)) return 'compacted';
+  if (isStoreError(error, 'tooLargeResourceVersion')) return 'future';
+  return error instanceof StatusError && error.status === 403 ? 'denied' : undefined;
+};

@@ -1,0 +1,50 @@
+/** Describes an API server from the image tag and flags of its Pod. */
+import { parseBool } from '../../../common/goText';
+import { splitList } from '../../../common/splitList';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { podContainers, type PodContainer } from '../import/podFlags';
+
+/** Empty if no container is an API server. Throws `ImportError`. */
+export function describeManifest(text: string): ServerDescription {
+  const container = podContainers(text).find((each) => each.listFlag('etcd-servers') !== undefined);
+  if (container === undefined) return {};
+  return {
+    version: /:(v?1\.\d+\.\d+)[^/]*$/.exec(container.image.replace(/@.*/s, ''))?.[1],
+    emulatedVersion: kubeItems(container, 'emulated-version', '=').at(-1),
+    setGates: parseFeatureGates(container),
+    // Only `false` is informative: events have no cache either way.
+    watchCache:
+      parseBool(container.flag('watch-cache')?.trim() ?? '') === false ? false : undefined,
+    watchCacheSizes: parseCacheSizes(container),
+    hasEncryption: Boolean(container.flag('encryption-provider-config')),
+  };
+}
+
+const flagItems = (container: PodContainer, flag: string): string[] =>
+  splitList(container.listFlag(flag) ?? '');
+
+/** An item may name its component first, as in `kube:WatchList=true` and `kube=1.32`. */
+function kubeItems(container: PodContainer, flag: string, separator: string): string[] {
+  return flagItems(container, flag).flatMap((item) => {
+    const at = item.indexOf(separator);
+    return ['', 'kube'].includes(item.slice(0, Math.max(0, at))) ? item.slice(at + 1) : [];
+  });
+}
+
+function parseFeatureGates(container: PodContainer): Map<string, boolean> {
+  return new Map(
+    kubeItems(container, 'feature-gates', ':').flatMap((item) => {
+      const [name = '', value = ''] = item.split('=');
+      const on = parseBool(value.trim());
+      return on === undefined ? [] : [[name.trim(), on] as const];
+    }),
+  );
+}
+
+function parseCacheSizes(container: PodContainer): Map<string, number> | undefined {
+  const sizes = flagItems(container, 'watch-cache-sizes').flatMap((item) => {
+    const [, resource, size] = /^([^#]+)#(\d+)$/.exec(item) ?? [];
+    return resource === undefined ? [] : [[resource, Number(size)] as const];
+  });
+  return sizes.length === 0 ? undefined : new Map(sizes);
+}

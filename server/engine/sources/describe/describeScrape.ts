@@ -1,0 +1,22 @@
+/** Describes an API server from its metrics. */
+import { TRANSFORMATIONS } from '../../scrape/families';
+import { samplesNamed, type Scrape } from '../../scrape/model';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { rangeStreamFrom } from '../apiServer/serverStreaming';
+
+/** With several servers, uses the first one that reports its version. */
+export function describeScrape(scrape: Scrape): ServerDescription {
+  const server = scrape.build ?? scrape.servers[0];
+  const hasStreamed = rangeStreamFrom(scrape).rangeStream.answer === 'supported';
+  const encrypts = samplesNamed(scrape.servers, TRANSFORMATIONS).length > 0;
+  return {
+    version: server?.version,
+    reportedGates: server?.gates,
+    ...(hasStreamed && {
+      rangeStream: { answer: true, because: "the API server's metrics count streamed lists" },
+    }),
+    ...(encrypts && { hasEncryption: true }),
+    stored: scrape.stored,
+    scrape,
+  };
+}

@@ -1,0 +1,35 @@
+/** Finds the API server's own Pod in the stored data. kubeadm, kOps, RKE2 and Talos run it as one. */
+import { prefixEnd, concatBytes, utf8 } from '../../../common/bytes';
+import { isEtcdError } from '../../etcd/errors';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { decodeObject } from '../../kube/decode/object';
+import { readByKey } from '../../kube/encryption/encryption';
+import { metadataFields } from '../../kube/fields/selectableFields';
+import { compactJson } from '../../kube/print/json';
+import { toPrintable } from '../../kube/print/printable';
+import { rootBytes } from '../../kube/resources/resources';
+import type { StorageRead } from '../../lists/targets/definitions';
+import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { ImportError } from '../import/importedConnection';
+import { describeManifest } from './describeManifest';
+
+/** Reads one key. Empty if there is no such Pod, or it cannot be read. */
+export async function describeStoredServer(from: StorageRead): Promise<ServerDescription> {
+  const { etcd, root, encryption, signal } = from;
+  const start = concatBytes(rootBytes(root), utf8('pods/kube-system/kube-apiserver-'));
+  try {
+    const range = { key: start, rangeEnd: prefixEnd(start), limit: 1n };
+    const [stored] = (await etcd.range(range, { signal })).kvs;
+    if (stored === undefined) return {};
+    const { key, value, modRevision } = stored;
+    const pod = decodeObject(readByKey({ root, encryption }, value, key), metadataFields(true));
+    return describeManifest(compactJson(toPrintable(pod, { key, modRevision }).value));
+  } catch (error) {
+    signal.throwIfAborted();
+    const isUnreadable = [DecodeError, TransformError, ImportError].some(
+      (kind) => error instanceof kind,
+    );
+    if (isUnreadable || isEtcdError(error)) return {};
+    throw error;
+  }
+}

@@ -1,0 +1,118 @@
+/** Judges the certificates of both sides once a TLS connection is open, or was refused. */
+import { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import { cellText } from '../../../common/text/escape';
+import type { DiagnosedConnection, DoctorFinding } from './model';
+
+type Subject = Pick<DiagnosedConnection, 'tls' | 'words'>;
+
+/** `host` is the name or address that the certificate must hold. */
+export function serverCertificate(
+  socket: TLSSocket,
+  host: string,
+  subject: Subject,
+  now: number,
+): DoctorFinding {
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate === undefined) return { text: 'encrypted, without a certificate' };
+  const about = `certificate for ${certificateNames(certificate)}; signed by ${signerOf(certificate)}; valid until ${lastDay(certificate)}`;
+  if (socket.authorized) return { text: about };
+  if (subject.tls?.skipVerify === true) return { text: `${about}; not verified`, skipped: true };
+  // Node.js has the code here, though the type says an error.
+  const problem = String(socket.authorizationError);
+  const { tls, words } = subject;
+  switch (problem) {
+    case 'ERR_TLS_CERT_ALTNAME_INVALID':
+      return {
+        text: `not for ${host}: ${about}`,
+        fix: `Connect with a name or address that is in the certificate${words.serverName === undefined ? '' : `, or set one in ${words.serverName}`}.`,
+      };
+    case 'CERT_HAS_EXPIRED':
+      return {
+        text: `expired: ${about}`,
+        fix: 'Renew the certificate of the server. With kubeadm: kubeadm certs renew etcd-server, then restart etcd.',
+      };
+    case 'CERT_NOT_YET_VALID':
+      return {
+        text: `not valid before ${dayOf(new Date(certificate.validFrom))}: ${about}`,
+        fix: `Check the clocks: here it is ${dayOf(new Date(now))}.`,
+      };
+    default:
+      return {
+        text: `not trusted (${problem}): ${about}`,
+        field: 'ca',
+        fix:
+          tls?.rootCertificate === undefined
+            ? `Give the certificate of the CA ${signerOf(certificate)} with ${words.ca}.`
+            : `This CA did not sign it. Set ${words.ca} to the certificate of ${signerOf(certificate)}.`,
+      };
+  }
+}
+
+/** The server ended the connection with an alert about our certificate, or about none. */
+export function clientCertificate(
+  reason: string,
+  { tls, words }: Subject,
+  now: number,
+): DoctorFinding {
+  if (tls?.clientCertificate === undefined) {
+    return {
+      field: 'clientCertificate',
+      text: `the server requires a client certificate (${cellText(reason)})`,
+      fix: `Set ${words.clientCertificate} to a certificate that the server trusts. With kubeadm: healthcheck-client.crt and .key in /etc/kubernetes/pki/etcd.`,
+    };
+  }
+  const expired = expiredOn(tls.clientCertificate, now);
+  if (expired !== undefined) {
+    return {
+      field: 'clientCertificate',
+      text: `the client certificate expired on ${expired}`,
+      fix: 'Renew the client certificate. With kubeadm: kubeadm certs renew etcd-healthcheck-client.',
+    };
+  }
+  return {
+    field: 'clientCertificate',
+    text: `the server refuses the client certificate (${cellText(reason)})`,
+    fix: `Set ${words.clientCertificate} to a client certificate signed by this etcd's CA.`,
+  };
+}
+
+// Describes certificates in the words of a person who has to replace one.
+
+const SHOWN_NAMES = 6;
+
+/** `DNS:cp-1, IP Address:10.0.0.5` is `cp-1, 10.0.0.5`. */
+function certificateNames({ subjectAltName, subject }: X509Certificate): string {
+  const names = (subjectAltName ?? '')
+    .split(', ')
+    .map((name) => name.replace(/^(?:DNS|IP Address|URI|email):/, ''))
+    .filter((name) => name !== '');
+  if (names.length === 0) return `no names (subject ${commonName(subject)})`;
+  const more = names.length - SHOWN_NAMES;
+  const shown = cellText(names.slice(0, SHOWN_NAMES).join(', '));
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}
+
+const signerOf = ({ issuer }: X509Certificate): string => commonName(issuer);
+
+/** The CN of a subject or issuer, given with one attribute on each line. */
+function commonName(attributes: string | undefined): string {
+  const lines = (attributes ?? '').split('\n');
+  const name = lines.find((line) => line.startsWith('CN='))?.slice(3) ?? lines.join(', ');
+  return JSON.stringify(cellText(name));
+}
+
+/** The day on which the certificate expires, in UTC. */
+const lastDay = ({ validTo }: X509Certificate): string => dayOf(new Date(validTo));
+
+const dayOf = (date: Date): string => date.toISOString().slice(0, 10);
+
+/** Undefined if the certificate is still valid, or the file has none. */
+function expiredOn(pem: Uint8Array, now: number): string | undefined {
+  try {
+    const certificate = new X509Certificate(Buffer.from(pem));
+    return Date.parse(certificate.validTo) < now ? lastDay(certificate) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,199 @@
+/** Checks one endpoint from its name to HTTP/2, before any etcd call. */
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { cellText } from '../../../common/text/escape';
+import { ConnectionConfigError } from '../../etcd/configError';
+import type { Endpoint } from '../../etcd/endpoints';
+import { secureContext } from '../../etcd/secureContext';
+import { clientCertificate, serverCertificate } from './certificateChecks';
+import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
+import {
+  CLOSED,
+  isCertificateAlert,
+  isPlainPort,
+  networkFailure,
+  plainPort,
+  tlsReason,
+} from './networkFixes';
+import {
+  addressesOf,
+  addressOf,
+  isAddress,
+  openHttp2,
+  openTcp,
+  openTls,
+  secured,
+  type Address,
+} from './transport';
+
+const NOT_CHECKED: DoctorFinding = { text: 'not checked', skipped: true };
+
+const OTHER_SERVICE =
+  'Check the port: this is another service, or a proxy that does not forward gRPC. etcd uses 2379 for clients.';
+
+const withoutHttp2 = (reason: string): DoctorFinding => ({
+  text: `not supported by the server (${cellText(reason)})`,
+  fix: OTHER_SERVICE,
+});
+
+type Findings = ReadonlyMap<CheckName, DoctorFinding>;
+
+export class ConnectionChecks {
+  private readonly findings = new Map<CheckName, DoctorFinding>();
+  private readonly address: Address;
+  private socket: Socket | undefined;
+  private readonly timers: NodeJS.Timeout[] = [];
+
+  constructor(
+    private readonly endpoint: Endpoint,
+    private readonly subject: DiagnosedConnection,
+    private readonly signal: AbortSignal,
+    private readonly now: number,
+  ) {
+    this.address = addressOf(endpoint);
+  }
+
+  /** Ends with the first failure. Rejects only when the signal aborts. */
+  async run(): Promise<Findings> {
+    try {
+      await this.runSteps();
+      return this.findings;
+    } finally {
+      this.socket?.destroy();
+      for (const timer of this.timers) clearTimeout(timer);
+    }
+  }
+
+  private async runSteps(): Promise<void> {
+    const steps: readonly (readonly [CheckName, () => Promise<DoctorFinding>])[] = [
+      ['Name', () => this.findName()],
+      ['TCP', () => this.findTcp()],
+      ['TLS', () => this.findTls()],
+      ['HTTP/2', () => this.findHttp2()],
+    ];
+    for (const [name, find] of steps) {
+      const finding = await this.found(find);
+      // The server may judge our certificate only after the handshake.
+      if (!this.findings.has(name)) this.findings.set(name, finding);
+      if ([...this.findings.values()].some(({ fix }) => fix !== undefined)) return;
+    }
+  }
+
+  private async found(find: () => Promise<DoctorFinding>): Promise<DoctorFinding> {
+    try {
+      return await find();
+    } catch (error) {
+      this.signal.throwIfAborted();
+      const { text, fix } = networkFailure(error);
+      return { text: cellText(text), fix };
+    }
+  }
+
+  /** Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds. */
+  private limited(): AbortSignal {
+    const late = new AbortController();
+    const abort = (): void => late.abort();
+    this.timers.push(setTimeout(abort, this.subject.timeoutMs));
+    return AbortSignal.any([this.signal, late.signal]);
+  }
+
+  private async findName(): Promise<DoctorFinding> {
+    const { address } = this;
+    if (address.path !== undefined) return { text: 'a unix socket', skipped: true };
+    if (isAddress(address)) return { text: `${address.host} is an address`, skipped: true };
+    return { text: (await addressesOf(address, this.limited())).join(', ') };
+  }
+
+  private async findTcp(): Promise<DoctorFinding> {
+    this.socket = await openTcp(this.address, this.limited());
+    return { text: 'connected' };
+  }
+
+  private async findTls(): Promise<DoctorFinding> {
+    const { tls } = this.subject;
+    if (tls === undefined) return { text: 'not used', skipped: true };
+    const serverName = tls.serverName ?? this.endpoint.serverName;
+    try {
+      const socket = openTls(this.opened, this.address, serverName, secureContext(tls));
+      this.socket = await secured(socket, this.limited());
+      return serverCertificate(socket, serverName ?? this.address.host, this.subject, this.now);
+    } catch (error) {
+      if (error instanceof ConnectionConfigError) return this.unusableFile(error);
+      return this.tlsFailure(error);
+    }
+  }
+
+  private unusableFile({ message, part }: ConnectionConfigError): DoctorFinding {
+    const { ca, clientCertificate: pair } = this.subject.words;
+    const isCa = part === 'ca';
+    return {
+      text: cellText(message),
+      fix: `Check the files of ${isCa ? ca : pair}.`,
+      field: isCa ? 'ca' : 'clientCertificate',
+    };
+  }
+
+  private tlsFailure(error: unknown): DoctorFinding {
+    const reason = tlsReason(error);
+    if (reason === undefined) throw error;
+    if (isPlainPort(reason)) return plainPort(this.subject.words);
+    if (isCertificateAlert(reason)) return clientCertificate(reason, this.subject, this.now);
+    if (/no application protocol/i.test(reason)) {
+      this.findings.set('HTTP/2', withoutHttp2(reason));
+      return NOT_CHECKED;
+    }
+    return { text: `${CLOSED.text} (${cellText(reason)})`, fix: CLOSED.fix };
+  }
+
+  private async findHttp2(): Promise<DoctorFinding> {
+    try {
+      await openHttp2(this.opened, this.limited());
+      return { text: 'supported' };
+    } catch (error) {
+      this.signal.throwIfAborted();
+      if (this.subject.tls === undefined && (await this.speaksTls())) {
+        return {
+          text: 'the server expects TLS',
+          fix: `Write https:// before the endpoint, and give its CA with ${this.subject.words.ca}.`,
+        };
+      }
+      const reason = tlsReason(error) ?? networkFailure(error).text;
+      if (isCertificateAlert(reason) || this.isRefusedSilently(reason)) {
+        this.findings.set('TLS', clientCertificate(reason, this.subject, this.now));
+        return NOT_CHECKED;
+      }
+      return this.isHttp2Agreed()
+        ? { text: cellText(reason), fix: OTHER_SERVICE }
+        : withoutHttp2(reason);
+    }
+  }
+
+  private isHttp2Agreed(): boolean {
+    return this.socket instanceof TLSSocket && this.socket.alpnProtocol === 'h2';
+  }
+
+  /** Some servers close the connection without an alert when they do not trust the client certificate. */
+  private isRefusedSilently(reason: string): boolean {
+    const hasCertificate = this.subject.tls?.clientCertificate !== undefined;
+    return hasCertificate && this.isHttp2Agreed() && reason === CLOSED.text;
+  }
+
+  private async speaksTls(): Promise<boolean> {
+    let socket: TLSSocket | undefined;
+    try {
+      const tcp = await openTcp(this.address, this.limited());
+      socket = openTls(tcp, this.address, this.endpoint.serverName);
+      await secured(socket, this.limited());
+      return true;
+    } catch {
+      return false;
+    } finally {
+      socket?.destroy();
+    }
+  }
+
+  private get opened(): Socket {
+    if (this.socket === undefined) throw new Error('TCP was not connected');
+    return this.socket;
+  }
+}

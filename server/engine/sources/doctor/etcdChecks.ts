@@ -1,0 +1,204 @@
+/** Checks by reads what an etcd is, and what this user may read there. */
+import { prefixEnd } from '../../../common/bytes';
+import { NEARLY_FULL } from '../../../common/databaseLimit';
+import { cellText } from '../../../common/text/escape';
+import { shareText } from '../../../common/text/figures';
+import { counted } from '../../../common/text/numbers';
+import { describeEtcdError } from '../../etcd/describe';
+import { isEtcdError, type EtcdErrorCode } from '../../etcd/errors';
+import type { EtcdReader, MemberStatus, RangeReply } from '../../etcd/interfaces';
+import { probeRangeStream } from '../../etcd/probe';
+import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
+import { findEmptyRoot } from '../../lists/targets/storedKeys';
+import { hasAlarm } from '../../../protocol/etcdUsage';
+import { parseAlarms } from '../usage/alarms';
+import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
+
+type Findings = Map<CheckName, DoctorFinding>;
+
+const NOT_KNOWN: DoctorFinding = { text: 'not known', skipped: true };
+
+/** Rejects only when the signal aborts. */
+export async function checkEtcd(
+  endpoint: string,
+  subject: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<CheckName, DoctorFinding>> {
+  const readers: EtcdReader[] = [];
+  const open = (withUser: boolean): EtcdReader => {
+    const { tls, auth } = subject;
+    const reader = subject.open({
+      endpoints: [endpoint],
+      ...(tls && { tls }),
+      ...(withUser && auth && { auth }),
+    });
+    readers.push(reader);
+    return reader;
+  };
+  const statusOf = (reader: EtcdReader): Promise<MemberStatus | Error> =>
+    attempt(reader.status(endpoint, { signal }), signal);
+  const findings: Findings = new Map();
+  try {
+    const reader = open(false);
+    const status = await statusOf(reader);
+    if (status instanceof Error && !isForUsers(status)) {
+      const fix = 'Check that the address is that of an etcd member.';
+      return findings.set('gRPC', { text: sentence(status), fix });
+    }
+    findings.set('gRPC', { text: 'etcd answers' });
+    const allowed = await checkUser(reader, () => open(true), subject, signal, findings);
+    // With authentication on, etcd 3.6 shows its version only to logged-in users.
+    const known = status instanceof Error ? await statusOf(allowed) : status;
+    findings.set('Version', version(known));
+    const alarms = known instanceof Error ? NOT_KNOWN : checkAlarms(known);
+    if (alarms !== undefined) findings.set('Alarms', alarms);
+    findings.set('RangeStream', await rangeStream(allowed, subject, signal));
+    return findings;
+  } finally {
+    for (const reader of readers) reader.close();
+  }
+}
+
+/** Returns the error of a read, unless the signal has aborted. */
+async function attempt<T>(read: Promise<T>, signal: AbortSignal): Promise<T | Error> {
+  try {
+    return await read;
+  } catch (error) {
+    signal.throwIfAborted();
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+function version(status: MemberStatus | Error): DoctorFinding {
+  if (status instanceof Error) return NOT_KNOWN;
+  const { isKine } = status;
+  const errors = status.errors.filter((error) => parseAlarms([error]).length === 0);
+  const name = `${isKine ? 'kine for etcd' : 'etcd'} ${cellText(status.version)}`;
+  if (errors.length === 0) return { text: name };
+  const fix = 'Check that most members of etcd run and reach each other, and read their logs.';
+  return { text: `${name}; it reports: ${errors.map(cellText).join(', ')}`, fix };
+}
+
+function checkAlarms(status: MemberStatus): DoctorFinding | undefined {
+  const alarms = parseAlarms(status.errors);
+  if (alarms.length === 0) return undefined;
+  const names = alarms.map(({ alarm, memberId }) =>
+    memberId ? `${alarm} on member ${memberId}` : alarm,
+  );
+  return {
+    text: `${names.join(', ')}: etcd refuses writes`,
+    fix: hasAlarm(alarms, 'CORRUPT')
+      ? "Copy every member's data folder, then replace the corrupt member. Restoring a snapshot loses all later writes."
+      : noSpaceFix(status),
+  };
+}
+
+function noSpaceFix({ dbSizeBytes, quotaBytes }: MemberStatus): string {
+  const [size, quota] = [Number(dbSizeBytes), Number(quotaBytes)];
+  const step =
+    size < NEARLY_FULL * quota
+      ? `This member is at only ${shareText(size, quota)} of its quota. If all members have room, disarming the alarm is enough.`
+      : 'Save a snapshot, compact and defragment every member, then disarm the alarm.';
+  return `${step} "etcd-list usage" shows what fills etcd, and the commands to run.`;
+}
+
+const NEEDS_USER: ReadonlySet<EtcdErrorCode> = new Set(['userEmpty', 'permissionDenied']);
+
+const isForUsers = (error: Error): boolean => isEtcdError(error) && NEEDS_USER.has(error.code);
+
+/** Returns the reader that may read most. */
+async function checkUser(
+  anonymous: EtcdReader,
+  openWithUser: () => EtcdReader,
+  subject: DiagnosedConnection,
+  signal: AbortSignal,
+  findings: Findings,
+): Promise<EtcdReader> {
+  const { auth, root, words } = subject;
+  const first = await readRoot(anonymous, root, signal);
+  const needsUser = isEtcdError(first) && NEEDS_USER.has(first.code);
+  if (!needsUser) {
+    findings.set('User', first instanceof Error ? NOT_KNOWN : { text: 'not required' });
+    findings.set('Permission', await permission(first, anonymous, subject, signal));
+    return anonymous;
+  }
+  if (auth === undefined) {
+    const isEmpty = first.code === 'userEmpty';
+    const text = isEmpty ? 'etcd requires a user' : 'the client certificate names the user';
+    findings.set(
+      'User',
+      isEmpty ? { text, fix: `Give an etcd user with ${words.user}.`, field: 'user' } : { text },
+    );
+    if (!isEmpty) findings.set('Permission', await permission(first, anonymous, subject, signal));
+    return anonymous;
+  }
+  const reader = openWithUser();
+  const second = await readRoot(reader, root, signal);
+  const user = JSON.stringify(cellText(auth.username));
+  if (isEtcdError(second, 'authentication')) {
+    const fix = `Check ${words.user} and ${words.password}.`;
+    findings.set('User', {
+      text: `etcd does not accept ${user} with this password`,
+      fix,
+      field: 'user',
+    });
+    return anonymous;
+  }
+  const isAccepted = !(second instanceof Error) || isEtcdError(second, 'permissionDenied');
+  findings.set('User', isAccepted ? { text: `etcd accepts ${user}` } : NOT_KNOWN);
+  findings.set('Permission', await permission(second, reader, subject, signal));
+  return reader;
+}
+
+/** Reads one key below the storage root, without its value. */
+function readRoot(
+  reader: EtcdReader,
+  root: string,
+  signal: AbortSignal,
+): Promise<RangeReply | Error> {
+  const key = rootBytes(root);
+  const range = { key, rangeEnd: prefixEnd(key), limit: 1n, keysOnly: true };
+  return attempt(reader.range(range, { signal }), signal);
+}
+
+async function permission(
+  read: RangeReply | Error,
+  etcd: EtcdReader,
+  { root, words }: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<DoctorFinding> {
+  const prefix = cellText(normalizeRoot(root));
+  if (isEtcdError(read, 'permissionDenied')) {
+    const text = `this user may not read ${prefix}`;
+    const fix = `Give another user with ${words.user}, or read through the API server. A user with access to ${prefix} can read every Secret, so grant it only to an administrator.`;
+    return { text, fix, field: 'user' };
+  }
+  if (read instanceof Error) {
+    return { text: sentence(read), fix: 'Check the health of the etcd cluster.' };
+  }
+  if (read.count > 0n) return { text: `may read ${prefix} (${counted(read.count, 'key')})` };
+  const others = await findEmptyRoot({ etcd, root, signal }).catch(() => undefined);
+  const other = others?.others[0];
+  return {
+    text: `may read ${prefix}, but nothing is stored there`,
+    field: 'root',
+    fix:
+      other === undefined
+        ? `Set the storage prefix of the API server (--etcd-prefix) with ${words.root('PREFIX')}.`
+        : `This etcd has keys below ${cellText(other)}: set ${words.root(cellText(other))}.`,
+  };
+}
+
+async function rangeStream(
+  reader: EtcdReader,
+  { root }: DiagnosedConnection,
+  signal: AbortSignal,
+): Promise<DoctorFinding> {
+  const probe = await probeRangeStream(reader, rootBytes(root), { signal });
+  signal.throwIfAborted();
+  if (probe.answer === 'supported') return { text: 'supported' };
+  const result = probe.answer === 'notSupported' ? 'Lists are read in pages' : 'Support is unknown';
+  return { text: `${cellText(probe.reason).replace(/\.$/, '')}. ${result}.`, skipped: true };
+}
+
+const sentence = (error: unknown): string => cellText(describeEtcdError(error)).replace(/\.$/, '');

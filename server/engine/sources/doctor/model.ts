@@ -1,0 +1,66 @@
+/** What a diagnosis of a connection finds out, in the order in which it is checked. */
+import type { AuthConfig } from '../../etcd/authenticator';
+import type { EtcdReader } from '../../etcd/interfaces';
+import type { TlsConfig } from '../../etcd/secureContext';
+import type { ConnectionField, DiagnosisCheck } from '../../../protocol/connections';
+
+export const CHECK_NAMES = [
+  'Name',
+  'TCP',
+  'TLS',
+  'HTTP/2',
+  'gRPC',
+  'User',
+  'Permission',
+  'Version',
+  'RangeStream',
+  'Alarms',
+] as const;
+export type CheckName = (typeof CHECK_NAMES)[number];
+
+export interface Check extends DiagnosisCheck {
+  readonly name: CheckName;
+}
+
+/** What differs between the connections of one diagnosis. */
+export interface OwnConfig {
+  readonly endpoints: readonly string[];
+  readonly tls?: TlsConfig;
+  readonly auth?: AuthConfig;
+}
+
+export interface DiagnosedConnection {
+  /** As people write them. */
+  readonly endpoints: readonly string[];
+  readonly tls?: TlsConfig | undefined;
+  readonly auth?: AuthConfig | undefined;
+  readonly root: string;
+  /** Milliseconds for each step. */
+  readonly timeoutMs: number;
+  readonly open: (config: OwnConfig) => EtcdReader;
+  readonly words: ConnectionWords;
+}
+
+/** A front end's names for the settings that the user can change. */
+export interface ConnectionWords {
+  /** Such as `--cacert`. */
+  readonly ca: string;
+  readonly clientCertificate: string;
+  /** Absent where the name cannot be set. */
+  readonly serverName?: string;
+  readonly tls: string;
+  readonly user: string;
+  readonly password: string;
+  readonly root: (root: string) => string;
+}
+
+/** What one check found. Only a failure has a fix. */
+export type DoctorFinding =
+  | { readonly text: string; readonly skipped?: true; readonly fix?: never; readonly field?: never }
+  | {
+      readonly text: string;
+      readonly fix: string;
+      /** The endpoints when absent. */
+      readonly field?: ConnectionField;
+      readonly skipped?: never;
+    };

@@ -1,0 +1,133 @@
+/** Lists with our own engine. A snapshot and the demo are read like any other etcd. */
+import { concatBytes, prefixEnd, utf8, utf8Lossy, utf8Strict } from '../../common/bytes';
+import { systemClock } from '../../common/clock';
+import { qualifiedName } from '../../common/groupResource';
+import { silentLog } from '../../common/log';
+import { isEtcdError } from '../etcd/errors';
+import { createFeatureChecker } from '../etcd/features';
+import { BUILT_IN, rootBytes } from '../kube/resources/resources';
+import {
+  findTarget,
+  prepareList,
+  storeConfig,
+  type ListEngine,
+  type NonObjectCounts,
+} from '../lists/prepare';
+import { createStoreMetrics } from '../ownMetrics/storeMetrics';
+import type { Cannot } from '../../protocol/sources';
+import { isStoreError } from '../store/errors';
+import { createStore } from '../store/list';
+import { isRetryable } from '../store/watchErrors';
+import { definitionNames, MAX_DEFINITIONS, type StorageRead } from '../lists/targets/definitions';
+import { discoverPrefixes } from '../lists/targets/discover';
+import { toDiscoveredResource } from '../lists/targets/storedKeys';
+import { checkTokenOnEtcd } from '../lists/targets/tokenOnEtcd';
+import { RecentLists } from './recentLists';
+import {
+  MAX_NAMESPACES,
+  type EtcdAccess,
+  type ListedObject,
+  type ReadObject,
+  type ResourceNames,
+  type Source,
+} from './source';
+import { countResources } from './storedResources';
+
+export interface EtcdSource extends Source {
+  readonly etcd: EtcdAccess;
+}
+
+export function etcdSource(
+  parts: Omit<EtcdAccess, 'definitions' | 'servedBuiltIns'>,
+  cannot: Cannot = {},
+): EtcdSource {
+  const etcd: EtcdAccess = { definitions: new Map(), servedBuiltIns: new Set(), ...parts };
+  const { reader, root, definitions, servedBuiltIns } = etcd;
+  const storage = (signal: AbortSignal): StorageRead => ({ etcd: reader, root, signal });
+  const recentLists = new RecentLists(systemClock);
+  // A watch cache waits for its own check of the versions, so it cannot share this one.
+  const progressSupport = createFeatureChecker(systemClock);
+  return {
+    cannot,
+    etcd,
+    snapshot: etcd.snapshot,
+    root,
+    definitions,
+    servedBuiltIns,
+    byteBudget: reader.byteBudget,
+    findTarget: (request, options) => findTarget(request, etcd, options),
+    prepare: (request, options) => prepareList(request, etcd, options),
+    open: (list, { engine = plainEngine() }) => {
+      const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
+      const config = storeConfig(list, etcd, engine, nonObjects);
+      const store = recentLists.track(createStore(config));
+      return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
+    },
+    async *watch(list, options) {
+      const { watchEtcd } = await import('./etcdWatch');
+      const isSnapshot = cannot.changes !== undefined;
+      if (!isSnapshot) void progressSupport.checkAll(reader, options.signal);
+      const config = { ...storeConfig(list, etcd, plainEngine()), progressSupport };
+      const mayReplay = recentLists.limitReplay(options.mayReplay);
+      yield* watchEtcd(config, list, { ...options, mayReplay }, isSnapshot);
+    },
+    isTransient: (error) =>
+      isStoreError(error) && isEtcdError(error.cause) && isRetryable(error.cause, false),
+    readObject: (object, signal) => readObject(storage(signal), object),
+    describeServer: async (signal) => {
+      const { describeStoredServer } = await import('./describe/describeStoredServer');
+      return describeStoredServer({ ...storage(signal), encryption: etcd.encryption });
+    },
+    measureUsage: async (options) => {
+      const { explainUsage } = await import('./usage/cause/explainUsage');
+      const usage = await explainUsage(etcd, options);
+      return etcd.snapshot?.damage ? { ...usage, isDamaged: true } : usage;
+    },
+    checkToken: (token, search, signal) => checkTokenOnEtcd(storage(signal), token, search),
+    resources: (signal, options) =>
+      countResources({ ...storage(signal), encryption: etcd.encryption }, options),
+    resourceNames: (signal) => readResourceNames(storage(signal)),
+    definitionNames: (signal) => definitionNames(storage(signal), MAX_DEFINITIONS),
+    namespaces: (signal) => readNamespaces(storage(signal)),
+    close: () => reader.close(),
+  };
+}
+
+function plainEngine(): ListEngine {
+  const gates = { etcdRangeStream: false, allowUnsafeMalformedObjectDeletion: false };
+  const metrics = createStoreMetrics();
+  return { clock: systemClock, log: silentLog, metrics, gates, guardUnlimitedReads: true };
+}
+
+/** Falls back to the latest revision: a list can stay open past the next compaction. */
+async function readObject(
+  { etcd, signal }: StorageRead,
+  { key, revision }: ListedObject,
+): Promise<ReadObject> {
+  try {
+    const { kvs } = await etcd.range({ key, revision }, { signal });
+    return { stored: kvs[0], compacted: false };
+  } catch (error) {
+    if (!isEtcdError(error, 'compacted')) throw error;
+    const { kvs } = await etcd.range({ key }, { signal });
+    return { stored: kvs[0], compacted: true };
+  }
+}
+
+/** Reads one key of each prefix, without its value. */
+async function readResourceNames({ etcd, root, signal }: StorageRead): Promise<ResourceNames> {
+  const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal);
+  const storedPrefixes = new Set(prefixes.map(({ prefix }) => utf8Lossy(prefix)));
+  const others = prefixes.flatMap((prefix) => toDiscoveredResource(prefix) ?? []);
+  return {
+    stored: new Set(BUILT_IN.filter(({ prefix }) => storedPrefixes.has(prefix)).map(qualifiedName)),
+    others: new Map(others.map((resource) => [qualifiedName(resource), resource])),
+  };
+}
+
+async function readNamespaces({ etcd, root, signal }: StorageRead): Promise<string[]> {
+  const key = concatBytes(rootBytes(root), utf8('namespaces/'));
+  const range = { key, rangeEnd: prefixEnd(key), limit: BigInt(MAX_NAMESPACES), keysOnly: true };
+  const { kvs } = await etcd.range(range, { signal });
+  return kvs.flatMap((kv) => utf8Strict(kv.key.subarray(key.length)) ?? []);
+}

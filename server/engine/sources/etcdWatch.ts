@@ -1,0 +1,51 @@
+/** Watches a list in etcd, or in a snapshot. */
+import { prefixEnd } from '../../common/bytes';
+import { isEtcdError } from '../etcd/errors';
+import type { EtcdReader } from '../etcd/interfaces';
+import { MAX_TIMER_MS } from '../etcd/limits';
+import type { PreparedList } from '../lists/prepare';
+import type { StoredValue } from '../lists/targets/target';
+import { watchExpired } from '../store/errorTexts';
+import type { StoreConfig } from '../store/list';
+import type { ProgressSupport } from '../store/watch';
+import { systemTiming } from '../store/watchBackoff';
+import { watchError } from '../store/watchErrors';
+import { watchList, type ListWatchEvent, type ListWatchOptions } from '../store/watchList';
+
+export async function* watchEtcd(
+  config: StoreConfig<StoredValue> & { readonly progressSupport: ProgressSupport },
+  list: PreparedList,
+  options: ListWatchOptions,
+  isSnapshot: boolean,
+): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
+  if (isSnapshot) {
+    // A snapshot does not replay its changes. A 410 makes the client list again.
+    const { revision } = await config.etcd.range({ key: list.keyPrefix, countOnly: true }, options);
+    if (options.afterRevision < revision) throw watchExpired(undefined);
+    options.onOpened?.();
+    for (;;) await systemTiming.wait(MAX_TIMER_MS, options.signal);
+  }
+  const recursive = list.options.recursive && !(await prefixIsKey(config.etcd, list, options));
+  yield* watchList(config, { ...list.options, recursive }, options);
+}
+
+/** The list of `/a` shows the key `/a` if nothing is below it. Then the watch follows that key. */
+async function prefixIsKey(
+  etcd: EtcdReader,
+  { request: { resource }, keyPrefix }: PreparedList,
+  { afterRevision: revision, signal }: ListWatchOptions,
+): Promise<boolean> {
+  if (!resource.startsWith('/') || resource.endsWith('/')) return false;
+  const first = { limit: 1n, keysOnly: true, revision };
+  try {
+    const below = await etcd.range(
+      { ...first, key: keyPrefix, rangeEnd: prefixEnd(keyPrefix) },
+      { signal },
+    );
+    if (below.kvs.length > 0) return false;
+    const itself = await etcd.range({ ...first, key: keyPrefix.subarray(0, -1) }, { signal });
+    return itself.kvs.length > 0;
+  } catch (error) {
+    throw isEtcdError(error) ? watchError(error) : error;
+  }
+}

@@ -1,0 +1,116 @@
+/** Compares the states of a key before and after a write. */
+import { isDeepStrictEqual } from 'node:util';
+import { toHex, utf8Strict } from '../../../common/bytes';
+import type { KeyValue } from '../../etcd/interfaces';
+import { isCompressed } from '../../kube/compression';
+import { detectEncoding } from '../../kube/decode/encoding';
+import { DecodeError, TransformError } from '../../kube/decode/errors';
+import { isObject, member } from '../../kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import { decodeObject } from '../../kube/decode/object';
+import type { StoredObject } from '../../kube/decode/storedObject';
+import { readByKey, type EncryptedStorage } from '../../kube/encryption/encryption';
+import { isEncrypted } from '../../kube/encryption/transformer';
+import { metadataFields } from '../../kube/fields/selectableFields';
+import { withoutManagedFields } from '../../kube/print/managedFields';
+import { MASK, toPrintable } from '../../kube/print/printable';
+import { mayBeSecret } from '../../kube/print/secrets';
+import { yamlText } from '../../kube/print/yaml';
+import type { Change } from '../../../protocol/history';
+import { changedPaths, findStatedWrite, pathText } from './changes';
+
+const CHANGED_MASK = '(masked, changed)';
+
+export interface CompareOptions {
+  readonly withTexts: boolean;
+  /** Show the values of Secrets. */
+  readonly reveal: boolean;
+}
+
+interface State {
+  readonly shown: JsonObject;
+  /** Unmasked. Undefined if the value cannot be read. */
+  readonly whole: JsonObject | undefined;
+  readonly binaryBytes?: number;
+}
+
+type Comparison = Pick<
+  Change,
+  'type' | 'fields' | 'binaryBytes' | 'unknown' | 'writer' | 'time' | 'texts'
+>;
+
+export function compareStates(
+  [before, after]: readonly (KeyValue | undefined)[],
+  storage: EncryptedStorage,
+  { withTexts, reveal }: CompareOptions,
+): Comparison {
+  const [older, newer] = [before, after].map((kv) => kv && readState(kv, storage, reveal));
+  const shown = newer && markChanges(newer.shown, older?.whole, newer.whole);
+  const masked = [older, newer].some(
+    (each) => each?.whole && !isDeepStrictEqual(each.whole, each.shown),
+  );
+  const putType = after?.version === 1n ? 'created' : 'changed';
+  const change: Comparison = {
+    type: after === undefined ? 'deleted' : putType,
+    ...(newer?.binaryBytes && { binaryBytes: newer.binaryBytes }),
+    ...(withTexts && {
+      texts: { before: stateText(older?.shown), after: stateText(shown), masked },
+    }),
+  };
+  if (older === undefined && change.type !== 'created') return { ...change, unknown: 'compacted' };
+  if (shown === undefined) return change;
+  if (!newer?.whole || (older && !older.whole)) return { ...change, unknown: 'unreadable' };
+  // The masked states are compared, because even the names inside a masked value may be secret.
+  const fields = older && [...new Set(changedPaths(older.shown, shown).map(pathText))];
+  return { ...change, ...(fields && { fields }), ...findStatedWrite(older?.shown ?? {}, shown) };
+}
+
+/** Undefined if the value is not a Kubernetes object, or is encrypted or damaged. */
+export function withObject<T>(
+  { key, value }: Pick<KeyValue, 'key' | 'value'>,
+  storage: EncryptedStorage,
+  read: (object: StoredObject) => T,
+): T | undefined {
+  try {
+    return read(decodeObject(readByKey(storage, value, key), metadataFields(true)));
+  } catch (error) {
+    if (error instanceof DecodeError || error instanceof TransformError) return undefined;
+    throw error;
+  }
+}
+
+function readState(kv: KeyValue, storage: EncryptedStorage, reveal: boolean): State {
+  const { key, value, modRevision } = kv;
+  const state = withObject(kv, storage, (object) => ({
+    shown: toPrintable(object, { key, modRevision, reveal, isByKey: true }).value,
+    whole: toPrintable(object, { key, modRevision, reveal: true, isByKey: true }).value,
+  }));
+  if (state !== undefined) return state;
+  const text = isEncrypted(value) || value.includes(0) ? undefined : utf8Strict(value);
+  const isHidden = !reveal && mayBeSecret(key, value);
+  if (text !== undefined)
+    return { shown: { value: isHidden ? MASK : text }, whole: { value: text } };
+  const size = value.length;
+  if (isKubernetesFormat(value)) return { shown: { unreadableBytes: size }, whole: undefined };
+  // Short lines let a diff show where the bytes differ.
+  const whole = { encoding: 'binary', size, value: toHex(value).match(/.{1,64}/g) ?? [] };
+  return { shown: isHidden ? { ...whole, value: MASK } : whole, whole, binaryBytes: size };
+}
+
+const isKubernetesFormat = (value: Uint8Array): boolean =>
+  isCompressed(value) || ['encrypted', 'protobuf', 'cbor'].includes(detectEncoding(value).kind);
+
+/** Gives each masked value that changed another mask, so that a diff shows its line. */
+function markChanges(shown: JsonObject, older?: JsonValue, newer?: JsonValue): JsonObject {
+  if (!isObject(older) || !isObject(newer)) return shown;
+  const mark = (name: string, value: JsonValue): JsonValue => {
+    const [was, is] = [member(older, name), member(newer, name)];
+    if (isObject(value)) return markChanges(value, was, is);
+    const isMasked = value === MASK && is !== MASK;
+    return isMasked && was !== undefined && !isDeepStrictEqual(was, is) ? CHANGED_MASK : value;
+  };
+  return Object.fromEntries(Object.entries(shown).map(([name, each]) => [name, mark(name, each)]));
+}
+
+const stateText = (state: JsonObject | undefined): string =>
+  state === undefined ? '' : yamlText(withoutManagedFields(state), 'kubectl');

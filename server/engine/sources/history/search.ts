@@ -1,0 +1,45 @@
+/** What the searches of a live etcd and of a snapshot share. */
+import type { KeyValue, RangeRequest } from '../../etcd/interfaces';
+import type { HistoryCost, Unsearched } from '../../../protocol/history';
+import type { RawKey } from './keyPlaces';
+import type { RevisionWindow } from './pastReader';
+
+/** One put or deletion of a key. A snapshot reads its states only on demand. */
+export interface Write {
+  readonly key: RawKey;
+  readonly revision: number;
+  readonly isDeletion: boolean;
+  before(): KeyValue | undefined;
+  after(): KeyValue | undefined;
+}
+
+export interface HistoryOptions {
+  readonly signal: AbortSignal;
+  /** The user already agreed to a long replay. */
+  readonly confirmed: boolean;
+  /** Asks whether a live etcd may replay this many revisions. */
+  readonly ask?: (revisions: number) => Promise<boolean>;
+  readonly onProgress?: (cost: HistoryCost) => void;
+}
+
+export interface Search extends HistoryOptions {
+  readonly keys: Pick<RangeRequest, 'key' | 'rangeEnd'>;
+  readonly onlyDeleted: boolean;
+  readonly selects: (write: Write) => boolean;
+  /** The search looks for one more write, to tell whether any were left out. */
+  readonly limit: number;
+  /** The search adds to it. */
+  readonly cost: HistoryCost;
+}
+
+export interface FoundWrites extends RevisionWindow {
+  /** Newest first. */
+  readonly writes: readonly Write[];
+  readonly unsearched?: Unsearched | undefined;
+}
+
+/** Appends a selected write, and drops old ones that the limit would leave out. */
+export function keepNewest(writes: Write[], write: Write, { selects, limit }: Search): void {
+  if (selects(write)) writes.push(write);
+  if (writes.length > 2 * limit) writes.splice(0, limit);
+}

@@ -1,0 +1,171 @@
+/**
+ * Finds writes in a live etcd. For a watch from the past, etcd replays the revisions of all keys
+ * under a lock. So an existing key is walked with Range, and watches go back in growing steps.
+ */
+import { latin1 } from '../../../common/bytes';
+import { EtcdError } from '../../etcd/errors';
+import { progressIsSound } from '../../etcd/features';
+import type { EtcdReader, WatchEvent } from '../../etcd/interfaces';
+import { MAX_REPLAYED, MAX_UNASKED_REPLAY, type Unsearched } from '../../../protocol/history';
+import { NoHistoryError } from './errors';
+import { keyBounds } from './keyPlaces';
+import { PastReader, storedBytes } from './pastReader';
+import { keepNewest, type FoundWrites, type Search, type Write } from './search';
+
+/** Revisions that etcd replays without a question. A large database may have large revisions. */
+export const UNASKED = {
+  always: 500,
+  ifSmall: MAX_UNASKED_REPLAY,
+  smallBytes: 500_000_000,
+} as const;
+/** etcd drops a progress request until the watch has caught up. */
+const PROGRESS_INTERVAL_MS = 50;
+/** etcd's gRPC proxy never reports progress. A long replay is silent too, so it gets more time. */
+export const PROGRESS_DEADLINE_MS = 5000;
+const REPLAY_MS_PER_REVISION = 0.2;
+const EVENT_DEADLINE_MS = 60_000;
+/** The proxy refuses a watch with an open end. */
+const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: new Uint8Array(64).fill(0xff) };
+/** After it has sent this many revisions, etcd takes the lock again and rereads all later ones. */
+const BATCH_REVISIONS = 1000;
+
+export async function searchLive(etcd: EtcdReader, search: Search): Promise<FoundWrites> {
+  const { keys, limit, signal } = search;
+  const status = await etcd.status(etcd.currentEndpoint, { signal });
+  search.cost.requests++;
+  if (status.isKine)
+    throw new NoHistoryError('history needs etcd or a snapshot, and this server is kine');
+  const past = new PastReader(countingReader(etcd, search), signal);
+  const { oldest, latest } = await past.window(keys.key);
+  const walks = keys.rangeEnd === undefined && !search.onlyDeleted;
+  let writes: Write[] = [];
+  /** All later revisions have been searched. */
+  let upTo = latest;
+
+  let kv = walks ? await past.get(latin1(keys.key), latest) : undefined;
+  const exists = kv !== undefined;
+  while (kv !== undefined && writes.length <= limit) {
+    upTo = Number(kv.modRevision) - 1;
+    const prevKv = upTo < oldest ? undefined : await past.get(latin1(keys.key), upTo);
+    writes.push(toWrite({ type: 'put', kv, ...(prevKv && { prevKv }) }));
+    kv = prevKv;
+  }
+
+  // If the key exists, a replay can only add an earlier object of that name. That is rarely needed.
+  const isSmall = status.dbSizeInUseBytes <= UNASKED.smallBytes;
+  const unasked = isSmall && !exists ? UNASKED.ifSmall : UNASKED.always;
+  // Older releases report progress too early.
+  let hasProgress = progressIsSound(status.version);
+  for (const step of [UNASKED.always, unasked, Infinity]) {
+    const after = Math.max(oldest, latest - step);
+    if (after >= upTo || writes.length > limit) continue;
+    const revisions = latest - after;
+    const reason = revisions > unasked ? await whyNotReplay(revisions, exists, search) : undefined;
+    if (reason !== undefined)
+      return { writes, oldest, latest, unsearched: { upTo: String(upTo), revisions, reason } };
+    // Each watch replays up to the latest revision, so the steps overlap.
+    let result = await replay(etcd, search, { after, upTo, latest }, hasProgress);
+    if (result.isSilent && hasProgress) {
+      search.cost.replayedRevisions += result.replayed;
+      hasProgress = false;
+      result = await replay(etcd, search, { after, upTo, latest }, hasProgress);
+    }
+    const { found, replayed, isSilent } = result;
+    if (isSilent) {
+      const message = 'the watch stopped sending the history';
+      throw new EtcdError({ code: 'deadline', message, endpoint: etcd.currentEndpoint });
+    }
+    search.cost.replayedRevisions += replayed;
+    if (found === undefined) {
+      const unsearched: Unsearched = { upTo: String(upTo), revisions: replayed, reason: 'tooMany' };
+      return { writes, oldest, latest, unsearched };
+    }
+    writes = writes.concat(found);
+    upTo = after;
+  }
+
+  const first = walks && upTo === oldest ? await past.get(latin1(keys.key), oldest) : undefined;
+  if (first !== undefined) writes.push(toWrite({ type: 'put', kv: first }));
+  return { writes, oldest, latest };
+}
+
+async function whyNotReplay(
+  revisions: number,
+  exists: boolean,
+  { confirmed, ask }: Search,
+): Promise<Unsearched['reason'] | undefined> {
+  if (confirmed && revisions <= MAX_REPLAYED) return undefined;
+  if (exists) return 'earlierObjects';
+  if (revisions > MAX_REPLAYED) return 'tooMany';
+  return (await ask?.(revisions)) ? undefined : 'notConfirmed';
+}
+
+/** The writes between two revisions, newest first. Gives up if etcd must reread too much, or is silent. */
+async function replay(
+  etcd: EtcdReader,
+  search: Search,
+  { after, upTo, latest }: { after: number; upTo: number; latest: number },
+  hasProgress: boolean,
+): Promise<{ found?: Write[]; replayed: number; isSilent?: true }> {
+  const { keys, signal, cost } = search;
+  const [start, end] = keyBounds(keys);
+  const isAllKeys = keys.rangeEnd?.length === 1 && keys.rangeEnd[0] === 0;
+  // Among all keys, an event marks the end, so no progress is needed.
+  const watched = hasProgress && !isAllKeys ? keys : ALL_KEYS;
+  const request = { ...watched, startRevision: BigInt(after + 1), prevKv: true, fragment: true };
+  const watch = etcd.watch(request, { signal });
+  cost.requests++;
+  const writes: Write[] = [];
+  const batch = new Set<number>();
+  let replayed = latest - after;
+  const baseMs = hasProgress ? PROGRESS_DEADLINE_MS : EVENT_DEADLINE_MS;
+  const deadlineMs = baseMs + replayed * REPLAY_MS_PER_REVISION;
+  // Counted in ticks, so that a pause of our own process is not taken for etcd's silence.
+  let silentMs = 0;
+  const timer = setInterval(() => {
+    silentMs += PROGRESS_INTERVAL_MS;
+    if (silentMs > deadlineMs) watch.cancel();
+    else if (hasProgress) watch.requestProgress();
+  }, PROGRESS_INTERVAL_MS);
+  try {
+    for await (const { events, revision, partial } of watch) {
+      for (const event of events) {
+        cost.bytes += storedBytes(event.kv) + (event.prevKv ? storedBytes(event.prevKv) : 0);
+        const write = toWrite(event);
+        batch.add(write.revision);
+        if (write.revision <= upTo && write.key >= start && write.key < end)
+          keepNewest(writes, write, search);
+      }
+      search.onProgress?.(cost);
+      silentMs = 0;
+      const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
+      if (reached > upTo || (reached === upTo && !partial))
+        return { found: writes.reverse(), replayed };
+      if (partial) continue;
+      if (batch.size >= BATCH_REVISIONS) replayed += latest - reached;
+      if (replayed > MAX_REPLAYED) return { replayed };
+      batch.clear();
+    }
+  } finally {
+    clearInterval(timer);
+  }
+  return { replayed, isSilent: true };
+}
+
+const toWrite = ({ type, kv, prevKv }: WatchEvent): Write => ({
+  key: latin1(kv.key),
+  revision: Number(kv.modRevision),
+  isDeletion: type === 'delete',
+  before: () => prevKv,
+  after: () => (type === 'delete' ? undefined : kv),
+});
+
+export const countingReader = (etcd: EtcdReader, search: Search): Pick<EtcdReader, 'range'> => ({
+  async range(request, options) {
+    search.cost.requests++;
+    const reply = await etcd.range(request, options);
+    search.cost.bytes += reply.bytes;
+    search.onProgress?.(search.cost);
+    return reply;
+  },
+});

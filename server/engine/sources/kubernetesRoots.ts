@@ -1,0 +1,44 @@
+/** Finds out where Kubernetes keeps keys in an etcd, with keys-only reads of one key. */
+import { prefixEnd, utf8 } from '../../common/bytes';
+import { isEtcdError } from '../etcd/errors';
+import type { EtcdReader, RangeRequest } from '../etcd/interfaces';
+import { KNOWN_ROOTS, normalizeRoot } from '../kube/resources/resources';
+
+type Reader = Pick<EtcdReader, 'range'>;
+
+/** An API server writes this key before each compaction, whatever its root is. */
+const COMPACTION_KEY = { key: utf8('compact_rev_key') };
+
+const below = (path: string): RangeRequest => ({
+  key: utf8(path),
+  rangeEnd: prefixEnd(utf8(path)),
+});
+
+/** The usual roots that have keys, each with its last slash. */
+export async function findKnownRoots(etcd: Reader, signal: AbortSignal): Promise<string[]> {
+  const roots: string[] = [];
+  for (const root of KNOWN_ROOTS) if (await hasKey(etcd, below(root), signal)) roots.push(root);
+  return roots;
+}
+
+export async function holdsKubernetes(
+  etcd: Reader,
+  root: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const paths = [...KNOWN_ROOTS, `${normalizeRoot(root)}namespaces/`];
+  for (const range of [...paths.map(below), COMPACTION_KEY]) {
+    if (await hasKey(etcd, range, signal)) return true;
+  }
+  return false;
+}
+
+/** False also if the user may not read the range. */
+async function hasKey(etcd: Reader, range: RangeRequest, signal: AbortSignal): Promise<boolean> {
+  try {
+    return (await etcd.range({ ...range, limit: 1n, keysOnly: true }, { signal })).kvs.length > 0;
+  } catch (error) {
+    if (isEtcdError(error, 'permissionDenied')) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,101 @@
+/** Reads what `usage` and `metrics` need of a source, as far as it can answer. */
+import type { Clock } from '../../common/clock';
+import { cellText } from '../../common/text/escape';
+import { bytesText } from '../../common/text/numbers';
+import { ScrapeError } from '../scrape/errors';
+import type { UnreadScrapes } from '../scrape/model';
+import { readScrape } from '../scrape/readScrape';
+import type { ServerReading } from '../scrape/serverReading';
+import type { EtcdReading } from '../../protocol/overview';
+import { ClusterError, StatusError } from './apiServer/client/errors';
+import { isServerFault } from './apiServer/healthMonitor';
+import type { Source } from './source';
+
+export type OverviewReading = ServerReading | EtcdReading;
+
+export interface OverviewOptions {
+  /** The source's name. A context uses its own name instead. */
+  readonly name: string;
+  /** How long to watch API servers. */
+  readonly seconds: number;
+  readonly isExact?: boolean;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Gets a short phrase in lower case. */
+  readonly onProgress: (text: string) => void;
+  /** Gets what is known while the API servers are still watched. */
+  readonly onPart?: (reading: ServerReading) => void;
+}
+
+const isForbidden = (error: unknown): error is StatusError =>
+  error instanceof StatusError && error.status === 403;
+
+/** Throws if nothing can be read, unless the account is refused. Of API servers, it returns what is known when the signal aborts. */
+export async function readOverview(
+  source: Source,
+  options: OverviewOptions,
+): Promise<OverviewReading> {
+  const { isExact = false, signal, onProgress } = options;
+  if (!isApiServer(source)) {
+    const etcdUsage = await source.measureUsage({
+      signal,
+      isExact,
+      onProgress: (resource, _keys, readBytes) =>
+        onProgress(`${bytesText(readBytes)} read; measuring ${cellText(resource)}`),
+    });
+    return { name: options.name, etcdUsage };
+  }
+  return readServers(source, options);
+}
+
+type ApiServer = Source & Required<Pick<Source, 'reportedUsage' | 'scrapeServers'>>;
+
+const isApiServer = (source: Source): source is ApiServer =>
+  source.reportedUsage !== undefined && source.scrapeServers !== undefined;
+
+async function readServers(source: ApiServer, options: OverviewOptions): Promise<ServerReading> {
+  const name = (): string => source.contextName ?? options.name;
+  let known: Omit<ServerReading, 'name'> = {};
+  const reading = (): ServerReading => ({
+    ...known,
+    name: name(),
+    namespace: source.contextNamespace,
+  });
+  const learn = (part: typeof known): void => {
+    known = { ...known, ...part };
+    options.onPart?.(reading());
+  };
+  const readUsage = async (signal: AbortSignal): Promise<void> => {
+    try {
+      const serverUsage = await source.reportedUsage(signal).catch((error: unknown) => {
+        if (!isServerFault(error) || error.kind === 'timeout') throw error;
+        return source.reportedUsage(signal);
+      });
+      learn({ serverUsage });
+    } catch (error) {
+      const noUsage = signal.aborted
+        ? { isForbidden: false, why: 'the answer had not arrived yet' }
+        : unread(error);
+      known = { ...known, noUsage };
+    }
+  };
+  try {
+    const scrapes = await source.scrapeServers({
+      ...options,
+      read: (text) => readScrape(name(), text, options),
+      onReadiness: (health) => learn({ health }),
+      onWatching: (watching) => learn({ watching }),
+      alongside: readUsage,
+    });
+    return { ...reading(), scrapes };
+  } catch (error) {
+    if (known.serverUsage === undefined && !isForbidden(error)) throw error;
+    return { ...reading(), scrapes: unread(error) };
+  }
+}
+
+/** Throws an error that is not the cluster's. */
+function unread(error: unknown): UnreadScrapes {
+  if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
+  return { isForbidden: isForbidden(error), why: error.message };
+}

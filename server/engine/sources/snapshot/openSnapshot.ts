@@ -1,0 +1,105 @@
+/** Opens a snapshot, packed or not, or etcd's data file or folder. */
+import { closeSync, fstatSync } from 'node:fs';
+import { basename } from 'node:path';
+import { GzipError } from '../../../common/unpackGzip';
+import { UnpackLimitError } from '../../../common/unpackLimit';
+import { ZipError } from '../../../common/zipEntries';
+import type { SnapshotHealth } from '../../../protocol/snapshotHealth';
+import { BoltFile } from './boltFile';
+import { openDataFile } from './dataFile';
+import { BoltError, SnapshotFileError, UnusableSnapshotError } from './errors';
+import { findDamage, HASH_BYTES, SECTOR_BYTES, WRONG_HASH } from './findDamage';
+import { SnapshotReader } from './snapshotReader';
+import { readState, type ReadState, type StoredState } from './storedState';
+
+type OpenSnapshot = ReadState & { readonly byteBudget: number };
+
+const FILE_ERRORS = [BoltError, UnusableSnapshotError, GzipError, ZipError, UnpackLimitError];
+
+/** Reads the whole file to check it and to index its keys. Throws `SnapshotFileError`. */
+export async function openSnapshot(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
+  try {
+    return await indexFile(path, how);
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    const isOfFile = 'syscall' in error || FILE_ERRORS.some((kind) => error instanceof kind);
+    throw isOfFile ? new SnapshotFileError(path, error) : error;
+  }
+}
+
+async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
+  const fd = await openDataFile(path, how);
+  try {
+    const { size: fileSize } = fstatSync(fd);
+    const file = new BoltFile(fd, fileSize);
+    const { fileDamage, state } = await checkAndIndex(fd, file, how);
+    // A file that is cut off has no hash either, but may have been a snapshot.
+    const tailBytes = fileSize < file.neededBytes ? undefined : fileSize % SECTOR_BYTES;
+    const isDataFile = tailBytes === 0;
+    const describe = (pageDamage: string | undefined): string => {
+      const why = [fileDamage, pageDamage].filter(Boolean).join(', and ');
+      return isDataFile ? `${why} (a likely cause is copying the file of a running member)` : why;
+    };
+    if (state === undefined) {
+      throw refusal(describe('the root of its pages is lost, so its keys cannot be found'));
+    }
+    const { losses } = state;
+    if (losses.links.size > 0 && state.size.revisions === 0) {
+      throw refusal(describe('all pages with its keys are lost'));
+    }
+    if (losses.unreadable !== undefined && how.skipsDamage !== true) {
+      throw new SnapshotFileError(path, refusal(describe(losses.unreadable)), true);
+    }
+    let health: SnapshotHealth = { hasChecksum: tailBytes === HASH_BYTES, isDataFile };
+    if (fileDamage !== undefined || losses.why !== undefined) {
+      const why = describe(losses.unreadable ?? losses.why);
+      health = { ...health, damage: { why, lost: losses.lostRevisions() } };
+    }
+    // etcd grows its data file ahead of time. Its own size, and its quota, leave that part out.
+    const size = fileSize > file.neededBytes + HASH_BYTES ? file.neededBytes : fileSize;
+    const { byteBudget, clock } = how;
+    return new SnapshotReader({ fd, name: basename(path), size, state, health, byteBudget, clock });
+  } catch (error) {
+    closeSync(fd);
+    throw error;
+  }
+}
+
+const refusal = (why: string): UnusableSnapshotError =>
+  new UnusableSnapshotError(`${why}; use another copy if you have one`);
+
+interface Findings {
+  readonly fileDamage: string | undefined;
+  /** Undefined if the root is lost. */
+  readonly state: StoredState | undefined;
+}
+
+/** Hashes and indexes the file at the same time. */
+async function checkAndIndex(fd: number, file: BoltFile, how: OpenSnapshot): Promise<Findings> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([how.signal, stop.signal]);
+  let isIndexing = false;
+  const onProgress: ReadState['onProgress'] = (bytes, step) => {
+    if (!isIndexing) how.onProgress?.(bytes, step);
+  };
+  const check = findDamage(
+    fd,
+    { size: file.size, needed: file.neededBytes },
+    { signal, onProgress },
+  );
+  const checkEnded = Promise.allSettled([check]);
+  try {
+    // Only the hash shows whether zeros inside a value may be damage.
+    const distrustsZeros = how.skipsDamage === true && (await check) === WRONG_HASH;
+    isIndexing = true;
+    const state = await readState(file, { ...how, distrustsZeros }).catch((error: unknown) => {
+      if (error instanceof BoltError) return undefined;
+      throw error;
+    });
+    isIndexing = false;
+    return { fileDamage: await check, state };
+  } finally {
+    stop.abort();
+    await checkEnded;
+  }
+}

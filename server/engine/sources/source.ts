@@ -1,0 +1,152 @@
+/** What both front ends read from: etcd (live, a snapshot or the demo) or an API server. */
+import type { ScrapeOptions } from './apiServer/scrapeServers';
+import type { ServerCost, UnknownCost } from './apiServer/serverCost';
+import type { FeatureChecker } from '../etcd/features';
+import type { KeyValue } from '../etcd/interfaces';
+import type { WatchableSource } from '../lists/followList';
+import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
+import type { ListRequest } from '../lists/request';
+import type { SampleRequest, ServedSample } from '../lists/servedSample';
+import type { RunOptions } from '../lists/run';
+import type { LiveScrapes } from '../scrape/serverHealth';
+import type { ServerUsage } from '../scrape/serverUsage';
+import type { EtcdUsage, UsageScope } from '../../protocol/etcdUsage';
+import type { StoredResource } from '../../protocol/explorer';
+import type { ServedPage } from '../../protocol/served';
+import type { SnapshotHealth } from '../../protocol/snapshotHealth';
+import type { Cannot } from '../../protocol/sources';
+import type { ServerDescription } from '../store/cache/versions/serverDescription';
+import type { StoreConfig } from '../store/list';
+import type { DiscoveredResource } from '../lists/targets/storedKeys';
+import type { ListTarget, StoredValue } from '../lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../lists/targets/tokenOnEtcd';
+import type { UsageOptions } from './usage/measureUsage';
+
+export const MAX_NAMESPACES = 2000;
+
+export interface EtcdAccess extends ListConnection {
+  readonly features: FeatureChecker;
+  readonly snapshot?: SnapshotHealth | undefined;
+}
+
+export interface Source
+  extends WatchableSource, Pick<ListConnection, 'root' | 'definitions' | 'servedBuiltIns'> {
+  readonly cannot: Cannot;
+  /** For jobs that need etcd's keys. Undefined if `cannot.keys` is set. */
+  readonly etcd: EtcdAccess | undefined;
+  /** Only for a snapshot or a data file. */
+  readonly snapshot?: SnapshotHealth | undefined;
+  /** Maximum bytes of one reply. */
+  readonly byteBudget: number;
+  /** The namespace that a kubeconfig context sets. Known after `readContext` or a request. */
+  readonly contextNamespace?: string | undefined;
+  /** The name of a kubeconfig context, also of the current one. Known at the same time. */
+  readonly contextName?: string | undefined;
+  /** API servers only. Reads the kubeconfig, and contacts no server. */
+  readContext?(): Promise<void>;
+  /** Resolves a resource name. Throws `RequestError` and `TargetError`. */
+  findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    options: Pick<PrepareOptions, 'signal' | 'notice'>,
+  ): Promise<ListTarget>;
+  prepare(request: ListRequest, options: PrepareOptions): Promise<PreparedList>;
+  /** Call it right before `runList`, once for each run. */
+  open(list: PreparedList, options: OpenOptions): Promise<OpenList>;
+  /** Reads one object of a list at the list's revision, or its latest state if that is compacted. */
+  readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject>;
+  /**
+   * Reads an API server's `/version` and, if the user may, `/metrics`. In stored data, it reads the
+   * API server's Pod, if there is one.
+   */
+  describeServer(signal: AbortSignal): Promise<ServerDescription>;
+  /** API servers only: counts, sizes and the match rate of a list. With `etcd`, sample its keys. */
+  sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
+  measureUsage(options: UsageRequest): Promise<EtcdUsage>;
+  /** API servers only: the usage that the metrics report. */
+  reportedUsage?(signal: AbortSignal): Promise<ServerUsage>;
+  /** API servers only: the readiness and the metrics of each, and during an interval the requests in flight. */
+  scrapeServers?(options: ScrapeOptions): Promise<LiveScrapes>;
+  checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
+  /** The resources with their counts, largest first. */
+  resources(signal: AbortSignal, options?: ResourceOptions): Promise<CountedResource[]>;
+  /** The resources without counts, which is cheaper than `resources`. */
+  resourceNames(signal: AbortSignal): Promise<ResourceNames>;
+  /** `PLURAL.GROUP` of custom resources, at most `MAX_DEFINITIONS`. */
+  definitionNames(signal: AbortSignal, onFailedGroup?: (group: string) => void): Promise<string[]>;
+  /** At most `MAX_NAMESPACES`. */
+  namespaces(signal: AbortSignal): Promise<string[]>;
+  close(): void;
+}
+
+export interface UsageRequest extends Pick<UsageOptions, 'signal' | 'isExact' | 'onProgress'> {
+  /** An API server ignores it. */
+  readonly scope?: UsageScope | undefined;
+}
+
+export interface OpenOptions {
+  readonly signal: AbortSignal;
+  /** Without it, the list counts in no metrics and uses no feature gate. */
+  readonly engine?: ListEngine;
+  /** Read an API server's counters before the list, so that `cost` can be called. */
+  readonly countsCost?: boolean;
+  /** Labels and names are enough. */
+  readonly metadataOnly?: boolean;
+  /** Called when a request to an API server starts or ends. */
+  readonly onServedPage?: (page: ServedPage, done: boolean) => void;
+}
+
+/** The options for `runList`, and what only one kind of source has. */
+export interface OpenList extends Omit<RunOptions, 'signal' | 'measured'> {
+  /** etcd only: the configuration for filling a watch cache. */
+  readonly config?: StoreConfig<StoredValue>;
+  /** API servers only, which report no individual etcd requests. */
+  readonly counters?: ServerCounters;
+}
+
+export interface ServerCounters {
+  /** Requests for the list that were sent to the API server so far. */
+  requests(): number;
+  /** Reads what the server has counted since the list was opened. */
+  cost(): Promise<ServerCost | UnknownCost>;
+}
+
+export interface ListedObject {
+  /** As the list named it. */
+  readonly resource: string;
+  readonly key: Uint8Array;
+  /** 0 for the latest. */
+  readonly revision: bigint;
+}
+
+export type StoredEntry = Pick<KeyValue, 'key' | 'value' | 'modRevision'>;
+
+export interface ReadObject {
+  readonly stored: StoredEntry | undefined;
+  readonly compacted: boolean;
+}
+
+export interface ResourceOptions {
+  /** Add `details`. That reads the definition of each custom resource. */
+  readonly withDetails?: boolean;
+  readonly onProgress?: (prefixesFound: number) => void;
+}
+
+export interface CountedResource extends StoredResource {
+  /** Only if asked for, and if the source has keys. */
+  readonly details?: PrefixDetails;
+}
+
+export interface PrefixDetails {
+  /** The prefix below the root. */
+  readonly path: Uint8Array;
+  /** With `noDefinition`, only the first key tells whether the resource is namespaced. */
+  readonly scope: 'namespaced' | 'cluster' | 'noDefinition' | 'notObjects' | 'unknown';
+  readonly isCustom: boolean;
+}
+
+export interface ResourceNames {
+  /** Built-in resources that have objects, by `PLURAL.GROUP`. Empty if unknown. */
+  readonly stored: ReadonlySet<string>;
+  /** All other resources, by `PLURAL.GROUP`, with what their keys show. */
+  readonly others: ReadonlyMap<string, DiscoveredResource | undefined>;
+}

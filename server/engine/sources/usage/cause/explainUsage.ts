@@ -1,0 +1,165 @@
+/** Measures an etcd, and adds up what fills it: objects, their history, and their writers. */
+import { qualifiedName } from '../../../../common/groupResource';
+import { isEtcdError } from '../../../etcd/errors';
+import type { EtcdReader, Member, MemberStatus } from '../../../etcd/interfaces';
+import { BUILT_IN, normalizeRoot } from '../../../kube/resources/resources';
+import type { ListConnection } from '../../../lists/prepare';
+import type {
+  Cluster,
+  ClusterMember,
+  DatabaseUsage,
+  EtcdUsage,
+  MeasuredUsage,
+} from '../../../../protocol/etcdUsage';
+import type { UsageRequest } from '../../source';
+import { parseAlarms } from '../alarms';
+import { measureUsage } from '../measureUsage';
+import { chooseBudget } from '../readBudget';
+import { readSizes, type RangeVisitor } from '../readSizes';
+import { holdsKubernetes } from '../../kubernetesRoots';
+import { CountingReader } from '../readers';
+import { openHistory, type HistoryReader } from './historyReader';
+import { Inspector } from './inspector';
+import { UsageTotals } from './totals';
+import { isWorthReading, summarizeUsage } from './summarize';
+import { PastReader } from '../../history/pastReader';
+import { UsageSelection } from './selection';
+import { withHistory } from './withHistory';
+
+export const MAX_INSPECTED_BYTES = 48_000_000;
+
+/** Throws `EtcdError`, and for an unknown resource what `findTarget` throws. */
+export async function explainUsage(
+  connection: ListConnection,
+  { scope, ...request }: UsageRequest,
+): Promise<EtcdUsage> {
+  const { reader: etcd, root } = connection;
+  const { signal } = request;
+  const selection = scope
+    ? await UsageSelection.resolve(scope, connection, signal)
+    : new UsageSelection();
+  const { isNarrowed } = selection;
+  const counting = new CountingReader(etcd);
+  const past = new PastReader(counting, signal);
+  const totals = new UsageTotals(root);
+  const history = await openHistory({ etcd, past, root, totals, selection, signal });
+  const visit = (): RangeVisitor => startRange(totals, history);
+  const narrow = selection.narrow.bind(selection);
+  const measured = await measureUsage({ ...request, etcd, root, visit, narrow });
+  const ranges = isNarrowed || measured.otherKeys > 0 ? selection.outside(root) : [];
+  const isOutsideUnread = !(await readOutside(ranges, { ...request, counting, visit, measured }));
+  request.onProgress('history', 0, measured.cost.bytes + counting.cost.bytes);
+  const databases = isNarrowed || isOutsideUnread ? [] : measured.databases;
+  const { mostRewritten, compacted, basis } = await history.finish(databases);
+  const isSnapshot = etcd.visitOldRevisions !== undefined;
+  const inspector = new Inspector(past, connection, isSnapshot ? Infinity : MAX_INSPECTED_BYTES);
+  const historyAgeMs = isWorthReading(totals.total.historyBytes, totals)
+    ? await inspector.findHistoryAge(mostRewritten, compacted)
+    : undefined;
+  const hasKubernetes =
+    measured.resources.some(({ resource }) =>
+      BUILT_IN.some((each) => qualifiedName(each) === resource),
+    ) || (await holdsKubernetes(counting, root, signal));
+  const { namespace } = selection;
+  return {
+    ...withHistory(measured, {
+      totals,
+      knowsHistory: basis.kind !== 'unknown',
+      isNarrowed,
+      namespace,
+    }),
+    ...(await summarizeUsage(totals, mostRewritten, inspector)),
+    ...(await readCluster(etcd, measured.databases, signal)),
+    root: normalizeRoot(root),
+    isSnapshot,
+    isNarrowed,
+    hasKubernetes,
+    isOutsideUnread,
+    history: basis,
+    compacted,
+    historyAgeMs,
+    cost: addCosts(measured.cost, counting.cost),
+  };
+}
+
+function startRange(totals: UsageTotals, history: HistoryReader): RangeVisitor {
+  history.startRange?.();
+  return {
+    onKey: (kv) => history.addKey?.(kv),
+    onValue: (kv, weight) => {
+      const origin = totals.addObject(kv, weight);
+      history.addValue?.(kv, origin);
+    },
+  };
+}
+
+interface OutsideReading extends Omit<UsageRequest, 'scope'> {
+  readonly counting: CountingReader;
+  readonly visit: () => RangeVisitor;
+  readonly measured: MeasuredUsage;
+}
+
+/** False if the user may not read these keys. */
+async function readOutside(
+  ranges: ReturnType<UsageSelection['outside']>,
+  { counting: etcd, visit, measured, isExact, signal, ...request }: OutsideReading,
+): Promise<boolean> {
+  const readBytes = (): number => measured.cost.bytes + etcd.cost.bytes;
+  const onProgress = (keys: number): void =>
+    request.onProgress('keys outside of the root', keys, readBytes());
+  try {
+    for (const range of ranges) {
+      const budget = isExact ? undefined : chooseBudget(measured.databases, readBytes());
+      const visitor = visit();
+      await readSizes({ ...range, etcd, signal, visitor, onProgress, namespaced: false }, budget);
+    }
+    return true;
+  } catch (error) {
+    if (signal.aborted || !isEtcdError(error)) throw error;
+    return false;
+  }
+}
+
+const addCosts = (a: MeasuredUsage['cost'], b: MeasuredUsage['cost']): MeasuredUsage['cost'] => ({
+  requests: a.requests + b.requests,
+  keys: a.keys + b.keys,
+  bytes: a.bytes + b.bytes,
+});
+
+const LOCAL_URL = /\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(?::|$)/;
+
+/** Call it last, since an alarm may have been raised meanwhile. It connects to no other member. */
+async function readCluster(
+  etcd: EtcdReader,
+  databases: readonly DatabaseUsage[],
+  signal: AbortSignal,
+): Promise<Cluster> {
+  const skip = (error: unknown): never[] => {
+    if (signal.aborted || !isEtcdError(error)) throw error;
+    return [];
+  };
+  const statuses: MemberStatus[] = [];
+  for (const { endpoint } of databases) {
+    statuses.push(...(await etcd.status(endpoint, { signal }).then((one) => [one], skip)));
+  }
+  const isKine = etcd.isKine === true;
+  const members = isKine ? [] : await etcd.members({ signal, serializable: true }).catch(skip);
+  return {
+    alarms: parseAlarms(statuses.flatMap(({ errors }) => errors)),
+    databases,
+    members: members.map((member) => describeMember(member, statuses)),
+    isKine,
+  };
+}
+
+function describeMember(
+  { id, clientUrls }: Member,
+  statuses: readonly MemberStatus[],
+): ClusterMember {
+  return {
+    id: id.toString(16),
+    endpoint: statuses.find(({ memberId }) => memberId === id)?.endpoint,
+    clientUrl: clientUrls.find((url) => !LOCAL_URL.test(url)) ?? clientUrls[0],
+    isLeader: statuses.some(({ leader }) => leader === id),
+  };
+}

@@ -1,0 +1,196 @@
+/** Finds the history of a source, in the way that the source allows. */
+import { sum } from '../../../../common/sum';
+import { isEtcdError } from '../../../etcd/errors';
+import type { EtcdReader, KeyValue, OldRevision } from '../../../etcd/interfaces';
+import { rootBytes } from '../../../kube/resources/resources';
+import type { DatabaseUsage, HistoryBasis, FamilyOrigin } from '../../../../protocol/etcdUsage';
+import { DeletedObjects } from './deletedObjects';
+import { Heaviest } from '../../history/heaviest';
+import { MAX_COMPARED } from './inspector';
+import type { RawKey } from '../../history/keyPlaces';
+import { originOfValue } from './origins';
+import type { KeyHistory, UsageTotals } from './totals';
+import { MAX_REWRITTEN } from './summarize';
+import { LiveHistory } from './liveHistory';
+import type { PastReader } from '../../history/pastReader';
+import type { UsageSelection } from './selection';
+
+export interface FoundHistory {
+  readonly mostRewritten: readonly KeyHistory[];
+  /** The revision of the last compaction; 0 for none, or if the history is unknown. */
+  readonly compacted: number;
+  readonly basis: HistoryBasis;
+}
+
+/** Sees the keys and values that are measured. `finish` adds the history to the totals. */
+export interface HistoryReader {
+  startRange?(): void;
+  addKey?(kv: Omit<KeyValue, 'value'>): void;
+  addValue?(kv: KeyValue, origin: FamilyOrigin | undefined): void;
+  /** `databases` is empty unless all keys of the etcd were seen. */
+  finish(databases: readonly DatabaseUsage[]): Promise<FoundHistory>;
+}
+
+export interface HistorySource {
+  readonly etcd: EtcdReader;
+  readonly past: PastReader;
+  readonly root: string;
+  readonly totals: UsageTotals;
+  readonly selection: UsageSelection;
+  readonly signal: AbortSignal;
+}
+
+/** Search for deleted objects only if more than this share of the used space is unexplained. */
+const MIN_UNEXPLAINED = 0.2;
+const MIN_PAGE_OVERHEAD = 1.05;
+
+const unknown = (reason: Extract<HistoryBasis, { kind: 'unknown' }>['reason']): FoundHistory => ({
+  mostRewritten: [],
+  compacted: 0,
+  basis: { kind: 'unknown', reason },
+});
+
+/** The search counts all keys, which a user with a role for the root alone may not. */
+function noneIfDenied(error: unknown): never[] {
+  if (isEtcdError(error, 'permissionDenied')) return [];
+  throw error;
+}
+
+export async function openHistory(source: HistorySource): Promise<HistoryReader> {
+  const { etcd, past, root, totals, selection, signal } = source;
+  const visitAll = etcd.visitOldRevisions?.bind(etcd);
+  if (visitAll !== undefined) {
+    const finish = async (): Promise<FoundHistory> => ({
+      mostRewritten: await addStoredHistory({
+        visitOld: (visit) => visitAll(visit, { signal }),
+        includes: (key) => selection.includes(key, totals.places),
+        totals,
+        top: MAX_REWRITTEN,
+      }),
+      compacted: Number(
+        (await etcd.status(etcd.currentEndpoint, { signal })).compactedRevision ?? 0,
+      ),
+      basis: { kind: 'exact' },
+    });
+    return { finish };
+  }
+  // The first reply tells whether kine answers.
+  await etcd.range({ key: rootBytes(root), countOnly: true }, { signal });
+  if (etcd.isKine === true) return { finish: () => Promise.resolve(unknown('kine')) };
+  return new LiveReader(source, (await past.window(rootBytes(root))).oldest);
+}
+
+class LiveReader implements HistoryReader {
+  private readonly rewritten: LiveHistory;
+  private readonly deleted: DeletedObjects;
+
+  constructor(
+    private readonly source: HistorySource,
+    private readonly oldest: number,
+  ) {
+    this.rewritten = new LiveHistory(source.past, source.totals.places, oldest);
+    this.deleted = new DeletedObjects(source.past, source.totals.places);
+  }
+
+  startRange(): void {
+    this.rewritten.startRange();
+    this.deleted.startRange();
+  }
+
+  addKey(kv: Omit<KeyValue, 'value'>): void {
+    this.rewritten.addKey(kv);
+    this.deleted.addKey(kv);
+  }
+
+  addValue(kv: KeyValue, origin: FamilyOrigin | undefined): void {
+    this.rewritten.addValue(kv, origin);
+  }
+
+  async finish(databases: readonly DatabaseUsage[]): Promise<FoundHistory> {
+    try {
+      return await this.estimate(databases);
+    } catch (error) {
+      if (isEtcdError(error, 'compacted')) return unknown('compacted');
+      if (isEtcdError(error, 'replyTooLarge')) return unknown('replyTooLarge');
+      throw error;
+    }
+  }
+
+  private async estimate(databases: readonly DatabaseUsage[]): Promise<FoundHistory> {
+    const { past, root, totals } = this.source;
+    const window = await past.window(rootBytes(root), this.oldest);
+    const rewritten = await this.rewritten.estimate(window.oldest);
+    const oldWrites = sum(rewritten.map((history) => history.oldWrites));
+    const oldBytes = sum(rewritten.map((history) => history.bytes));
+    const revisions = this.deleted.countUnexplained(window, oldWrites);
+    const inUse =
+      databases.length === 0 ? 0 : Math.min(...databases.map((each) => each.inUseBytes));
+    const room = inUse / MIN_PAGE_OVERHEAD - totals.total.live.bytes - oldBytes;
+    const searches = revisions > 0 && room > MIN_UNEXPLAINED * inUse && !this.rewritten.isPartial;
+    const deleted = searches
+      ? await this.deleted.estimate(window, revisions, room).catch(noneIfDenied)
+      : [];
+    for (const history of rewritten) totals.addHistory(history);
+    for (const { history, weight } of deleted) totals.addHistory(history, weight);
+    const mostRewritten = [...rewritten, ...deleted.map(({ history }) => history)]
+      .sort((a, b) => b.bytes - a.bytes)
+      .slice(0, MAX_REWRITTEN);
+    const basis: HistoryBasis = {
+      kind: 'estimated',
+      sinceRevision: window.oldest,
+      lacksDeleted: revisions > 0 && deleted.length === 0,
+      isPartial: this.rewritten.isPartial,
+    };
+    return { mostRewritten, compacted: window.oldest > 1 ? window.oldest : 0, basis };
+  }
+}
+
+interface StoredHistoryOptions {
+  readonly visitOld: (visit: (old: OldRevision) => void) => Promise<void>;
+  readonly totals: UsageTotals;
+  readonly includes: (key: RawKey) => boolean;
+  readonly top: number;
+}
+
+const MAX_OPEN_KEYS = 50_000;
+
+/** Adds all history to the totals, and returns the keys that have most. */
+export async function addStoredHistory(
+  { visitOld, totals, includes, top }: StoredHistoryOptions,
+  maxOpenKeys = MAX_OPEN_KEYS,
+): Promise<KeyHistory[]> {
+  const close = (history: KeyHistory): void => totals.addHistory(history);
+  const open = new Heaviest<KeyHistory>(maxOpenKeys, ({ bytes }) => bytes, close);
+  await visitOld((old) => {
+    const { key } = old;
+    if (!includes(key)) return;
+    const known = open.get(key);
+    const history = known ?? open.add(key, emptyHistory(old));
+    if (known === undefined) history.origin = originOfValue(totals.places.find(key), old.value());
+    addRevision(history, old);
+  });
+  const all = open.sorted();
+  all.forEach(close);
+  const heaviest = all.slice(0, top);
+  if (!open.hasDropped) return heaviest;
+  // A key that was dropped while it was still light has lost its first writes.
+  const recounted = new Map(heaviest.map((history) => [history.key, emptyHistory(history)]));
+  await visitOld((old) => {
+    const history = recounted.get(old.key);
+    if (history !== undefined) addRevision(history, old);
+  });
+  return [...recounted.values()].sort((a, b) => b.bytes - a.bytes);
+}
+
+function emptyHistory({ key, isDeleted }: Pick<KeyHistory, 'key' | 'isDeleted'>): KeyHistory {
+  return { key, isDeleted, oldWrites: 0, bytes: 0, revisions: [] };
+}
+
+function addRevision(history: KeyHistory, old: OldRevision): void {
+  history.bytes += old.bytes;
+  if (old.isDeletion) return;
+  // Compaction keeps the last write before it, however old.
+  if (++history.oldWrites <= 2) history.earlyRevision = old.revision;
+  // Most keys have one or two revisions, and `unshift` would reserve room for 17.
+  history.revisions = [old.revision].concat(history.revisions?.slice(0, MAX_COMPARED - 1) ?? []);
+}

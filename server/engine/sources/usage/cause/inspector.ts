@@ -1,0 +1,177 @@
+/** Reads the few objects that a report names, for their writers and their changing fields. */
+import { isEtcdError } from '../../../etcd/errors';
+import type { KeyValue } from '../../../etcd/interfaces';
+import type { EncryptedStorage } from '../../../kube/encryption/encryption';
+import { isMasked, toPrintable } from '../../../kube/print/printable';
+import type { RewrittenObject } from '../../../../protocol/etcdUsage';
+import type { StoredEntry } from '../../source';
+import {
+  changedPaths,
+  findAuthor,
+  findWriter,
+  findWriteTime,
+  pathText,
+} from '../../history/changes';
+import { withObject } from '../../history/compareStates';
+import type { RawKey } from '../../history/keyPlaces';
+import type { Example, KeyHistory } from './totals';
+import type { PastReader } from '../../history/pastReader';
+import type { JsonObject } from '../../../kube/decode/jsonValue';
+
+export type Writes = Pick<RewrittenObject, 'writer' | 'fields' | 'revisions'>;
+
+/** Revisions to compare for one object. Beyond `MIN_COMPARED`, the byte limit applies too. */
+export const MAX_COMPARED = 8;
+const MIN_COMPARED = 3;
+const MAX_COMPARED_BYTES = 2_000_000;
+const MAX_FIELDS = 20;
+/** Keys whose write times are looked up. Each key takes extra reads. */
+const MAX_DATED_KEYS = 5;
+
+export class Inspector {
+  private readonly writes = new Map<RawKey, Writes>();
+  private readonly authors = new Map<RawKey, string | undefined>();
+  private readBytes = 0;
+
+  /** After `maxBytes`, writers and fields are unknown. */
+  constructor(
+    private readonly past: PastReader,
+    private readonly storage: EncryptedStorage,
+    private readonly maxBytes: number,
+  ) {}
+
+  async describeWrites(history: KeyHistory): Promise<Writes> {
+    const found = this.writes.get(history.key) ?? this.compare(await this.readLast(history));
+    this.writes.set(history.key, found);
+    return found;
+  }
+
+  /** Undefined unless one writer seems to have written most of the bytes. */
+  async findMainAuthor(typical: readonly Example[]): Promise<string | undefined> {
+    const authors: (string | undefined)[] = [];
+    for (const example of typical) {
+      const author = await this.findAuthor(example);
+      authors.push(author);
+      if (authors.filter((each) => each === author).length > typical.length / 2) return author;
+    }
+    return undefined;
+  }
+
+  private async findAuthor({ key, revisions }: Example): Promise<string | undefined> {
+    if (!this.authors.has(key)) {
+      const object = this.decode(await this.read(key, revisions?.[0]));
+      this.authors.set(key, object && findAuthor(object));
+    }
+    return this.authors.get(key);
+  }
+
+  /** The time from the earliest stored write that was found to the latest, in milliseconds. */
+  async findHistoryAge(
+    mostRewritten: readonly KeyHistory[],
+    compacted: number,
+  ): Promise<number | undefined> {
+    // A steady writer, such as that of a lease, spans the whole history.
+    const steadiest = mostRewritten.toSorted((a, b) => b.oldWrites - a.oldWrites).slice(0, 2);
+    const dated = [...new Set([...steadiest, ...mostRewritten])].slice(0, MAX_DATED_KEYS);
+    const times = new Set<number>();
+    for (const history of dated) {
+      for (const time of await this.findWriteTimes(history, compacted)) times.add(time);
+    }
+    return times.size < 2 ? undefined : Math.max(...times) - Math.min(...times);
+  }
+
+  /** When an early and the last stored write were made. Skips those from before `compacted`. */
+  private async findWriteTimes(history: KeyHistory, compacted: number): Promise<number[]> {
+    const { key, isDeleted, earlyRevision, revisions } = history;
+    const times: number[] = [];
+    for (const revision of [earlyRevision, isDeleted ? revisions?.[0] : 0]) {
+      const kv = revision === undefined ? undefined : await this.read(key, revision);
+      const object = kv && kv.modRevision > compacted ? this.decode(kv) : undefined;
+      const time = object && findWriteTime(object);
+      if (time !== undefined) times.push(time);
+    }
+    return times;
+  }
+
+  /** Reads the key's latest revisions, newest first. */
+  private async readLast({ key, isDeleted, oldWrites, revisions = [] }: KeyHistory) {
+    const known = isDeleted ? revisions : [0, ...revisions];
+    const count = Math.min(MAX_COMPARED, oldWrites + Number(!isDeleted));
+    const found: StoredEntry[] = [];
+    for (let before = 0; found.length < count;) {
+      const kv = await this.read(key, known[found.length] ?? before);
+      if (kv === undefined) break;
+      // On a live etcd, the revision at which it was read is the one that is sure to be readable.
+      const modRevision = found.length < known.length ? kv.modRevision : BigInt(before);
+      found.push({ key: kv.key, value: kv.value, modRevision });
+      before = Number(kv.modRevision) - 1;
+      const bytes = found.reduce((sum, { value }) => sum + value.length, 0);
+      if (found.length >= MIN_COMPARED && bytes >= MAX_COMPARED_BYTES) break;
+    }
+    return found;
+  }
+
+  private compare(last: readonly StoredEntry[]): Writes {
+    const [newest, previous] = last;
+    const revisions = newest &&
+      previous && {
+        revisions: [String(previous.modRevision), String(newest.modRevision)] as const,
+      };
+    const objects = last.map((kv) => this.decode(kv));
+    const all = objects.flatMap((newer, i) => {
+      const older = objects[i + 1];
+      if (newer === undefined || older === undefined) return [];
+      const paths = changedPaths(older, newer);
+      return [{ paths, writer: findWriter(older, newer, paths) }];
+    });
+    const changes = withoutPassersBy(all);
+    const named = [...new Set(changes.flatMap(({ paths }) => paths.map(pathText)))].slice(
+      0,
+      MAX_FIELDS,
+    );
+    // The write that adds a map's first entry changes the whole map.
+    const fields = named.filter((field) => !named.some((other) => other.startsWith(`${field}.`)));
+    const writers = new Set(changes.flatMap(({ writer }) => writer ?? []));
+    const only = last.length === 1 ? objects[0] : undefined;
+    const writer = (only && findAuthor(only)) ?? [...writers].sort().join(' and ');
+    return {
+      ...(writer !== '' && { writer }),
+      ...(changes.length > 0 && { fields }),
+      ...revisions,
+    };
+  }
+
+  /** Undefined if the key was deleted or compacted meanwhile, or exceeds the reply limit. */
+  private async read(key: RawKey, revision = 0): Promise<KeyValue | undefined> {
+    if (this.readBytes >= this.maxBytes) return undefined;
+    try {
+      const kv = await this.past.get(key, revision);
+      this.readBytes += kv?.value.length ?? 0;
+      return kv;
+    } catch (error) {
+      if (isEtcdError(error, 'compacted') || isEtcdError(error, 'replyTooLarge')) return undefined;
+      throw error;
+    }
+  }
+
+  /** Undefined if the value is not a Kubernetes object, or is encrypted or damaged. */
+  private decode(kv: StoredEntry | undefined): JsonObject | undefined {
+    if (kv === undefined) return undefined;
+    const { key, modRevision } = kv;
+    return withObject(kv, this.storage, (object) => {
+      // Even the field names of these may be secret.
+      if (isMasked(object, key)) return undefined;
+      const options = { key, modRevision, reveal: true, isByKey: true };
+      const { value, damage } = toPrintable(object, options);
+      return damage === undefined ? value : undefined;
+    });
+  }
+}
+
+/** Beside a writer that keeps writing, a single change such as a `kubectl label` is not the cause. */
+function withoutPassersBy<T extends { readonly writer: string | undefined }>(changes: T[]): T[] {
+  const recurs = ({ writer }: T): boolean =>
+    changes.filter((each) => each.writer === writer).length > 1;
+  if (!changes.some(recurs)) return changes;
+  return changes.filter((each) => each.writer === undefined || recurs(each));
+}

@@ -1,0 +1,147 @@
+/** Turns the totals into plain data, and reads the writers of their large parts. */
+import {
+  MIN_EXAMPLES,
+  type Breakdown,
+  type FamilyTotals,
+  type GroupTotals,
+  type LargeObject,
+  type ObjectSum,
+  type RewrittenObject,
+  type KeyTotals,
+} from '../../../../protocol/etcdUsage';
+import type { Inspector } from './inspector';
+import { rawKeyText } from '../../history/keyPlaces';
+import type {
+  Example,
+  Family,
+  KeyGroup,
+  KeyHistory,
+  RunningSum,
+  Sums,
+  UsageTotals,
+} from './totals';
+
+export const MAX_REWRITTEN = 20;
+const MAX_LISTED = 100;
+/** Look up the writer of only this many families: each takes a few reads. */
+const MAX_WRITERS = 5;
+
+/** A report blames nothing with less than a tenth of the data. */
+export const isWorthReading = (bytes: number, { total }: UsageTotals): boolean =>
+  bytes > 0 && bytes >= 0.1 * total.bytes;
+
+/** The families, except for name-based ones whose objects mostly belong to one owner's family. */
+export function distinctFamilies({ families }: UsageTotals): Family[] {
+  const all = families
+    .sorted()
+    .filter(
+      ({ live, deleted, rewritten }) =>
+        Math.max(live.examples, rewritten.examples) + deleted.examples >= MIN_EXAMPLES,
+    )
+    .slice(0, 2 * MAX_LISTED);
+  const isCovered = (family: Family): boolean =>
+    family.origin.kind === 'name' &&
+    all.some(
+      ({ origin, live }) =>
+        origin.kind === 'owner' &&
+        live.largest !== undefined &&
+        live.largest.key === family.live.largest?.key &&
+        live.bytes >= 0.9 * family.live.bytes,
+    );
+  return all.filter((family) => !isCovered(family)).slice(0, MAX_LISTED);
+}
+
+export async function summarizeUsage(
+  totals: UsageTotals,
+  mostRewritten: readonly KeyHistory[],
+  inspector: Inspector,
+): Promise<Breakdown> {
+  const objectOf = ({ key, bytes }: Example): LargeObject => {
+    const { resource, namespace, name, isOutside } = totals.places.find(key);
+    return { key: rawKeyText(key), resource, namespace, name, isOutside, bytes };
+  };
+  const historyOf = async (history: KeyHistory, reads = true): Promise<RewrittenObject> => ({
+    ...objectOf(history),
+    writes: history.oldWrites + Number(!history.isDeleted),
+    isDeleted: history.isDeleted,
+    ...(reads && (await inspector.describeWrites(history))),
+  });
+  const historySum = async (
+    sum: RunningSum<KeyHistory>,
+    reads: boolean,
+  ): Promise<ObjectSum<RewrittenObject>> => {
+    const { objects, examples, bytes, largest } = sum;
+    const isRead = reads && isWorthReading(bytes, totals);
+    return { objects, examples, bytes, largest: largest && (await historyOf(largest, isRead)) };
+  };
+  const liveSum = async (sum: RunningSum, typical: readonly Example[]): Promise<ObjectSum> => {
+    const { objects, examples, bytes, largest } = sum;
+    const writer = isWorthReading(bytes, totals)
+      ? await inspector.findMainAuthor(typical)
+      : undefined;
+    return { objects, examples, bytes, largest: largest && objectOf(largest), writer };
+  };
+  const totalsOf = async (sums: Sums, reads: boolean): Promise<KeyTotals> => ({
+    bytes: sums.bytes,
+    historyBytes: sums.historyBytes,
+    isSampled: sums.isSampled,
+    live: await liveSum(sums.live, reads ? sums.live.typical : []),
+    rewritten: await historySum(sums.rewritten, reads),
+    deleted: await historySum(sums.deleted, reads),
+  });
+  const groupOf = async (group: KeyGroup, reads: boolean): Promise<GroupTotals> => {
+    const { resource, namespace, isOutside } = group.place;
+    const largeSum = (sum: RunningSum): Promise<ObjectSum> =>
+      liveSum(sum, reads && sum.largest ? [sum.largest] : []);
+    return {
+      resource,
+      namespace,
+      isOutside,
+      ...(await totalsOf(group, reads)),
+      large: await largeSum(group.large),
+      huge: await largeSum(group.huge),
+    };
+  };
+  const familyOf = async (family: Family, rank: number): Promise<FamilyTotals> => ({
+    ...family.origin,
+    resource: family.place.resource,
+    namespace: family.namespace,
+    isOutside: false,
+    ...(await totalsOf(family, true)),
+    isSampled: totals.isSampled(family),
+    writer: rank < MAX_WRITERS ? await findFamilyWriter(family, inspector) : undefined,
+  });
+  // The inspector reads a limited number of bytes, so the likely causes come first.
+  const groups = await mapInTurn(totals.resources.sorted(), (group) => groupOf(group, true));
+  for (const history of mostRewritten) {
+    if (isWorthReading(history.bytes, totals)) await inspector.describeWrites(history);
+  }
+  return {
+    groups,
+    families: await mapInTurn(distinctFamilies(totals), familyOf),
+    mostRewritten: await mapInTurn(mostRewritten, (history) => historyOf(history)),
+    namespaces: await mapInTurn(totals.namespaces.sorted(), (group) => groupOf(group, false)),
+    largestObjects: totals.largest.sorted().slice(0, MAX_LISTED).map(objectOf),
+    all: await totalsOf(totals.total, false),
+  };
+}
+
+async function mapInTurn<T, U>(
+  items: readonly T[],
+  map: (item: T, index: number) => Promise<U>,
+): Promise<U[]> {
+  const results: U[] = [];
+  for (const [index, item] of items.entries()) results.push(await map(item, index));
+  return results;
+}
+
+/** The writer of most of its bytes: who rewrites the objects, or else who wrote them. */
+async function findFamilyWriter(
+  { live, rewritten, deleted }: Family,
+  inspector: Inspector,
+): Promise<string | undefined> {
+  if (rewritten.largest !== undefined && rewritten.bytes > live.bytes + deleted.bytes) {
+    return (await inspector.describeWrites(rewritten.largest)).writer;
+  }
+  return inspector.findMainAuthor((live.bytes >= deleted.bytes ? live : deleted).typical);
+}

@@ -1,0 +1,172 @@
+/** Adds up objects and their history by resource, namespace, family and key, in bounded memory. */
+import { latin1 } from '../../../../common/bytes';
+import type { KeyValue } from '../../../etcd/interfaces';
+import type { FamilyOrigin } from '../../../../protocol/etcdUsage';
+import { Heaviest } from '../../history/heaviest';
+import { KeyPlaces, type KeyPlace, type RawKey } from '../../history/keyPlaces';
+import { originOfName, originOfValue } from './origins';
+
+/** The replaced and deleted revisions of one key. */
+export interface KeyHistory extends Example {
+  /** The number of writes, without the current revision and deletions. */
+  oldWrites: number;
+  bytes: number;
+  readonly isDeleted: boolean;
+  /** The last of these writes, newest first. Undefined for a live etcd, which finds them itself. */
+  revisions?: number[];
+  /** At this revision, the key has one of its first stored writes. */
+  earlyRevision?: number;
+  origin?: FamilyOrigin | undefined;
+}
+
+/** An object to read for its writer. */
+export interface Example {
+  readonly key: RawKey;
+  readonly bytes: number;
+  readonly revisions?: number[];
+}
+
+const MAX_TYPICAL = 10;
+
+export class RunningSum<T extends Example = Example> {
+  objects = 0;
+  /** The number of objects that were read. */
+  examples = 0;
+  bytes = 0;
+  largest: T | undefined;
+  /** The objects at even steps through the bytes, so a large one may be here more than once. */
+  typical: T[] = [];
+  private step = 1;
+
+  add(example: T, weight: number): void {
+    this.objects += weight;
+    this.examples++;
+    this.bytes += weight * example.bytes;
+    if (example.bytes > (this.largest?.bytes ?? -1)) this.largest = example;
+    while (this.bytes >= this.step * (this.typical.length + 1)) {
+      if (this.typical.push(example) < MAX_TYPICAL) continue;
+      this.typical = this.typical.filter((_, i) => i % 2 === 1);
+      this.step *= 2;
+    }
+  }
+}
+
+export class Sums {
+  readonly live = new RunningSum();
+  readonly rewritten = new RunningSum<KeyHistory>();
+  readonly deleted = new RunningSum<KeyHistory>();
+  isSampled = false;
+
+  get historyBytes(): number {
+    return this.rewritten.bytes + this.deleted.bytes;
+  }
+
+  get bytes(): number {
+    return this.live.bytes + this.historyBytes;
+  }
+}
+
+/** A resource, one of its namespaces, or a prefix outside of the root. */
+export class KeyGroup extends Sums {
+  readonly large = new RunningSum();
+  readonly huge = new RunningSum();
+
+  constructor(readonly place: KeyPlace) {
+    super();
+  }
+}
+
+export class Family extends Sums {
+  /** '' for none or several. */
+  namespace: string;
+
+  constructor(
+    readonly origin: FamilyOrigin,
+    readonly place: KeyPlace,
+  ) {
+    super();
+    this.namespace = place.namespace;
+  }
+}
+
+const LARGE_BYTES = 100_000;
+/** Half of the largest request that etcd accepts by default. */
+const HUGE_BYTES = 750_000;
+const MAX_GROUPS = 50_000;
+const MAX_FAMILIES = 20_000;
+const MAX_KEYS = 400;
+
+const bySize = ({ bytes }: { readonly bytes: number }): number => bytes;
+
+export class UsageTotals {
+  readonly places: KeyPlaces;
+  readonly total = new Sums();
+  readonly resources = new Heaviest<KeyGroup>(MAX_GROUPS, bySize);
+  readonly namespaces = new Heaviest<KeyGroup>(MAX_GROUPS, bySize);
+  readonly families = new Heaviest<Family>(MAX_FAMILIES, bySize);
+  readonly largest = new Heaviest<Example>(MAX_KEYS, bySize);
+
+  constructor(root: string) {
+    this.places = new KeyPlaces(root);
+  }
+
+  /** `weight` is the number of objects that it stands for. Returns the origin that the value names. */
+  addObject({ key: bytes, value }: KeyValue, weight: number): FamilyOrigin | undefined {
+    const key = latin1(bytes);
+    const object = { key, bytes: bytes.length + value.length };
+    const place = this.places.find(key);
+    const origin = originOfValue(place, value);
+    const groups = this.groupsOf(place);
+    for (const sums of [this.total, ...groups, ...this.familiesOf(place, origin)]) {
+      sums.live.add(object, weight);
+      sums.isSampled ||= weight !== 1;
+    }
+    for (const group of groups) {
+      if (object.bytes >= LARGE_BYTES) group.large.add(object, weight);
+      if (object.bytes >= HUGE_BYTES) group.huge.add(object, weight);
+    }
+    this.largest.add(key, object);
+    return origin;
+  }
+
+  addHistory(history: KeyHistory, weight = 1): void {
+    const place = this.places.find(history.key);
+    const families = this.familiesOf(place, history.origin);
+    for (const sums of [this.total, ...this.groupsOf(place), ...families]) {
+      (history.isDeleted ? sums.deleted : sums.rewritten).add(history, weight);
+    }
+  }
+
+  /** Where a resource is sampled, a part of it may also have objects that were not read. */
+  isSampled({ place }: KeyGroup | Family): boolean {
+    return this.group(place.resource)?.isSampled ?? true;
+  }
+
+  /** Undefined if the group has neither objects nor history. */
+  group(resource: string, namespace = ''): KeyGroup | undefined {
+    if (namespace === '') return this.resources.get(resource);
+    return this.namespaces.get(`${resource}\0${namespace}`);
+  }
+
+  private groupsOf(place: KeyPlace): KeyGroup[] {
+    const { resource, namespace } = place;
+    const whole = this.group(resource) ?? this.resources.add(resource, new KeyGroup(place));
+    if (namespace === '') return [whole];
+    const id = `${resource}\0${namespace}`;
+    return [whole, this.namespaces.get(id) ?? this.namespaces.add(id, new KeyGroup(place))];
+  }
+
+  private familiesOf(place: KeyPlace, ofValue: FamilyOrigin | undefined): Family[] {
+    // Events are named after the object that they are about, which is not their origin.
+    const ofName = ofValue?.kind === 'events' ? undefined : originOfName(place);
+    return [ofValue, ofName]
+      .filter((origin) => origin !== undefined)
+      .map((origin) => {
+        const isLocal = origin.kind === 'helm' || origin.kind === 'owner';
+        const id = `${place.resource}\0${isLocal ? place.namespace : ''}\0${origin.name}`;
+        const family = this.families.get(id) ?? this.families.add(id, new Family(origin, place));
+        if (family.namespace !== place.namespace) family.namespace = '';
+        return family;
+      });
+  }
+}

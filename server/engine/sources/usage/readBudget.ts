@@ -1,0 +1,25 @@
+/** How much `usage` reads unless it is asked for exact sizes. docs/limits.md shows these figures. */
+import type { DatabaseUsage } from '../../../protocol/etcdUsage';
+import type { ReadBudget } from './readSizes';
+
+const MB = 1_000_000;
+export const USUAL: ReadBudget = { wholeBytes: 64 * MB, sampleObjects: 1000, sampleBytes: 16 * MB };
+/** A database with no more than this in use is read whole. In a larger one, we then read less. */
+export const MAX_USUAL_BYTES = 256 * MB;
+export const SPARING: ReadBudget = { wholeBytes: 4 * MB, sampleObjects: 200, sampleBytes: 2 * MB };
+
+/** The budget for the next resource, after `readBytes`. Undefined: read every value. */
+export function chooseBudget(
+  databases: readonly DatabaseUsage[],
+  readBytes: number,
+): ReadBudget | undefined {
+  // Only a snapshot has `oldBytes`. Reading a file costs no server anything.
+  if (databases.some(({ oldBytes }) => oldBytes !== undefined)) return undefined;
+  const isSmall = databases.some(
+    ({ inUseBytes }) => inUseBytes > 0 && inUseBytes <= MAX_USUAL_BYTES,
+  );
+  const left = MAX_USUAL_BYTES - readBytes;
+  if (isSmall && left >= 0) return undefined;
+  if (left < USUAL.sampleBytes) return SPARING;
+  return { ...USUAL, wholeBytes: Math.min(USUAL.wholeBytes, left) };
+}

@@ -1,0 +1,40 @@
+/** What one input reveals about an API server and its etcd. Unknown properties are absent. */
+import type { GroupResource } from '../../../../common/groupResource';
+import type { Scrape } from '../../../scrape/model';
+import type { StoredObjects } from '../../../scrape/storedCounts';
+
+/** An answer and how we know it; without an answer, why it is unknown. */
+export interface Fact {
+  readonly answer: boolean | undefined;
+  readonly because: string;
+}
+
+export interface ServerDescription {
+  /** The version as the input has it, such as `v1.34.3-eks-1`. */
+  readonly version?: string | undefined;
+  /** The older version that the server behaves like, such as `1.32`. */
+  readonly emulatedVersion?: string | undefined;
+  /** Gates that were set, as in `--feature-gates`. */
+  readonly setGates?: ReadonlyMap<string, boolean> | undefined;
+  /** Gates as the server reports them, so with the defaults of its version. */
+  readonly reportedGates?: ReadonlyMap<string, boolean> | undefined;
+  readonly watchCache?: boolean | undefined;
+  /** Watch cache sizes by `PLURAL.GROUP`. */
+  readonly watchCacheSizes?: ReadonlyMap<string, number> | undefined;
+  /** The server runs with `--encryption-provider-config`, for any resource. */
+  readonly hasEncryption?: boolean | undefined;
+  /** The lowest version among the members that answered. */
+  readonly etcdVersion?: string | undefined;
+  /** Every member supports RequestWatchProgress. */
+  readonly progress?: Fact | undefined;
+  readonly rangeStream?: Fact | undefined;
+  /** Stored objects by `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` for a counted namespace. */
+  readonly stored?: ReadonlyMap<string, StoredObjects> | undefined;
+  /** The server's metrics, whose counters show how it has served lists. */
+  readonly scrape?: Scrape | undefined;
+}
+
+/** Only Events have no watch cache. Upstream: `DefaultWatchCacheSizes`. */
+export function isCachedByDefault({ group, resource }: GroupResource): boolean {
+  return !(resource === 'events' && (group === '' || group === 'events.k8s.io'));
+}

@@ -1,0 +1,78 @@
+/** Reads a range of keys page by page. */
+import { nextKey } from '../../common/bytes';
+import { isEtcdError } from '../etcd/errors';
+import type { EtcdReader, RangeReply } from '../etcd/interfaces';
+
+export interface KeyRange {
+  readonly etcd: Pick<EtcdReader, 'range'>;
+  readonly start: Uint8Array;
+  /** Undefined to read only `start`: for a range of one key, kine reads its whole directory. */
+  readonly end: Uint8Array | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Target size of a page in bytes: etcd keeps a whole reply in memory. */
+const PAGE_BYTES = 4 * 1024 * 1024;
+const FIRST_PAGE = 4;
+/** etcd limits a page only by its keys, so this bounds a page of unexpectedly large objects. */
+const USUAL_PAGE = 100;
+/** How many of a page's last objects are used to predict the size of the next ones. */
+const TAIL_KEYS = 4;
+/** For each page, etcd counts the whole rest of the range. So a long range gets longer pages. */
+const MAX_COUNTED_KEYS = 5_000_000;
+const MAX_KEY_PAGES = 100;
+const MAX_KEY_PAGE = 100_000;
+const KEY_PAGE = 1000;
+/** etcd loads the values of a page even if it sends only the keys. */
+const KEY_PAGE_BYTES = 32 * 1024 * 1024;
+
+/** The next objects may be much larger than the last, so pages start short and double. */
+export function readValuePages(range: KeyRange, maxKeys: number): AsyncGenerator<RangeReply> {
+  let keys = 0;
+  return readPages(range, false, FIRST_PAGE, ({ bytes, kvs, count }) => {
+    keys = Math.max(keys, Number(count));
+    const longest = Math.max(USUAL_PAGE, Math.ceil(keys ** 2 / (2 * MAX_COUNTED_KEYS)));
+    const tailBytes = kvs.slice(-TAIL_KEYS).reduce((sum, { value }) => sum + value.length, 0);
+    const objectBytes = Math.max(1, bytes / kvs.length, tailBytes / TAIL_KEYS);
+    const fitting = Math.max(1, Math.floor(PAGE_BYTES / objectBytes));
+    return Math.min(maxKeys, longest, 2 * kvs.length, fitting);
+  });
+}
+
+/** Reads only keys. `keys` and `meanBytes` are the expected key count and mean value size. */
+export function readKeyPages(
+  range: KeyRange,
+  keys: number,
+  meanBytes: number,
+): AsyncGenerator<RangeReply> {
+  const fitting = Math.min(KEY_PAGE, KEY_PAGE_BYTES / meanBytes);
+  const pages = Math.min(MAX_KEY_PAGES, (2 * MAX_COUNTED_KEYS) / keys);
+  const limit = Math.ceil(Math.min(MAX_KEY_PAGE, Math.max(keys / pages, fitting)));
+  return readPages(range, true, limit, ({ kvs }) => kvs.length);
+}
+
+async function* readPages(
+  { etcd, start, end: rangeEnd, signal }: KeyRange,
+  keysOnly: boolean,
+  firstLimit: number,
+  nextLimit: (reply: RangeReply) => number,
+): AsyncGenerator<RangeReply> {
+  let key = start;
+  let limit = firstLimit;
+  for (;;) {
+    let reply: RangeReply;
+    try {
+      const page = rangeEnd && { rangeEnd, limit: BigInt(limit) };
+      reply = await etcd.range({ key, ...page, keysOnly }, { signal });
+    } catch (error) {
+      if (limit === 1 || !isEtcdError(error, 'replyTooLarge')) throw error;
+      limit = Math.ceil(limit / 4);
+      continue;
+    }
+    yield reply;
+    const last = reply.kvs.at(-1);
+    if (!reply.more || last === undefined) return;
+    key = nextKey(last.key);
+    limit = nextLimit(reply);
+  }
+}

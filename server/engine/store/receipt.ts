@@ -1,0 +1,122 @@
+/**
+ * Builds a list's receipt: one record per etcd request, and the totals. All reported counts come
+ * from it.
+ */
+import type { Clock } from '../../common/clock';
+import { sampleCost } from '../../common/text/ownReads';
+import { errorText, isEtcdError, isLearnerRefusal } from '../etcd/errors';
+import type { KeyValue, RangeReply } from '../etcd/interfaces';
+import { isStoreError } from './errors';
+import type { Receipt, RequestRecord, TotalRecord } from './interfaces';
+
+export type RequestStart = Omit<RequestRecord, 'n' | 'keys' | 'matched' | 'bytes' | 'durationMs'>;
+
+export interface RecordedError {
+  readonly code: string;
+  readonly message: string;
+}
+
+interface Reply extends Pick<RangeReply, 'bytes' | 'endpoint' | 'serializable'> {
+  readonly kvs: readonly KeyValue[];
+  readonly count?: bigint | undefined;
+}
+
+/** Totals that the receipt adds by itself. */
+type MeasuredTotal = 'requests' | 'refusedStreams' | 'samples' | 'largestReplyBytes' | 'durationMs';
+
+type Listener = (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
+
+/** One etcd request while it runs. */
+export interface OpenRequest {
+  /** A whole reply, or one more message of a stream. */
+  reply(reply: Reply): void;
+  /** Counts the matching objects in this request's replies. */
+  matched(count: number): void;
+  /** Records that the member lacks RangeStream or is a learner. */
+  refused(error: unknown): void;
+  failed(error: unknown): void;
+  /** Closes the record; later calls change nothing. */
+  done(): void;
+}
+
+/** Transport errors keep their own code, both in a request's record and in the total. */
+export function recordedError(error: unknown): RecordedError {
+  const message = errorText(error);
+  if (isEtcdError(error)) return { code: error.code, message };
+  if (isStoreError(error, 'etcd') && isEtcdError(error.cause)) return recordedError(error.cause);
+  const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
+  return { code, message };
+}
+
+export class ReceiptBuilder {
+  private readonly records: RequestRecord[] = [];
+  private readonly startedAt: number;
+  private largestReply = 0;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly listener: Listener = () => undefined,
+  ) {
+    this.startedAt = clock.monotonic();
+  }
+
+  begin(start: RequestStart): OpenRequest {
+    const index = this.records.length;
+    const startedAt = this.clock.monotonic();
+    const streamed = start.operation === 'listStream';
+    let open = true;
+    let record: RequestRecord = {
+      n: index + 1,
+      ...start,
+      keys: 0,
+      matched: 0,
+      bytes: 0,
+      durationMs: 0,
+      ...(streamed ? { chunks: 0 } : {}),
+    };
+    const update = (change: Partial<RequestRecord>, state: 'started' | 'progress' | 'done') => {
+      record = { ...record, ...change };
+      this.records[index] = record;
+      this.listener(record, state);
+    };
+    const elapsed = (): number => this.clock.monotonic() - startedAt;
+    update({}, 'started');
+    return {
+      reply: ({ kvs, bytes, endpoint, count, serializable = record.serializable }) => {
+        this.largestReply = Math.max(this.largestReply, bytes);
+        const change = { keys: record.keys + kvs.length, bytes: record.bytes + bytes };
+        const size = streamed
+          ? { chunks: (record.chunks ?? 0) + 1 }
+          : count !== undefined && { count };
+        update({ ...change, ...size, endpoint, serializable, durationMs: elapsed() }, 'progress');
+      },
+      matched: (count) => {
+        if (count > 0) update({ matched: record.matched + count }, 'progress');
+      },
+      refused: (error) => {
+        const reason = isLearnerRefusal(error) ? { error: recordedError(error) } : {};
+        update({ refused: true, ...reason, durationMs: elapsed() }, 'progress');
+      },
+      failed: (error) => update({ error: recordedError(error), durationMs: elapsed() }, 'progress'),
+      done: () => {
+        if (open) update({}, 'done');
+        open = false;
+      },
+    };
+  }
+
+  /** Closes the receipt with the engine's counts. */
+  finish(totals: Omit<TotalRecord, MeasuredTotal>): Receipt {
+    const refusedStreams = this.records.filter(({ refused }) => refused === true).length;
+    const samples = sampleCost(this.records);
+    const total: TotalRecord = {
+      ...totals,
+      requests: this.records.length,
+      ...(refusedStreams === 0 ? {} : { refusedStreams }),
+      ...(samples && { samples }),
+      largestReplyBytes: this.largestReply,
+      durationMs: this.clock.monotonic() - this.startedAt,
+    };
+    return { requests: [...this.records], total };
+  }
+}

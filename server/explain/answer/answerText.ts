@@ -1,0 +1,163 @@
+/** The first sentence of an explanation: who serves the request, and what it scans and sends. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
+import type { Figure } from '../../common/text/estimatedFigure';
+import { bytesText } from '../../common/text/numbers';
+import { asSentence } from '../../common/text/sentences';
+import { pluralKind } from '../../engine/kube/resources/pluralKind';
+import { findResource, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
+import type { ServingWay } from '../../protocol/estimate';
+import type { RequestCost, RequestKind } from '../cost/model';
+import type { CostedPlan } from '../cost/plan';
+import { describeWork } from '../cost/rules';
+import { originText } from '../facts/origin';
+import type { ExplainRequest } from '../ways/explainRequest';
+import { MAX_REPLY_BYTES } from './assumptions';
+import { whyNotCached } from './etcdVerdict';
+import type { ServerFacts } from '../facts/serverFacts';
+import { refusalText } from './explanationText';
+import { countText, etcdFigures, numberText } from './figureText';
+import { contradictionOf } from '../ways/contradiction';
+import { likelyPath, waysOf, type Explanation } from '../ways/model';
+
+export interface PricedRequest {
+  readonly explanation: Explanation;
+  readonly plan: CostedPlan;
+  readonly cost: RequestCost;
+}
+
+const NOUNS: Readonly<Record<RequestKind, string>> = {
+  list: 'this list',
+  walk: 'this list',
+  get: 'this get',
+  watch: 'this watch',
+  watchWithObjects: 'the first objects of this watch',
+  deleteCollection: 'the list behind this deletecollection',
+};
+
+/** `Kubernetes 1.34 (from context prod)`. */
+function serverText({ version, patch, origins }: ServerFacts): string {
+  const release = patch === undefined ? version : `${version}.${patch}`;
+  return `Kubernetes ${release} (${originText(origins.version)})`;
+}
+
+/** The answer for a request that is refused, or that reads no stored objects. */
+export const unpricedText = (explanation: Explanation, facts: ServerFacts): string =>
+  withNewerServer(noCostText(explanation, facts), explanation, facts);
+
+const withNewerServer = (text: string, { isPrefix }: Explanation, facts: ServerFacts): string =>
+  isPrefix || facts.newerServer === undefined ? text : `${text} ${facts.newerServer}`;
+
+function noCostText({ trail, isPrefix }: Explanation, facts: ServerFacts): string {
+  const { way, text, refusal } = likelyPath(trail).end;
+  if (refusal !== undefined) {
+    const who = isPrefix ? 'etcd-list' : serverText(facts);
+    return `${who} refuses this request with ${refusalText(refusal)}. ${asSentence(text)}`;
+  }
+  if (way === 'refused' || way === 'etcdCount' || way === 'otherServer') return text;
+  return `${serverText(facts)} refuses this watch: sendInitialEvents needs the gate WatchList.`;
+}
+
+/** Empty unless one reply of etcd is above gRPC's limit, or may well be. */
+export function tooLargeText({ largestReply, isWorstCase }: RequestCost): string {
+  if (largestReply === undefined) return '';
+  const { low, likely, high } = largestReply;
+  // The high end of a namespace that was not counted is the whole resource.
+  if (high <= MAX_REPLY_BYTES || likely <= MAX_REPLY_BYTES / 2) return '';
+  const isLikely = likely > MAX_REPLY_BYTES && !isWorstCase;
+  const likelyFails = isLikely ? 'probably fails' : 'may fail';
+  const fails = low > MAX_REPLY_BYTES ? 'fails' : likelyFails;
+  const size = isLikely ? `about ${bytesText(likely)}` : `up to ${bytesText(high)}`;
+  return `This request ${fails}: one reply of etcd is ${size}, and gRPC allows 2 GiB.`;
+}
+
+export const answerText = (priced: PricedRequest): string =>
+  withNewerServer(servedText(priced), priced.explanation, priced.plan.facts);
+
+function servedText(priced: PricedRequest): string {
+  const { explanation, plan, cost } = priced;
+  const work = servedWorkText(plan, cost);
+  if (explanation.isPrefix) {
+    return `etcd answers this list, because a key prefix is not an API request${work}.`;
+  }
+  const isContradicted = cost.way === 'watchCache' && contradictionOf(plan.asked, plan.facts);
+  const who = isContradicted
+    ? `By its counters, this server reads such lists from etcd. As a rule, ${serverText(plan.facts)}`
+    : serverText(plan.facts) + (isUncertain(priced) ? ' probably' : '');
+  const what = NOUNS[cost.kind];
+  if (cost.way !== 'watchCache') {
+    return `${who} serves ${what} from etcd${work}. ${whyNotCached(explanation.trail) ?? ''}`.trim();
+  }
+  if (isEtcd(cost.laterWay)) {
+    const reads = cost.otherwise ? 'probably reads' : 'reads';
+    return `${who} answers the first page from its watch cache, and ${reads} later pages from etcd${work}.`;
+  }
+  const verb = cost.kind === 'watchWithObjects' ? 'takes' : 'answers';
+  return `${who} ${verb} ${what} from its watch cache${work}.${laterText(priced)}${encryptionText(plan)}`;
+}
+
+/** Whether the first request may be served in the other way. */
+function isUncertain({ plan: { asked, hasCache }, cost }: PricedRequest): boolean {
+  if (cost.otherwise !== undefined && cost.otherwise.cost.way !== cost.way) return true;
+  const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
+  return isOpen && asked.hasReadEtcd !== true && hasCache;
+}
+
+const encryptionText = ({ kind, asksRevision, facts }: CostedPlan): string =>
+  kind === 'get' && asksRevision && facts.encryption === undefined
+    ? ' If the server encrypts any resource, it reads etcd instead.'
+    : '';
+
+/** Says who serves the later pages of a list whose first page comes from the cache. */
+function laterText({ explanation: { following }, cost }: PricedRequest): string {
+  if (isEtcd(cost.otherwise?.cost.laterWay)) return ' Later pages may come from etcd.';
+  if (cost.kind !== 'list' || !following || !isEtcd(likelyPath(following).end.way)) return '';
+  const come = waysOf(following).includes('watchCache') ? 'probably come' : 'come';
+  return ` Later pages ${come} from etcd.`;
+}
+
+const isEtcd = (way: ServingWay | undefined): boolean => way?.startsWith('etcd') === true;
+
+/** `: it scans 20,000 Pods and sends 100`. In words where a figure is unknown. */
+export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
+  if (plan.asked.unknown?.some((name) => name !== 'resourceVersion')) return '';
+  if (cost.kind === 'watch') return ': it sends only later changes';
+  const { way, laterWay, requests, scanned, sent } = cost;
+  const { bound, keys } = etcdFigures(cost);
+  const rules = describeWork(plan);
+  const objects = (figure: Figure): string => objectsText(figure, plan.asked.resource);
+  const readsEtcd = isEtcd(way) || isEtcd(laterWay);
+  const reads = [
+    way === 'watchCache' && (scanned ? `scans ${objects(scanned)}` : rules.scans),
+    readsEtcd && (keys ? `reads ${bound}${countText(keys, 'key')}` : rules.reads),
+  ].filter(Boolean);
+  const isNamed = scanned !== undefined && !readsEtcd;
+  const count = sent.objects && (isNamed ? numberText : objects)(sent.objects);
+  const sends =
+    cost.kind === 'deleteCollection'
+      ? `deletes ${count ?? 'every match'}`
+      : `sends ${count ?? rules.sends}`;
+  // An object counts again for each page that scans it.
+  const pages =
+    requests && (requests.likely > 1 || requests.doubt)
+      ? `over ${countText(requests, 'page')} `
+      : '';
+  return `: ${pages}it ${reads.join(', ')} and ${sends}`;
+}
+
+/** `20,000 Pods`; of an unknown kind, `20,000 objects`. */
+function objectsText(figure: Figure, word: string): string {
+  if (isKeyPrefix(word)) return countText(figure, 'key');
+  const found = findResource(word)?.resource;
+  if (!found?.kind) return countText(figure, 'object');
+  return countText(figure, found.kind, pluralKind(found.kind, found.resource));
+}
+
+/** The answer for a range in a log. The log names neither the client nor the server's version. */
+export function loggedRangeText({ resource, logged, isOwn }: ExplainRequest): string {
+  if (logged?.isKeysOnly) return 'This range has only keys, so it serves no list of objects.';
+  if (isOwn)
+    return 'The API server read this range for itself, as it does to fill its watch cache.';
+  if (!KNOWN_ROOTS.some((root) => resource.startsWith(root)))
+    return "This range is outside of Kubernetes' usual keys. An API server with another --etcd-prefix, or another client of etcd, sent it.";
+  return 'The API server reads such a range to fill its watch cache, or for a list that the cache does not serve: of Events, a later page before Kubernetes 1.34, or one without resourceVersion before 1.31.';
+}

@@ -1,0 +1,56 @@
+/** Joins what is known of a list's objects, and says where it came from. */
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { activeFilters } from '../../engine/lists/request';
+import { knownFromCounts } from '../cost/knownFromCounts';
+import { originName } from '../facts/origin';
+import type { StoredKeys } from '../cost/estimateModel';
+import { keysText, storedText } from './estimateText';
+import type { ServerFacts } from '../facts/serverFacts';
+import type { ExplainRequest } from '../ways/explainRequest';
+import { requestedResourceOf } from '../ways/parseRequest';
+import type { EstimateBasis } from './summary';
+
+/** `stored` takes precedence over the counts in `facts`. */
+export function findBasis(
+  asked: ExplainRequest | undefined,
+  facts: ServerFacts,
+  stored: StoredKeys | undefined,
+): EstimateBasis {
+  const ofFacts = asked ? countedBasis(asked, facts) : { known: {}, text: '' };
+  if (stored === undefined) return ofFacts;
+  // The user's figures may be for another cluster.
+  const base = stored.source.kind === 'given' ? {} : ofFacts.known;
+  return { known: { ...base, ...stored }, text: sourceText(stored, asked) };
+}
+
+function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateBasis {
+  const { name } = requestedResourceOf(asked);
+  const all = stored.get(name);
+  const own = asked.namespace === '' ? all : stored.get(`${name}/${asked.namespace}`);
+  const count = own ?? all;
+  if (count === undefined) return { known: {}, text: '' };
+  const known = knownFromCounts(stored, name, asked.namespace);
+  const sized = known.bytesPerKey ? ` of about ${bytesText(known.bytesPerKey.likely)}` : '';
+  const average = own ? '' : ', and an average namespace';
+  const text = `${counted(count.keys, 'object')}${sized} in ${originName(count.origin)}${average}`;
+  return { known, text };
+}
+
+function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): string {
+  const { source, keys } = stored;
+  if (source.kind === 'given') {
+    if (asked?.named) return 'one object';
+    const isFiltered = asked !== undefined && activeFilters(asked).length > 0;
+    const hasRate = isFiltered && stored.matches.kind !== 'unknown';
+    return `your figures: ${hasRate ? storedText(stored) : keysText(stored)}`;
+  }
+  const count = `a count of ${counted(keys, 'object')}`;
+  if (source.kind === 'index') return `${count}, and labels that were read before`;
+  if (source.kind === 'served') {
+    const own = `${counted(source.cost.requests, 'list')} of our own, ${bytesText(source.cost.bytes)}`;
+    return `${count} and ${source.objects === 0 ? 'metadata' : `a sample of ${thousands(source.objects)}`} (${own})`;
+  }
+  return source.objects >= keys
+    ? `${count}, which were all read`
+    : `${count} and a sample of ${thousands(source.objects)}`;
+}

@@ -1,0 +1,131 @@
+/** The four costs of a request: for each, the rule in words and the figures that are known. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
+import { bytesText, counted } from '../../common/text/numbers';
+import type { RequestCost, SentCost } from '../cost/model';
+import type { CostedPlan } from '../cost/plan';
+import { stopsAtLimit } from '../cost/rules';
+import type { ExplainRequest } from '../ways/explainRequest';
+import { countText, etcdFigures, numberText, sizeText } from './figureText';
+
+export interface CostLine {
+  readonly payer: 'etcd' | 'API server' | 'Client' | 'Flow control' | 'Informer';
+  readonly text: string;
+}
+
+/** `measured`: the bytes of JSON that a run received. */
+export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number): CostLine[] {
+  if (isLoggedRange(plan.asked)) return loggedRangeLines(plan.asked, cost);
+  if (isKeyPrefix(plan.asked.resource)) {
+    const keys = cost.sent.objects ? countText(cost.sent.objects, 'key') : '';
+    return [
+      { payer: 'etcd', text: etcdText(cost) },
+      { payer: 'API server', text: 'takes no part' },
+      { payer: 'Client', text: withFigures(cost.rules.client, keys) },
+      { payer: 'Flow control', text: 'takes no part' },
+    ];
+  }
+  const probably = isProbable(cost) ? 'probably ' : '';
+  return [
+    { payer: 'etcd', text: probably + etcdText(cost) + otherwiseText(cost) },
+    { payer: 'API server', text: serverText(cost) },
+    { payer: 'Client', text: clientText(plan, cost, measured) },
+    { payer: 'Flow control', text: seatsText(cost) },
+  ];
+}
+
+/** Only a prefix that the user typed is a direct read. */
+export const isLoggedRange = ({ resource, hasReadEtcd }: ExplainRequest): boolean =>
+  hasReadEtcd === true && isKeyPrefix(resource);
+
+function loggedRangeLines({ logged, isOwn }: ExplainRequest, cost: RequestCost): CostLine[] {
+  const time = logged?.took === undefined ? '' : ` in ${logged.took.replace(/(\.\d\d)\d+/, '$1')}`;
+  const read =
+    logged && `read ${counted(logged.keys, 'key')}, ${bytesText(logged.bytes)}${time} (measured)`;
+  const objects = logged ? counted(logged.keys, 'object') : '';
+  const etcd: CostLine = { payer: 'etcd', text: read ?? etcdText(cost) };
+  if (logged?.isKeysOnly) return [etcd];
+  const server: CostLine = {
+    payer: 'API server',
+    text: withFigures('decodes all that it reads', objects),
+  };
+  if (isOwn) return [etcd, server];
+  return [
+    etcd,
+    server,
+    { payer: 'Client', text: 'if one asked, it gets those that match its selectors' },
+    { payer: 'Flow control', text: "takes seats for a client's list, and none to fill the cache" },
+  ];
+}
+
+/** Whether the client's line has one estimated size as JSON, and not a range or a bound. */
+export function showsJsonEstimate({ asked }: CostedPlan, { kind, sent }: RequestCost): boolean {
+  if (isKeyPrefix(asked.resource) || kind === 'watch' || !sent.objects?.high) return false;
+  return sent.json !== undefined && sent.json.doubt === undefined;
+}
+
+const withFigures = (rule: string, figures: string): string =>
+  figures === '' ? rule : `${rule}: ${figures}`;
+
+function etcdText(cost: RequestCost): string {
+  const { bound, requests, keys, bytes } = etcdFigures(cost);
+  if (keys === undefined || keys.high === 0) return cost.rules.etcd;
+  if (cost.way === 'etcdKey') return withFigures(cost.rules.etcd, bytes ? sizeText(bytes) : '');
+  const figures = [
+    requests && countText(requests, 'request'),
+    countText(keys, 'key'),
+    bytes && sizeText(bytes),
+  ];
+  return withFigures(cost.rules.etcd, bound + figures.filter(Boolean).join(', '));
+}
+
+/** Whether etcd is expected to read keys, although the cache may serve them. */
+const isProbable = ({ otherwise }: RequestCost): boolean => otherwise?.cost.etcd.keys?.high === 0;
+
+function otherwiseText({ otherwise }: RequestCost): string {
+  if (otherwise === undefined) return '';
+  const { when, cost } = otherwise;
+  const { bound, keys } = etcdFigures(cost);
+  if (keys?.high === 0) {
+    const scans = cost.scanned ? ` and the cache scans ${countText(cost.scanned, 'object')}` : '';
+    return `. If ${when}, as after a recent write, etcd reads no keys${scans}`;
+  }
+  const reads = keys ? `reads ${bound}${countText(keys, 'key')}` : cost.rules.etcd;
+  return `. If ${when}, it ${reads}`;
+}
+
+function serverText({ rules, scanned }: RequestCost): string {
+  if (scanned === undefined || scanned.high <= 1) return rules.server;
+  return withFigures(rules.server, countText(scanned, 'object'));
+}
+
+function jsonText({ json }: SentCost, measured: number | undefined): string {
+  if (measured !== undefined) return `${bytesText(measured)} as JSON (measured)`;
+  return json ? `${sizeText(json)} as JSON` : 'size unknown';
+}
+
+function clientText(
+  plan: CostedPlan,
+  { kind, rules, sent }: RequestCost,
+  measured?: number,
+): string {
+  const { objects, protobuf } = sent;
+  if (objects === undefined || kind === 'watch') return rules.client;
+  if (objects.high === 0) return withFigures(rules.client, 'none');
+  const count = countText(objects, 'object');
+  const sizes = [jsonText(sent, measured), protobuf && `${sizeText(protobuf)} as protobuf`];
+  // The count says more than the limit, which the request's line shows.
+  const replacesLimit = stopsAtLimit(plan) && kind !== 'deleteCollection';
+  const figures = [objects.high === 1 || replacesLimit ? '' : count, ...sizes];
+  const rule = replacesLimit ? `gets ${count}` : rules.client;
+  return withFigures(rule, figures.filter(Boolean).join(', '));
+}
+
+function seatsText({ rules, seats, laterSeats, isAlwaysOneSeat }: RequestCost): string {
+  if (seats === undefined || isAlwaysOneSeat) return `takes ${rules.seats}`;
+  const first = countText(seats, 'seat');
+  const isCapped = [seats, laterSeats].some((figure) => figure && figure.low < figure.high);
+  const detail = laterSeats
+    ? `, then ${numberText(laterSeats)} for each later page`
+    : ` (${rules.seats})`;
+  return `takes ${first}${detail}${isCapped ? '; its priority level may cap that' : ''}`;
+}

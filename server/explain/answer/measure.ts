@@ -1,0 +1,74 @@
+/** Samples the stored keys of a list, for an estimate. */
+import { prefixEnd, prefixStart } from '../../common/bytes';
+import {
+  prepareList,
+  type ListConnection,
+  type PrepareOptions,
+  type PreparedList,
+} from '../../engine/lists/prepare';
+import { validateListOptions } from '../../engine/store/listOptions';
+import { spreadSample } from '../../engine/samples/spreadSample';
+import type { ListTarget } from '../../engine/lists/targets/target';
+import type { ExplainRequest } from '../ways/explainRequest';
+import { listShape } from './estimate';
+import type { StoredKeys } from '../cost/estimateModel';
+import { measuredKeys } from './estimateSample';
+import { requestedResourceOf } from '../ways/parseRequest';
+
+export interface SampledList {
+  /** The request, with the full name and scope of a resource that was looked up. */
+  readonly asked: ExplainRequest;
+  readonly stored: StoredKeys;
+}
+
+export const ONE_KEY: StoredKeys = { keys: 1, matches: { kind: 'all' }, source: { kind: 'given' } };
+
+/** Undefined for a refused list. Reads nothing for a single key. */
+export async function measureList(
+  asked: ExplainRequest,
+  connection: ListConnection,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const shape = listShape(asked);
+  if (shape === undefined) return undefined;
+  if (asked.named || !shape.recursive) return { asked, stored: ONE_KEY };
+  const request = {
+    ...asked,
+    continueToken: asked.from.kind === 'token' ? asked.from.token : '',
+    // The sample is read at the latest revision.
+    resourceVersion: '',
+    resourceVersionMatch: '',
+    skipUnreadable: false,
+  };
+  const list = await prepareList(request, connection, options);
+  const stored = list.options.recursive
+    ? await sampleKeys(list, connection, options.signal)
+    : ONE_KEY;
+  return { asked: withTarget(asked, list.target), stored };
+}
+
+/** Samples the list's range, from its continue token on. */
+export async function sampleKeys(
+  { target, keyPrefix, options }: PreparedList,
+  { reader }: ListConnection,
+  signal: AbortSignal,
+): Promise<StoredKeys> {
+  const sample = await spreadSample({
+    etcd: reader,
+    decoder: target.decoder({ readsFields: true, onNonObject: () => undefined }),
+    predicate: options.predicate,
+    start: validateListOptions(keyPrefix, options).continueKey ?? prefixStart(keyPrefix),
+    end: prefixEnd(keyPrefix),
+    signal,
+  });
+  return measuredKeys(sample);
+}
+
+export function withTarget(
+  asked: ExplainRequest,
+  { kind, name, namespaced, path }: ListTarget,
+): ExplainRequest {
+  const { isCustom, mayBeCustom } = requestedResourceOf(asked);
+  if (kind === 'values' || !(isCustom || mayBeCustom)) return asked;
+  return { ...asked, resource: name, namespaced, path };
+}

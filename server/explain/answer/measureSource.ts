@@ -1,0 +1,143 @@
+/** Measures the objects of a list on any source: etcd, a snapshot or an API server. */
+import { isKeyPrefix } from '../../common/text/keyPrefix';
+import { prefixEnd } from '../../common/bytes';
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../engine/lists/prepare';
+import type { ListRequest } from '../../engine/lists/request';
+import type { SampleRequest, ServedSample, SizedPlace } from '../../engine/lists/servedSample';
+import type { ListTarget } from '../../engine/lists/targets/target';
+import { planRequest, type CostedPlan } from '../cost/plan';
+import { contradictionOf } from '../ways/contradiction';
+import { isGiven } from '../facts/origin';
+import type { StoredKeys } from '../cost/estimateModel';
+import { indexedKeys } from './estimateSample';
+import { meanOf } from '../cost/estimateShare';
+import type { ExplainRequest } from '../ways/explainRequest';
+import type { ServerFacts } from '../facts/serverFacts';
+import { measureList, ONE_KEY, withTarget, type SampledList } from './measure';
+import { parseRequest } from '../ways/parseRequest';
+
+/** The part of `Source` that measuring needs. */
+export interface MeasuredSource {
+  readonly etcd: ListConnection | undefined;
+  findTarget(
+    request: Pick<ListRequest, 'resource' | 'namespace'>,
+    options: PrepareOptions,
+  ): Promise<ListTarget>;
+  sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
+}
+
+/** Undefined for a refused list. */
+export function measureSource(
+  asked: ExplainRequest,
+  source: MeasuredSource,
+  facts: ServerFacts,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  return source.etcd
+    ? measureStored(asked, source, source.etcd, options)
+    : measureServed(asked, source, facts, options);
+}
+
+/** Seats depend on the objects of all namespaces, so it counts those too. */
+async function measureStored(
+  asked: ExplainRequest,
+  source: MeasuredSource,
+  etcd: ListConnection,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const list = await measureList(asked, etcd, options);
+  if (list?.stored.source.kind !== 'measured' || namespaceOf(list.asked) === '') return list;
+  const { signal } = options;
+  const target = await source.findTarget(list.asked, { signal, notice: () => undefined });
+  const key = keyPrefixOf(target);
+  const { count } = await etcd.reader.range(
+    { key, rangeEnd: prefixEnd(key), countOnly: true },
+    { signal },
+  );
+  const measured = list.stored.source;
+  const cost = { ...measured.cost, requests: measured.cost.requests + 1 };
+  const stored = { ...list.stored, resourceKeys: Number(count), source: { ...measured, cost } };
+  return { ...list, stored };
+}
+
+/** The list's namespace, including one that a field selector names. */
+function namespaceOf(asked: ExplainRequest): string {
+  const read = isKeyPrefix(asked.resource) ? undefined : parseRequest(asked);
+  return read?.kind === 'request' ? read.request.narrowed.namespace : '';
+}
+
+async function measureServed(
+  written: ExplainRequest,
+  source: MeasuredSource,
+  facts: ServerFacts,
+  options: PrepareOptions,
+): Promise<SampledList | undefined> {
+  const target = await source.findTarget(written, options);
+  const asked = withTarget(written, target);
+  if (planRequest(asked, facts) === undefined) return undefined;
+  const latest = planRequest({ ...asked, ...LATEST_PAGE }, facts)?.likely;
+  if (latest === undefined || !latest.list.narrowed.recursive) return { asked, stored: ONE_KEY };
+  const { labelSelector, fieldSelector } = asked;
+  const { keys = 0, bytes } = facts.stored.get(target.name) ?? {};
+  const sample = await source.sampleServed?.(
+    {
+      target,
+      namespace: latest.list.narrowed.namespace,
+      labelSelector,
+      fieldSelector,
+      isCached: isSurelyCached(latest, facts),
+      storedBytes: bytes === undefined || keys === 0 ? undefined : bytes / keys,
+    },
+    options.signal,
+  );
+  return sample && { asked, stored: servedKeys(sample) };
+}
+
+/** Flags and settings may describe another server, as before an upgrade, so they prove nothing. */
+function isSurelyCached({ way, asked }: CostedPlan, facts: ServerFacts): boolean {
+  const { version, gates, watchCache } = facts.origins;
+  const isObserved =
+    version.kind === 'context' && ![watchCache, ...Object.values(gates)].some(isGiven);
+  return isObserved && way === 'watchCache' && !contradictionOf(asked, facts);
+}
+
+/** The kind of list that the sample sends. */
+const LATEST_PAGE = {
+  limit: 1n,
+  toEnd: false,
+  watch: false,
+  deleteCollection: false,
+  resourceVersion: '',
+  resourceVersionMatch: '',
+  from: { kind: 'beginning' },
+} as const;
+
+function servedKeys(sample: ServedSample): StoredKeys {
+  const { keys, resourceKeys, sizes, matches, cost } = sample;
+  const objects = sizes.reduce((sum, place) => sum + place.objects, 0);
+  const metadata = sizes.map((place) => ({ ...place, bytes: place.metadataBytes }));
+  const isAll = objects >= keys;
+  return {
+    keys,
+    ...(resourceKeys !== undefined && { resourceKeys }),
+    ...(objects > 0 && {
+      jsonBytes: meanSize(sizes, isAll),
+      metadataBytes: meanSize(metadata, isAll),
+    }),
+    matches: matches ? indexedKeys({ keys, ...matches }).matches : { kind: 'unknown' },
+    source: { kind: 'served', objects, matches, cost },
+  };
+}
+
+/** Even if all sampled objects have the same size, the others may not. */
+const MIN_SAMPLE_ERROR = 0.1;
+
+/** A sample from one place cannot show how much sizes vary, so it gets a wide range. */
+function meanSize(places: readonly SizedPlace[], isAll: boolean): Figure {
+  const { likely, low, high } = meanOf(places);
+  if (isAll) return exactly(likely);
+  if (places.length < 2) return { likely, low: likely / 4, high: likely * 4 };
+  const error = likely * MIN_SAMPLE_ERROR;
+  return { likely, low: Math.min(low, likely - error), high: Math.max(high, likely + error) };
+}

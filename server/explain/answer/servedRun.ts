@@ -1,0 +1,132 @@
+/** What a list through an API server shows of its objects, and whether it contradicts the prediction. */
+import { exactly } from '../../common/text/estimatedFigure';
+import { counted } from '../../common/text/numbers';
+import { activeFilters } from '../../engine/lists/request';
+import type { ServedTotal, ServerCounts } from '../../protocol/served';
+import { planRequest, type CostedPlan } from '../cost/plan';
+import type { KnownObjects, RequestCost } from '../cost/model';
+import { findBasis } from './basis';
+import type { Matches, StoredKeys } from '../cost/estimateModel';
+import type { ExplainRequest } from '../ways/explainRequest';
+import type { ServerFacts } from '../facts/serverFacts';
+import type { EstimateBasis } from './summary';
+
+/** `run` is a finished list, from its first object on. `sample` adds the counts and sizes that the run does not show. */
+export function servedBasis(
+  asked: ExplainRequest,
+  facts: ServerFacts,
+  run: ServedTotal,
+  sample?: StoredKeys,
+): EstimateBasis {
+  const before = findBasis(asked, facts, sample);
+  const { requests, returned, bytes } = run;
+  const plan = planRequest(asked, facts)?.likely;
+  const shown = keysOf(asked, plan, run);
+  const seen = shown ?? Math.max(returned, checkedInEtcd(run) ?? 0);
+  // The counts of the metrics may be old. Without its own, a namespace is taken to be average.
+  const { resourceKeys = Infinity, namespaces = 1 } = before.known;
+  const isStale = shown === undefined && (before.known.keys ?? resourceKeys / namespaces) < seen;
+  const keys = isStale ? undefined : (shown ?? before.known.keys);
+  const matches = keys === undefined ? undefined : matchesOf(run, keys, before.known.matches);
+  const known: KnownObjects = {
+    ...before.known,
+    keys,
+    matches,
+    ...((isStale || resourceKeys < seen) && { resourceKeys: undefined }),
+    ...(asked.namespace === '' && { resourceKeys: keys }),
+    ...(returned > 0 && { jsonBytes: exactly(bytes / returned) }),
+  };
+  // After Next page, the run is neither the first page nor all of them.
+  const isWholeRequest = requests === 1 || run.continue === '';
+  const usesOthers = shown === undefined ? !isStale : matches && matches === before.known.matches;
+  const others = usesOthers && before.text !== '' ? `, and ${before.text}` : '';
+  return {
+    known,
+    text: `this run${others}`,
+    ...(isWholeRequest && { sent: { objects: returned, bytes } }),
+  };
+}
+
+/** The counters, unless they include lists of other clients. */
+const ownCounts = ({ counts }: ServedTotal): ServerCounts | undefined =>
+  counts?.otherLists === 0 ? counts : undefined;
+
+/** The objects in the list's range; undefined if the run does not show them. */
+function keysOf(
+  asked: ExplainRequest,
+  plan: CostedPlan | undefined,
+  run: ServedTotal,
+): number | undefined {
+  const isWhole = run.continue === '';
+  if (activeFilters(asked).length === 0) {
+    if (isWhole) return run.returned;
+    if (run.remainingItemCount !== null) return run.returned + run.remainingItemCount;
+  }
+  const watchCache = ownCounts(run)?.watchCache;
+  if (watchCache === undefined) return isWhole ? checkedInEtcd(run) : undefined;
+  const scansAll = scansOwnRange(plan) && (isWhole || !plan?.stopsScan);
+  return run.requests === 1 && scansAll ? watchCache.evaluated : undefined;
+}
+
+function scansOwnRange(plan: CostedPlan | undefined): boolean {
+  if (plan === undefined || plan.index !== undefined) return false;
+  return !plan.scansResource || plan.asked.namespace === '';
+}
+
+function matchesOf(
+  run: ServedTotal,
+  keys: number,
+  sampled: Matches | undefined,
+): Matches | undefined {
+  const { returned } = run;
+  if (keys === 0 || returned > keys) return undefined;
+  if (run.continue === '') {
+    return { kind: 'share', share: exactly(returned / keys), clustered: false, counted: true };
+  }
+  const checked = checkedInEtcd(run);
+  if (checked) return { kind: 'run', checkpoints: [{ keys: checked, matched: returned }] };
+  // A page from the cache shows only that more objects match.
+  if (sampled?.kind === 'known') return sampled.at.length > returned ? sampled : undefined;
+  return sampled?.kind === 'share' && sampled.share.likely * keys > returned ? sampled : undefined;
+}
+
+function checkedInEtcd(run: ServedTotal): number | undefined {
+  const { etcd, watchCache } = ownCounts(run) ?? {};
+  return watchCache ? undefined : etcd?.evaluated;
+}
+
+/** Whether the run read etcd; undefined if the counters do not show it. */
+export function runHeading({ counts }: ServedTotal): string | undefined {
+  const { etcd, watchCache, otherLists } = counts ?? {};
+  if (etcd === undefined) return watchCache && 'This run read no keys from etcd.';
+  if (otherLists === 0 && etcd.fetched)
+    return `This run read ${counted(etcd.fetched, 'key')} from etcd.`;
+  return watchCache ? undefined : 'This run read from etcd.';
+}
+
+const NO_SNAPSHOT =
+  "Later pages come from etcd if the cache has no snapshot of the first page's revision. Before Kubernetes 1.38, it has none if nobody wrote to the resource since etcd's last compaction.";
+
+/** Why the run differs from `cost`. Other clients' lists can add to a counter, but cannot keep one from growing. */
+export function runContradiction(cost: RequestCost, run: ServedTotal): string | undefined {
+  const { counts, requests } = run;
+  // The prediction for one page says nothing about several.
+  if (counts === undefined || (requests > 1 && cost.kind !== 'walk')) return undefined;
+  const ways = [cost.way, cost.laterWay].filter((way) => way !== undefined).slice(0, requests);
+  const fetched = counts.etcd?.fetched ?? 0;
+  const but = "But the server's counters show that";
+  if (counts.watchCache === undefined) {
+    return fetched > 0 && ways.includes('watchCache')
+      ? `${but} its watch cache served nothing. The cache may be off, or etcd older than 3.4.31 or 3.5.13.`
+      : undefined;
+  }
+  if (ways.some((way) => way !== 'watchCache')) {
+    const why = cost.otherwise
+      ? 'The cache had a snapshot of the revision, as after a recent write.'
+      : 'Check the version and the feature gates.';
+    return counts.etcd ? undefined : `${but} it answered from its watch cache alone. ${why}`;
+  }
+  if (fetched === 0 || counts.otherLists > 0) return undefined;
+  const why = requests > 1 ? NO_SNAPSHOT : 'The cache may not have caught up with etcd in time.';
+  return `${but} it read ${counted(fetched, 'key')} from etcd as well. ${why}`;
+}

@@ -1,0 +1,192 @@
+/** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
+import { exactly } from '../../common/text/estimatedFigure';
+import { counted } from '../../common/text/numbers';
+import type { ServingWay } from '../../protocol/estimate';
+import { cheaperWays } from '../cost/cheaperWays';
+import { estimateCost } from '../cost/estimateCost';
+import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '../cost/model';
+import { planRequest, type CostedPlan } from '../cost/plan';
+import {
+  answerText,
+  loggedRangeText,
+  servedWorkText,
+  tooLargeText,
+  unpricedText,
+} from './answerText';
+import { costLines, isLoggedRange, showsJsonEstimate, type CostLine } from './costLines';
+import { ESTIMATE_MARK } from './figureText';
+import { explainInformer } from './informer';
+import { toTheEnd, type RunPace } from './toTheEnd';
+import type { ExplainRequest } from '../ways/explainRequest';
+import type { ServerFacts } from '../facts/serverFacts';
+import { likelyPath, type Explanation } from '../ways/model';
+
+export interface EstimateBasis {
+  readonly known: KnownObjects;
+  /** Follows "Based on": `20,000 keys counted in etcd`. Empty if nothing is known. */
+  readonly text: string;
+  /** What a run of this request received. */
+  readonly sent?: { readonly objects: number; readonly bytes: number };
+  readonly pace?: RunPace | undefined;
+}
+
+export interface Subject {
+  readonly explanation: Explanation;
+  readonly facts: ServerFacts;
+  /** Undefined for a query that is refused as it is written. */
+  readonly asked: ExplainRequest | undefined;
+  readonly basis: EstimateBasis;
+}
+
+/** The first input of the estimate that is missing. */
+export type MissingInput = 'counts' | 'matchRate' | 'objectSize';
+
+export interface Summary {
+  readonly request: string;
+  /** Up to three sentences. */
+  readonly answer: string;
+  /** The part of the answer on what is read and sent, from its colon on; empty without a cost. */
+  readonly work: string;
+  /** Undefined for a request that reads no objects, such as a refused one. */
+  readonly cost: RequestCost | undefined;
+  /** Who served a traced request, whose cost is unknown. */
+  readonly way?: ServingWay;
+  readonly costs: readonly CostLine[];
+  /** Only for a watch, and for a list with `resourceVersion=0`. */
+  readonly informer?: InformerHeap;
+  /** A sentence on where the figures come from; empty without any. */
+  readonly basis: string;
+  /** Paragraphs on the pages after the first. */
+  readonly toTheEnd: readonly string[];
+  readonly missing: MissingInput | undefined;
+  readonly cheaper: readonly CheaperWay[];
+  readonly notes: readonly string[];
+}
+
+const NO_BASIS: EstimateBasis = { known: {}, text: '' };
+
+const NO_DETAILS = { work: '', basis: '', toTheEnd: [], missing: undefined, cheaper: [] };
+
+const UNPRICED: ReadonlySet<ServingWay> = new Set(['refused', 'etcdCount', 'otherServer']);
+
+export function summarize(subject: Subject): Summary {
+  const { explanation, facts, asked } = subject;
+  const { request, notes, trail } = explanation;
+  const plain = { ...NO_DETAILS, request, notes };
+  const plans = asked && !UNPRICED.has(likelyPath(trail).end.way) && planRequest(asked, facts);
+  if (!plans) {
+    return { ...plain, answer: unpricedText(explanation, facts), cost: undefined, costs: [] };
+  }
+  const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
+  const basis = isOpen ? NO_BASIS : subject.basis;
+  const { known, text, sent } = basis;
+  const cost = withSent(estimateCost(asked, facts, known), basis);
+  // A list that fits one page has no later ones.
+  const plan = { ...plans.likely, laterWay: cost.laterWay };
+  // A run that got its answer did not fail.
+  const failure = sent === undefined ? tooLargeText(cost) : '';
+  const answer = `${failure} ${answerText({ explanation, plan, cost })}`.trimStart();
+  const costs = costLines(plan, cost, sent?.bytes);
+  if (isLoggedRange(asked))
+    return {
+      ...plain,
+      answer: loggedRangeText(asked),
+      costs,
+      cost,
+      basis: basisText(text, costs, false),
+    };
+  // Figures and advice would be for a request that nobody sent.
+  if (isOpen) return { ...plain, answer, costs, cost: undefined, ...summarizeTrace(asked, facts) };
+  const ways = findWays(plan, basis).filter((way) => savesSomething(cost, way));
+  const informer = explainInformer(plan, known, ways);
+  const lines = informer ? [...costs, informer.line] : costs;
+  return {
+    ...plain,
+    answer,
+    work: servedWorkText(plan, cost),
+    costs: lines,
+    cost,
+    ...(informer && { informer: informer.heap }),
+    basis: basisText(text, lines, sent === undefined && showsJsonEstimate(plan, cost)),
+    toTheEnd: toTheEnd(plan, cost, known, basis.pace),
+    missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
+    cheaper: asked.isOwn ? [] : (informer?.cheaper ?? ways),
+  };
+}
+
+/** A run's full page has the same size in another format, however many more objects match. */
+function findWays(
+  { asked, facts, kind, limit }: CostedPlan,
+  { known, sent }: EstimateBasis,
+): CheaperWay[] {
+  const ways = cheaperWays(asked, facts, known);
+  if (known.matches || kind !== 'list' || sent?.objects !== limit) return ways;
+  const ofPage = cheaperWays(asked, facts, { ...known, matches: { kind: 'all' } });
+  return [
+    ...ways.filter(({ format }) => format === 'json'),
+    ...ofPage.filter(({ format }) => format !== 'json'),
+  ];
+}
+
+/** What a trace shows outweighs what the server's version would do. */
+function summarizeTrace(asked: ExplainRequest, facts: ServerFacts): Partial<Summary> {
+  const { hasReadEtcd, hasReadCache, sentObjects } = asked;
+  const served = hasReadCache ? { ...asked, resourceVersion: '0' } : asked;
+  const server = { ...facts, watchCache: hasReadEtcd ? false : (hasReadCache ?? facts.watchCache) };
+  const plans = planRequest(served, server);
+  if (!plans) return {};
+  const cost = estimateCost(served, server, {});
+  const costs = costLines(plans.likely, cost).map((line) =>
+    line.payer === 'Client' && sentObjects !== undefined
+      ? { ...line, text: `got ${counted(sentObjects, 'object')} (measured)` }
+      : line,
+  );
+  if (!hasReadEtcd && !hasReadCache) return { costs };
+  const answer = `The trace shows that ${hasReadEtcd ? 'etcd' : 'the watch cache'} served this list.`;
+  return { answer, costs, way: cost.way };
+}
+
+function withSent(cost: RequestCost, { sent }: EstimateBasis): RequestCost {
+  if (sent === undefined) return cost;
+  const measured = { objects: exactly(sent.objects), json: exactly(sent.bytes) };
+  return { ...cost, sent: { ...cost.sent, ...measured } };
+}
+
+function basisText(text: string, costs: readonly CostLine[], hasSizes: boolean): string {
+  if (text === '') return '';
+  return [
+    `Based on ${text}.`,
+    costs.some((line) => line.text.includes(ESTIMATE_MARK)) &&
+      `${ESTIMATE_MARK} marks an estimate.`,
+    hasSizes && "Bytes are of whole, uncompressed objects; kubectl's default table is smaller.",
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function missingInput(cost: RequestCost, known: KnownObjects): MissingInput | undefined {
+  if (cost.kind === 'watch' || cost.kind === 'get') return undefined;
+  const { etcd, scanned, sent } = cost;
+  const isCounted =
+    known.keys !== undefined || [etcd.keys, scanned].some((read) => read && read.high > 0);
+  if (!isCounted) return 'counts';
+  if (sent.objects === undefined) return 'matchRate';
+  return sent.json === undefined ? 'objectSize' : undefined;
+}
+
+/** False only if the figures show no saving. Pages save memory, which has no figure. */
+function savesSomething(before: RequestCost, { name, format, cost }: CheaperWay): boolean {
+  if (before.scanned?.high === 0 && before.etcd.keys?.high === 0) return false;
+  if (name === 'pages') return true;
+  const pairs = [
+    [before.etcd.requests, cost.etcd.requests],
+    [before.etcd.keys, cost.etcd.keys],
+    [before.scanned, cost.scanned],
+    format === 'json'
+      ? [before.sent.objects, cost.sent.objects]
+      : [before.sent.json, cost.sent[format]],
+  ];
+  return pairs.some(
+    ([from, to]) => !from || !to || from.doubt !== undefined || to.likely < from.likely,
+  );
+}

@@ -1,0 +1,97 @@
+/** What the terminal and the page say before a comparison reads anything. */
+import { exactly, rangeText, type Figure } from '../../common/text/estimatedFigure';
+import { bytesText, counted, thousands } from '../../common/text/numbers';
+import { wayTitles } from '../../protocol/compare';
+import type { EtcdCost } from '../../protocol/estimate';
+import type { Report } from '../../protocol/report';
+import type { StoredKeys } from '../cost/estimateModel';
+import { sumOf } from '../cost/figures';
+import { matchText, sourceTexts } from '../answer/assumptions';
+import { keysText, storedText } from '../answer/estimateText';
+import {
+  estimated,
+  numberColumn,
+  tableOf,
+  textColumn,
+  UNKNOWN_CELL,
+  type ColumnOf,
+} from '../../protocol/reportLayout/table';
+import type { Forecast, WayEstimate } from './forecast';
+import { isOurWay, NO_STREAM, type ComparedSubject } from './words';
+
+interface Line extends Pick<Forecast, 'estimate'> {
+  readonly name: string;
+}
+
+export function describeForecast(
+  forecasts: readonly Forecast[],
+  sample: StoredKeys,
+  subject: ComparedSubject,
+  rounds = 1,
+): Report {
+  const possible = forecasts.flatMap(({ estimate }) => estimate ?? []);
+  const runs = Array.from({ length: rounds }, () => possible).flat();
+  const total = sumEstimates(runs);
+  const bytes = rangeText(figureOf(total, 'bytes'), bytesText);
+  const size = `${total.isPartial ? 'at least' : 'about'} ${bytes}`;
+  const lines: Line[] = [
+    ...forecasts.map(({ way, estimate }) => ({ name: wayTitles[way], estimate })),
+    { name: rounds === 1 ? 'Total' : `Total of ${rounds} rounds`, estimate: total },
+  ];
+  const table = tableOf(lines, {
+    title: 'Estimated reads',
+    columns: [
+      textColumn('Way', ({ name }) => name),
+      costColumn('Requests', 'requests'),
+      costColumn('Keys', 'keys'),
+      costColumn('Bytes', 'bytes', bytesText),
+    ],
+    note: ({ estimate }) => (estimate === undefined ? NO_STREAM : undefined),
+  });
+  const ours = forecasts
+    .filter(({ way }) => isOurWay(way, subject))
+    .map(({ way }) => wayTitles[way].toLowerCase());
+  return {
+    verdict: [
+      `The comparison reads this list ${counted(runs.length, 'time')} from ${subject.source}, ${size} in all.`,
+    ],
+    findings: [],
+    tables: [table],
+    notes: [
+      ...sampleTexts(sample, subject),
+      ...(ours.length === 0 ? [] : [`Not in Kubernetes: ${ours.join(', ')}.`]),
+    ],
+  };
+}
+
+/** Only a sample of an empty range has no object size. */
+const figureOf = ({ cost }: WayEstimate, name: keyof EtcdCost): Figure => cost[name] ?? exactly(0);
+
+function costColumn(
+  header: string,
+  name: keyof EtcdCost,
+  format: (value: number) => string = thousands,
+): ColumnOf<Line> {
+  return numberColumn(header, ({ estimate }) => {
+    if (estimate === undefined) return UNKNOWN_CELL;
+    const figure = figureOf(estimate, name);
+    const isRange = format(figure.low) !== format(figure.high);
+    const mark = estimate.isPartial ? '≥ ' : isRange ? '' : '~';
+    return estimated(figure.likely, () => rangeText(figure, format), mark);
+  });
+}
+
+function sumEstimates(estimates: readonly WayEstimate[]): WayEstimate {
+  const add = (name: keyof EtcdCost): Figure => sumOf(estimates.map((one) => figureOf(one, name)));
+  return {
+    cost: { requests: add('requests'), keys: add('keys'), bytes: add('bytes') },
+    isPartial: estimates.some(({ isPartial }) => isPartial),
+  };
+}
+
+function sampleTexts(sample: StoredKeys, { filtered }: ComparedSubject): string[] {
+  if (sample.keys === 0) return ['etcd has no keys for this list.'];
+  const basis = `Estimated for ${filtered ? storedText(sample) : keysText(sample)}.`;
+  const matches = filtered ? matchText(sample) : undefined;
+  return [basis, ...(matches === undefined ? [] : [matches]), ...sourceTexts(sample)];
+}

@@ -1,0 +1,35 @@
+/** What counts of stored objects say about the range of one request. */
+import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import type { StoredObjects } from '../../engine/scrape/storedCounts';
+import type { KnownObjects } from './model';
+
+/** Stored objects by `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` for a counted namespace. */
+export type ObjectCounts = ReadonlyMap<string, StoredObjects>;
+
+/** An empty `namespace` means all namespaces. */
+export function knownFromCounts(
+  counts: ObjectCounts,
+  resource: string,
+  namespace: string,
+): KnownObjects {
+  const all = counts.get(resource);
+  const range = namespace === '' ? all : counts.get(`${resource}/${namespace}`);
+  const sized = meanSize(range) === undefined ? all : range;
+  return {
+    keys: range?.keys,
+    bytesPerKey: meanSize(sized),
+    inflatedBytesPerKey: meanSize(sized, 'inflatedBytes'),
+    resourceKeys: all?.keys,
+    resourceBytesPerKey: meanSize(all),
+    namespaces: counts.get('namespaces')?.keys,
+    nodes: counts.get('nodes')?.keys,
+  };
+}
+
+function meanSize(
+  objects: StoredObjects | undefined,
+  size: 'bytes' | 'inflatedBytes' = 'bytes',
+): Figure | undefined {
+  if (objects?.[size] === undefined || objects.keys === 0) return undefined;
+  return exactly(objects[size] / objects.keys);
+}

@@ -1,0 +1,94 @@
+/** The mean size of an object in each format, from whichever size is known. */
+import type { Figure } from '../../common/text/estimatedFigure';
+import type { ListedResource } from '../ways/parseRequest';
+import { spanOf, times } from './figures';
+import type { Format, KnownObjects } from './model';
+
+/** `plain` is the stored form without compression. */
+export type Sizes = Readonly<Record<Format | 'stored' | 'plain', Figure | undefined>>;
+
+/** Bytes of JSON per stored byte. Field names make JSON larger, and base64 adds a third. */
+const JSON_RATIOS = {
+  storedAsJson: { likely: 1, low: 0.8, high: 1.2 },
+  secrets: { likely: 1.35, low: 1.1, high: 1.6 },
+  configmaps: { likely: 1.1, low: 1, high: 1.6 },
+  other: { likely: 1.5, low: 1, high: 2.2 },
+} as const;
+
+/** A smaller Secret or ConfigMap is mostly metadata, and grows like any other object. */
+const MIN_DATA_BYTES = 1500;
+
+/** A list leaves out the key and the type of each object. */
+const PROTOBUF_RATIO: Figure = { likely: 0.95, low: 0.7, high: 1.1 };
+
+const STORED_AS_JSON = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
+
+export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
+  const measured = known.inflatedBytesPerKey ?? known.bytesPerKey;
+  const ratio = jsonRatio(resource, (measured ?? known.jsonBytes)?.likely ?? 0);
+  const inverse = { likely: 1 / ratio.likely, low: 1 / ratio.high, high: 1 / ratio.low };
+  const byStored = { plain: measured, json: times(measured, ratio) };
+  const byJson = { plain: times(known.jsonBytes, inverse), json: known.jsonBytes };
+  const { plain, json } = reconcile(byStored, byJson, known);
+  return {
+    stored: known.bytesPerKey ?? plain,
+    plain,
+    json,
+    protobuf: resource.isCustom ? undefined : times(plain, protobufRatio(resource)),
+    metadata: known.metadataBytes ?? (json && metadataSize(resource, json)),
+  };
+}
+
+type MeanSizes = Pick<Sizes, 'plain' | 'json'>;
+
+/** A namespace with a smaller share of the objects is not described by their mean size. */
+const MIN_TYPICAL_SHARE = 0.5;
+
+/**
+ * The stored mean covers the whole resource. The size as JSON is that of the list's own objects,
+ * but often comes from a few of them, which miss the rare large ones.
+ */
+function reconcile(byStored: MeanSizes, byJson: MeanSizes, known: KnownObjects): MeanSizes {
+  const [expected, seen] = [byStored.json, byJson.json];
+  if (!expected || !seen) return expected ? byStored : byJson;
+  const both = { plain: byStored.plain, json: seen };
+  if (expected.low <= seen.likely && seen.likely <= expected.high) return both;
+  const { keys = 1, resourceKeys = keys } = known;
+  // Escapes can make JSON much larger than expected, but nothing makes it much smaller.
+  if (keys >= resourceKeys && seen.low > expected.high) return both;
+  const isExact = seen.low === seen.high;
+  if (isExact || keys < resourceKeys * MIN_TYPICAL_SHARE) return byJson;
+  if (keys >= resourceKeys) return byStored;
+  // The objects that the sample missed may be in this namespace, or in another.
+  return { plain: between(byStored.plain, byJson.plain), json: between(expected, seen) };
+}
+
+const between = (a: Figure | undefined, b: Figure | undefined): Figure | undefined =>
+  a && b && { ...spanOf([a.likely, b.likely]), doubt: 'wide' };
+
+function jsonRatio({ isCustom, group, name }: ListedResource, size: number): Figure {
+  if (isCustom || STORED_AS_JSON.includes(group)) return JSON_RATIOS.storedAsJson;
+  return holdsData(name) && size >= MIN_DATA_BYTES ? JSON_RATIOS[name] : JSON_RATIOS.other;
+}
+
+const holdsData = (name: string): name is 'secrets' | 'configmaps' =>
+  name === 'secrets' || name === 'configmaps';
+
+const protobufRatio = ({ group }: ListedResource): Figure =>
+  STORED_AS_JSON.includes(group) ? { likely: 0.6, low: 0.4, high: 1 } : PROTOBUF_RATIO;
+
+/** Metadata from a name, a UID and a timestamp to the `managedFields` of a few writers. */
+const METADATA_BYTES = { least: 200, simple: 500, large: 3000 };
+/** Bytes that the kind and version add to each item. */
+const TYPE_BYTES = 70;
+
+/** `managedFields` grow with the fields of an object, and annotations can hold nearly all of it. */
+function metadataSize({ name }: ListedResource, json: Figure): Figure {
+  const { least, simple, large } = METADATA_BYTES;
+  const usual = holdsData(name) ? simple : Math.min(large, Math.round(least + json.likely / 2));
+  return {
+    likely: Math.min(json.likely, Math.max(simple, usual)),
+    low: Math.min(json.low, least),
+    high: json.high + TYPE_BYTES,
+  };
+}

@@ -1,0 +1,25 @@
+/** The inputs of `gatherFacts`. */
+import type { ServerDescription } from '../../engine/store/cache/versions/serverDescription';
+import type { FactOrigin } from './origin';
+
+export interface Evidence extends ServerDescription {
+  readonly origin: FactOrigin;
+}
+
+/** Takes the agents of the API server's own requests. After an upgrade, the commonest version wins. */
+export function auditLogEvidence(requestsByAgent: ReadonlyMap<string, number>): Evidence {
+  const counts = new Map<string, number>();
+  for (const [agent, requests] of requestsByAgent) {
+    const version = /^kube-apiserver\/(v1\.\d+\.\d+)/.exec(agent)?.[1];
+    if (version !== undefined) counts.set(version, (counts.get(version) ?? 0) + requests);
+  }
+  const [most] = [...counts].sort(([, a], [, b]) => b - a);
+  return { origin: { kind: 'auditLog' }, version: most?.[0] };
+}
+
+/** Takes the output of `kubectl version`, or the agent of a part of the control plane. */
+export function pasteEvidence(text: string): Evidence {
+  const pattern =
+    /(?:Server Version: |\bkube-(?:apiserver|controller-manager|scheduler)\/)(v1\.\d+\.\d+)/;
+  return { origin: { kind: 'text' }, version: pattern.exec(text)?.[1] };
+}

@@ -1,0 +1,66 @@
+/** What is known of an API server. */
+import { defaultGates, type Gates } from '../../engine/store/cache/versions/gates';
+import { NEWEST_VERSION, type KubernetesVersion } from '../../engine/store/cache/versions/version';
+import type { Fact } from '../../engine/store/cache/versions/serverDescription';
+import type { ServerScrape } from '../../engine/scrape/model';
+import type { StoredObjects } from '../../engine/scrape/storedCounts';
+import type { CountedLists } from './countedLists';
+import { ASSUMED, type FactOrigin, type Origins } from './origin';
+
+export interface CountedObjects extends StoredObjects {
+  readonly origin: FactOrigin;
+}
+
+export interface ServerFacts {
+  readonly version: KubernetesVersion;
+  /** The patch release, such as 2 of 1.33.2; undefined for the newest. */
+  readonly patch?: number | undefined;
+  /** The result of `newerServerText`, for the verdict. */
+  readonly newerServer?: string;
+  readonly gates: Gates;
+  /** The gate `SizeBasedListCostEstimate`, which changes only seats, is off. */
+  readonly countsSeatsByObjects?: true;
+  /** Whether the resource has a watch cache; undefined for the server's default. */
+  readonly watchCache: boolean | undefined;
+  /** `--watch-cache-sizes` by `PLURAL.GROUP`; 0 turns a cache off. `watchCache` overrides it. */
+  readonly watchCacheSizes?: ReadonlyMap<string, number>;
+  /** The lowest version among the members that answered, such as `3.5.21`. */
+  readonly etcdVersion?: string;
+  /** Every member supports RequestWatchProgress. */
+  readonly progress: Fact;
+  readonly rangeStream: Fact;
+  /** Whether the server has an encryption configuration; undefined if no input shows it. */
+  readonly encryption?: Fact;
+  /** Storage root, such as `/registry`. */
+  readonly root: string;
+  /** Stored objects by `PLURAL.GROUP`, and by `PLURAL.GROUP/NAMESPACE` for a counted namespace. */
+  readonly stored: ReadonlyMap<string, CountedObjects>;
+  /** The server's own counters, to check a prediction with `contradictionOf`. */
+  readonly counted?: CountedLists;
+  /** The servers of the best scrape, to check an estimate against what they sent. */
+  readonly scraped?: readonly ServerScrape[];
+  /** The admission webhook that took the most time in a scrape, of those that are slow. */
+  readonly slowWebhook?: string | undefined;
+  /** Where each fact came from. `originText` gives the phrase. */
+  readonly origins: Origins;
+  readonly notes?: readonly string[];
+}
+
+/** A server with default settings. */
+export const UNKNOWN_SERVER: ServerFacts = {
+  version: NEWEST_VERSION,
+  gates: defaultGates(NEWEST_VERSION),
+  watchCache: undefined,
+  progress: {
+    answer: undefined,
+    because: 'etcd was not checked; this needs 3.4.31+ or 3.5.13+',
+  },
+  rangeStream: {
+    answer: undefined,
+    because:
+      'etcd was not checked; the API server tries it, and remembers a refusal for ten minutes',
+  },
+  root: '/registry',
+  stored: new Map(),
+  origins: { version: ASSUMED, gates: {}, watchCache: ASSUMED, etcdVersion: ASSUMED },
+};

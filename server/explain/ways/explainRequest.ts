@@ -1,0 +1,74 @@
+/** The request to explain or to price. */
+import type { QueryRequest, RequestRemarks } from '../../selectors/language/query/model';
+import { RequestError } from '../../engine/lists/errors';
+import { READ_MODES, type ListRequest } from '../../engine/lists/request';
+import { findResource } from '../../engine/kube/resources/resources';
+import { escapeFieldValue } from '../../engine/kube/selectors';
+
+/** One request as a client sends it. */
+export interface ExplainRequest
+  extends RequestRemarks, Omit<ListRequest, 'name' | 'continueToken' | 'skipUnreadable'> {
+  /** Known for custom resources whose definition was read. */
+  readonly namespaced?: boolean;
+  /** Storage path of a resource that was looked up, such as `/pods`. */
+  readonly path?: string;
+  readonly from: ListStart;
+  /** A get of one object, whose name is in the field selector. */
+  readonly named: boolean;
+  readonly watch: boolean;
+  /** Only for a watch; undefined if the request does not say. */
+  readonly sendInitialEvents?: boolean | undefined;
+}
+
+export type ListStart =
+  | { readonly kind: 'beginning' }
+  | { readonly kind: 'token'; readonly token: string }
+  /** The token of an earlier list that did not run yet. */
+  | { readonly kind: 'tokenOf'; readonly list: string };
+
+/** Throws `RequestError` for a name without its namespace. */
+export function explainRequestOf(request: ListRequest): ExplainRequest {
+  const { name, continueToken, ...same } = request;
+  const { resource, namespace } = same;
+  if (name !== undefined && namespace === '' && isNamespaced(resource)) {
+    throw new RequestError({ kind: 'noNamespace', resource, name });
+  }
+  return {
+    ...same,
+    fieldSelector:
+      name === undefined ? same.fieldSelector : `metadata.name=${escapeFieldValue(name)}`,
+    from: continueToken === '' ? { kind: 'beginning' } : { kind: 'token', token: continueToken },
+    named: name !== undefined,
+    watch: false,
+  };
+}
+
+const isNamespaced = (resource: string): boolean =>
+  findResource(resource)?.resource.namespaced === true;
+
+/** For a query of a query file. */
+export function explainRequestOfQuery(request: QueryRequest): ExplainRequest {
+  const { continue: source, limit, paging, readMode, ...same } = request;
+  return {
+    ...same,
+    limit: BigInt(limit),
+    from: startOf(source),
+    toEnd: paging === 'toEnd',
+    stream: READ_MODES[readMode],
+  };
+}
+
+function startOf(source: QueryRequest['continue']): ListStart {
+  if (source.kind === 'token') return { kind: 'token', token: source.token };
+  return source.kind === 'query' ? { kind: 'tokenOf', list: source.name } : { kind: 'beginning' };
+}
+
+/** A client that follows tokens sends neither version nor match (client-go's pager). */
+export function nextPage(asked: ExplainRequest): ExplainRequest {
+  return {
+    ...asked,
+    resourceVersion: '',
+    resourceVersionMatch: '',
+    from: { kind: 'tokenOf', list: 'the first request' },
+  };
+}

@@ -1,0 +1,167 @@
+/** Parses the texts of a request, or returns the API server's refusal. */
+import { namespaceAsSelector } from '../../engine/lists/request';
+import { isKeyPrefix } from '../../common/text/keyPrefix';
+import { qualifiedName } from '../../common/groupResource';
+import { utf8 } from '../../common/bytes';
+import { fieldTransformFor } from '../../engine/kube/fields/fieldLabels';
+import { findResource } from '../../engine/kube/resources/resources';
+import type { FieldTransform } from '../../engine/kube/selectors';
+import { RequestError } from '../../engine/lists/errors';
+import { optionProblems, parseFilters } from '../../engine/lists/request';
+import { encodeContinue } from '../../engine/store/continueToken';
+import type { Predicate } from '../../engine/store/interfaces';
+import { narrowList, type NarrowedList } from '../../engine/store/narrow';
+import { requestProblems, type RequestProblem } from '../../engine/store/requestOptions';
+import type { ExplainRequest, ListStart } from './explainRequest';
+import type { Refusal } from './model';
+
+/** The resource, as far as it is known without reading etcd. */
+export interface ListedResource {
+  /** Such as `pods` or `deployments.apps`. */
+  readonly name: string;
+  readonly group: string;
+  readonly resource: string;
+  /** Storage path, such as `/pods`. */
+  readonly path: string;
+  readonly version: string;
+  readonly isCustom: boolean;
+  /** Not every cluster has this built-in resource, so the name may be that of a custom one. */
+  readonly mayBeCustom: boolean;
+  /** Undefined for a custom resource whose definition was not read. */
+  readonly namespaced: boolean | undefined;
+}
+
+export interface ServedRequest {
+  readonly asked: ExplainRequest;
+  readonly resource: ListedResource;
+  readonly predicate: Predicate;
+  readonly narrowed: NarrowedList;
+}
+
+export interface RefusedRequest {
+  readonly kind: 'refused';
+  readonly at: 'decode' | 'options' | 'fields';
+  readonly refusal: Refusal;
+}
+
+type ParseResult = { readonly kind: 'request'; readonly request: ServedRequest } | RefusedRequest;
+
+/** The part of a request that names the resource. */
+export type ServedResource = Pick<ExplainRequest, 'resource' | 'namespaced' | 'path'>;
+
+export function requestedResourceOf(asked: ServedResource): ListedResource {
+  const { resource: word, namespaced: known, path } = asked;
+  const found = findResource(word);
+  if (found === undefined) {
+    return { ...unknownResource(word), namespaced: known, ...(path && { path }) };
+  }
+  const { group, resource, prefix, custom, optional, namespaced } = found.resource;
+  return {
+    name: qualifiedName({ group, resource }),
+    group,
+    resource,
+    path: path ?? `/${prefix}`,
+    version: found.version,
+    isCustom: custom,
+    mayBeCustom: optional && !word.includes('.'),
+    namespaced: namespaced ?? known,
+  };
+}
+
+/** Assumes a custom resource. The word may be its short name, which only its definition resolves. */
+function unknownResource(word: string): ListedResource {
+  return {
+    name: word,
+    group: '',
+    resource: word,
+    path: `/${word}`,
+    version: '',
+    isCustom: true,
+    mayBeCustom: false,
+    namespaced: undefined,
+  };
+}
+
+export function parseRequest(asked: ExplainRequest): ParseResult {
+  const { resource: word, named } = asked;
+  if (!isKeyPrefix(word))
+    return parseList(named ? asGet(asked) : asked, requestedResourceOf(asked));
+  // A key prefix includes the storage root, and its selectable fields are unknown.
+  const path = word.replace(/\/+$/, '');
+  return parseList(namespaceAsSelector(asked), {
+    ...unknownResource(word),
+    path,
+    namespaced: false,
+  });
+}
+
+/** Without the gate `WatchList`, a watch may not state `sendInitialEvents`. */
+export function refuseWatchList(asked: ExplainRequest, isOn: boolean): RefusedRequest | undefined {
+  const { watch, sendInitialEvents, resourceVersion } = asked;
+  if (!watch || sendInitialEvents === undefined || isOn) return undefined;
+  const problems = requestProblems({
+    watch,
+    sendInitialEvents,
+    resourceVersion,
+    resourceVersionMatch: 'NotOlderThan',
+    continueToken: '',
+    watchListEnabled: false,
+  });
+  return { kind: 'refused', at: 'options', refusal: invalid(problems) };
+}
+
+/** A get uses only the name and resourceVersion. */
+function asGet(asked: ExplainRequest): ExplainRequest {
+  const none = { labelSelector: '', resourceVersionMatch: '', limit: 0n };
+  return { ...asked, ...none, from: { kind: 'beginning' } };
+}
+
+/** In the order of upstream's handler: selectors, options, field labels. */
+function parseList(asked: ExplainRequest, resource: ListedResource): ParseResult {
+  const continueToken = tokenOf(asked.from);
+  let at: RefusedRequest['at'] = 'decode';
+  try {
+    parseFilters(asked);
+    const problems = optionProblems({ ...asked, continueToken });
+    if (problems.length > 0) return { kind: 'refused', at: 'options', refusal: invalid(problems) };
+    at = 'fields';
+    const selectors = parseFilters(asked, fieldTransformOf(resource));
+    const predicate = { ...selectors, limit: asked.limit, continueToken };
+    const request = { asked, resource, predicate, narrowed: narrowed(asked, resource, predicate) };
+    return { kind: 'request', request };
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    return { kind: 'refused', at, refusal: { status: 400, message: error.message } };
+  }
+}
+
+/** Upstream: `NewInvalid` around the list of errors. */
+function invalid(problems: readonly RequestProblem[]): Refusal {
+  const texts = [...new Set(problems.map(({ message }) => message))];
+  const all = texts.length === 1 ? texts.join('') : `[${texts.join(', ')}]`;
+  return { status: 422, message: `ListOptions.meta.k8s.io "" is invalid: ${all}` };
+}
+
+/** Undefined for a custom resource: only its definition has the selectable fields. */
+const fieldTransformOf = (resource: ListedResource): FieldTransform | undefined =>
+  resource.isCustom ? undefined : fieldTransformFor(resource, resource.version);
+
+/** Uses a placeholder for the token of a list that did not run yet. */
+function tokenOf(from: ListStart): string {
+  if (from.kind === 'tokenOf') return encodeContinue(utf8('/x\0'), utf8('/'), UNKNOWN_REVISION);
+  return from.kind === 'token' ? from.token : '';
+}
+
+/** Placeholder for the revision of a list that did not run yet. */
+const UNKNOWN_REVISION = 1n;
+
+/** An unknown resource counts as cluster-scoped when an object is named without a namespace. */
+function narrowed(
+  asked: ExplainRequest,
+  resource: ListedResource,
+  predicate: Predicate,
+): NarrowedList {
+  const { namespace, named } = asked;
+  const namespaced = resource.namespaced ?? !(named && namespace === '');
+  return narrowList({ resourcePath: resource.path, namespaced, namespace, predicate });
+}

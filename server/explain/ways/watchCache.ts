@@ -1,0 +1,37 @@
+/** Whether a resource has a watch cache at all (rule C1). */
+import { isCachedByDefault } from '../../engine/store/cache/versions/serverDescription';
+import { isGiven, originName } from '../facts/origin';
+import type { ServerFacts } from '../facts/serverFacts';
+import type { DecisionContext } from './decisionTree';
+import type { ListedResource } from './parseRequest';
+import { sourcesOf } from './upstreamSources';
+import { excerpt } from './excerpt';
+
+type CacheFacts = Pick<ServerFacts, 'watchCache' | 'watchCacheSizes'>;
+
+/** Undefined where the default applies. `--watch-cache-sizes` does not apply to custom resources. */
+function configuredCache(resource: ListedResource, facts: CacheFacts): boolean | undefined {
+  const size = resource.isCustom ? undefined : facts.watchCacheSizes?.get(resource.name);
+  return facts.watchCache ?? (size === undefined ? undefined : size > 0);
+}
+
+export const isCached = (resource: ListedResource, facts: CacheFacts): boolean =>
+  configuredCache(resource, facts) ?? isCachedByDefault(resource);
+
+export function hasWatchCache(
+  resource: ListedResource,
+  facts: ServerFacts,
+  context: DecisionContext,
+): boolean {
+  const has = isCached(resource, facts);
+  const name = excerpt(resource.name);
+  const origin = facts.origins.watchCache;
+  const isFound = !isGiven(origin) && origin.kind !== 'assumed';
+  const source = isFound ? `, as ${originName(origin)} shows` : ', as you specified';
+  const by = configuredCache(resource, facts) === undefined ? ' by default' : source;
+  const text = has
+    ? `${name} have a watch cache${by}.`
+    : `${name} have no watch cache${by}: every list and get reads etcd.`;
+  context.step({ rule: 'C1', source: sourcesOf(facts.version).cacheOrNot, text });
+  return has;
+}

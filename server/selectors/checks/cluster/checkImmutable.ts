@@ -1,0 +1,96 @@
+/** Finds the changes of a stored object that the API server refuses. */
+import { labelSelectorOf, sortRequirements } from '../../../engine/kube/selectors';
+import type { IndexedObject } from '../../language/across/objectIndex';
+import { relatedTo, titleOf } from '../../language/across/places';
+import { diagnostic, type Diagnostic } from '../../language/diagnostics';
+import type { ClaimTemplate, ObjectSummary, PodLabels } from '../../language/manifest/summary';
+import type { SelectorRequirement } from '../../language/model';
+import { toolNote } from './toolLabels';
+
+const IMMUTABLE = /^(?:Deployment|StatefulSet|DaemonSet|ReplicaSet)$/;
+
+export const textOf = (requirements: readonly SelectorRequirement[]): string =>
+  requirements.map((each) => labelSelectorOf([each]).toString()).join();
+
+export const isLabel = ({ operator }: SelectorRequirement): boolean => operator === '=';
+
+/** The order of expressions and of their values counts, but not that of labels. */
+function fieldsOf(all: readonly SelectorRequirement[]): string {
+  const ordered = [...sortRequirements(all.filter(isLabel)), ...all.filter((it) => !isLabel(it))];
+  return JSON.stringify(ordered.map(({ key, operator, values }) => [key, operator, values]));
+}
+
+interface Refusal extends Pick<Diagnostic, 'message' | 'span'> {
+  readonly anchor: Diagnostic['span'];
+  readonly part: 'Selector' | 'Labels';
+  /** The keys that the file lacks, if nothing else differs. */
+  readonly missingKeys: readonly string[];
+}
+
+/** The entry has the labels and requirements that an apply keeps. Spans start at the object's document. */
+export function checkImmutable(entry: IndexedObject, twin: ObjectSummary): Diagnostic[] {
+  const { object } = entry;
+  if (object.isRecreated) return [];
+  const refusals = [checkSelector, checkClaims, checkJob].flatMap((check) => check(object, twin));
+  return refusals.map(({ message, span, anchor, part, missingKeys }) => {
+    const note = toolNote(twin, missingKeys);
+    const found = diagnostic('immutable-selector', message + note, span);
+    const related = [relatedTo({ ...entry, object: twin }, part)];
+    return { ...found, anchor, related, ...(note !== '' && { severity: 'warning' }) };
+  });
+}
+
+/**
+ * The server compares the selectors field by field, so one that means the same may still be refused.
+ *
+ * Upstream: `ValidateDeploymentUpdate` and its siblings (`k8s.io/kubernetes/pkg/apis/apps/validation`).
+ */
+function checkSelector(object: ObjectSummary, twin: ObjectSummary): Refusal[] {
+  const [written, stored] = [object, twin].map(({ selections }) =>
+    selections.find(({ purpose }) => purpose === 'workload'),
+  );
+  if (!IMMUTABLE.test(object.kind) || !written || !stored) return [];
+  const applied = written.requirements;
+  if (fieldsOf(stored.requirements) === fieldsOf(applied)) return [];
+  const storedTexts = stored.requirements.map((each) => textOf([each]));
+  const changed = written.requirements.find((each) => !storedTexts.includes(textOf([each])));
+  const message = `The server will refuse this selector: it cannot change, and the stored ${titleOf(twin)} has ${textOf(stored.requirements)}.`;
+  const { anchor } = written;
+  const missing = stored.requirements.filter((it) => !applied.some(({ key }) => key === it.key));
+  const onlyLacks = fieldsOf(stored.requirements) === fieldsOf([...applied, ...missing]);
+  const missingKeys = onlyLacks ? missing.map(({ key }) => key) : [];
+  return [{ message, span: changed?.span ?? anchor, anchor, part: 'Selector', missingKeys }];
+}
+
+/** Every kind of apply replaces the whole list. Upstream: `ValidateStatefulSetUpdate`. */
+function checkClaims({ claims = [] }: ObjectSummary, twin: ObjectSummary): Refusal[] {
+  return claims.flatMap((claim) => {
+    const stored = twin.claims?.find(({ name }) => name === claim.name)?.labels;
+    return stored ? compareLabels(claim, stored, 'volumeClaimTemplates', twin) : [];
+  });
+}
+
+/** Upstream: `validatePodTemplateUpdate` (`k8s.io/kubernetes/pkg/apis/batch/validation`). */
+function checkJob(object: ObjectSummary, twin: ObjectSummary): Refusal[] {
+  if (object.kind !== 'Job' || twin.stored?.isSuspended) return [];
+  // A chart is rendered as revision 1. With the revision in its name, an upgrade makes another Job.
+  if (twin.stored?.release && /(?<!\d)1(?:-|$)/.test(twin.name ?? '')) return [];
+  return compareLabels(object, twin.labels, "a Job's template", twin);
+}
+
+function compareLabels(
+  { labels, labelSpans, span: anchor }: ClaimTemplate | ObjectSummary,
+  stored: PodLabels,
+  field: string,
+  twin: ObjectSummary,
+): Refusal[] {
+  const changed = [...labels.keys()].find((key) => labels.get(key) !== stored.get(key));
+  const missing = [...stored.keys()].filter((key) => !labels.has(key));
+  const key = changed ?? missing[0];
+  if (key === undefined) return [];
+  const value = stored.get(key);
+  const label = value === undefined ? `no label ${key}` : `${key}=${value}`;
+  const message = `The server will refuse these labels: ${field} cannot change, and the stored ${titleOf(twin)} has ${label} there.`;
+  const span = labelSpans?.find((each) => each.key === key)?.span ?? anchor;
+  return [{ message, span, anchor, part: 'Labels', missingKeys: changed ? [] : missing }];
+}

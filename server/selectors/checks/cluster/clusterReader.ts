@@ -1,0 +1,270 @@
+/** Reads what the checks need from any source, in pages. It never reads a Secret or a ConfigMap. */
+import type { JsonObject } from '../../../engine/kube/decode/jsonValue';
+import { toPrintable } from '../../../engine/kube/print/printable';
+import { cached } from '../../language/cached';
+import type { ObjectSummary } from '../../language/manifest/summary';
+import { readPages, type ListPage } from '../../../engine/lists/pages';
+import { listForTarget, type PreparedList } from '../../../engine/lists/prepare';
+import { plainRequest } from '../../../engine/lists/request';
+import { TargetError } from '../../../engine/lists/targets/errors';
+import type { StoredValue } from '../../../engine/lists/targets/target';
+import { StatusError } from '../../../engine/sources/apiServer/client/errors';
+import type { Source } from '../../../engine/sources/source';
+import { isStoreError, isUnreadable } from '../../../engine/store/errors';
+import { ListFailedError, type ListItem } from '../../../engine/store/interfaces';
+import { kindsOfGroup, NAMESPACES, NODES, PODS, storedKinds, type StoredKind } from './storedKinds';
+import { ALL, StoredObjects, type Unread } from './storedObjects';
+import { summarizeStored } from './summarizeStored';
+
+export const CLUSTER_LIMITS = {
+  pageSize: 500,
+  parallelLists: 4,
+  pods: 5_000,
+  /** Of one kind in one namespace, or in all. */
+  objects: 50_000,
+  /** A check of all namespaces with more objects asks first. */
+  withoutAsking: 10_000,
+  /** How often one list starts again after 410 Gone. */
+  restarts: 2,
+  /** Of one list. A server may send empty pages with new tokens forever. */
+  emptyPages: 20,
+} as const;
+
+export interface ReadCost {
+  lists: number;
+  objects: number;
+  pods: number;
+  bytes: number;
+}
+
+type Page = ListPage<StoredValue>;
+type Listed = ObjectSummary[] | Unread['reason'];
+
+export interface ReaderOptions extends Pick<StoredObjects, 'cluster' | 'isTarget'> {
+  readonly signal: AbortSignal;
+  readonly onProgress?: (resource: string, cost: ReadCost) => void;
+  /** Wraps the read of each page, to delay or count it. */
+  readonly send?: (resource: string, read: () => Promise<Page>) => Promise<Page>;
+}
+
+/** Its methods reject if the source cannot be reached. A kind that fails alone becomes `unread`. */
+export class ClusterReader {
+  readonly stored: StoredObjects;
+  readonly cost: ReadCost = { lists: 0, objects: 0, pods: 0, bytes: 0 };
+  private kinds: Promise<readonly StoredKind[]> | undefined;
+  private readonly prepared = new Map<string, Promise<PreparedList>>();
+  /** Each list that was started, as `NAMESPACE/RESOURCE`. */
+  private readonly started = new Set<string>();
+
+  constructor(
+    private readonly source: Source,
+    private readonly options: ReaderOptions,
+  ) {
+    this.stored = new StoredObjects(options.cluster, options.isTarget);
+  }
+
+  /** The number of objects that reading all namespaces would take, without Pods. */
+  async countAll(): Promise<number> {
+    let total = 0;
+    await this.inParallel(await this.storedKinds(), async (kind) => {
+      const page = await this.list(kind, ALL, 1).catch((error: unknown) => void whyUnread(error));
+      total += page ? page.items.length + Number(page.remainingItemCount ?? 0) : 0;
+    });
+    return total;
+  }
+
+  /** Undefined if the Namespaces cannot be read. */
+  async namespaceNames(): Promise<Set<string | undefined> | undefined> {
+    await this.read(NAMESPACES, ALL);
+    const all = this.stored.objects.filter(({ role }) => role === 'namespaces');
+    return this.stored.isComplete('namespaces', ALL)
+      ? new Set(all.map(({ name }) => name))
+      : undefined;
+  }
+
+  /** Reads workloads and what selects them. ReplicaSets are many, so they are read only if asked for. */
+  async readNamespaces(
+    namespaces: Iterable<string>,
+    more: readonly StoredKind[] = [],
+  ): Promise<void> {
+    const isWanted = (each: string): boolean => more.length > 0 || !this.stored.has(each);
+    const wanted = [...new Set(namespaces)].filter(isWanted);
+    if (wanted.length === 0) return;
+    const existing = await this.namespaceNames();
+    const kinds = [...(await this.storedKinds()), ...more];
+    const absent = wanted.filter((each) => each !== ALL && existing?.has(each) === false);
+    for (const each of absent)
+      for (const { resource } of kinds) this.stored.addList(resource, each, []);
+    const lists = wanted
+      .filter((each) => !absent.includes(each))
+      .flatMap((each) => kinds.map((kind) => [kind, kind.isEverywhere ? ALL : each] as const));
+    await this.inParallel(lists, ([kind, namespace]) => this.read(kind, namespace));
+    for (const each of wanted) this.stored.namespaces.add(each);
+  }
+
+  /** Reads the monitors and policies of all namespaces: a changed label may break any of them. */
+  async readOuterSelectors(): Promise<void> {
+    const kinds = (await this.storedKinds()).filter((kind) => kind.crossesNamespaces);
+    await this.inParallel(kinds, (kind) => this.read(kind, ALL, CLUSTER_LIMITS.withoutAsking));
+  }
+
+  /** Reads the labels of Pods in this order, until the limit for all of them is reached. */
+  async readPods(namespaces: Iterable<string>): Promise<void> {
+    for (const namespace of namespaces) {
+      await this.read(PODS, namespace, CLUSTER_LIMITS.pods - this.cost.pods);
+      this.stored.podNamespaces.add(namespace);
+    }
+  }
+
+  /** Reads the Pods of those namespaces where one page holds them all. */
+  async readFewPods(namespaces: Iterable<string>): Promise<void> {
+    const { started, stored, cost } = this;
+    for (const namespace of namespaces) {
+      const [whole, few] = [`${namespace}/${PODS.resource}`, `${namespace}/few`];
+      if (namespace === ALL || started.has(whole) || started.has(few)) continue;
+      started.add(few);
+      const most = Math.min(CLUSTER_LIMITS.pageSize, CLUSTER_LIMITS.pods - cost.pods);
+      const found = await this.readWithRestarts(PODS, namespace, most);
+      if (typeof found === 'string') continue;
+      started.add(whole);
+      stored.addList(PODS.resource, namespace, found);
+      stored.podNamespaces.add(namespace);
+    }
+  }
+
+  readNodes(): Promise<void> {
+    return this.read(NODES, ALL);
+  }
+
+  private storedKinds(): Promise<readonly StoredKind[]> {
+    const { source, stored, options } = this;
+    const onFailedGroup = (group: string): void => {
+      for (const { resource, target } of kindsOfGroup(group))
+        stored.unread.push({ resource, target, namespace: ALL, reason: 'failed' });
+    };
+    return (this.kinds ??= source.definitionNames(options.signal, onFailedGroup).then(storedKinds));
+  }
+
+  private async inParallel<T>(
+    items: readonly T[],
+    work: (item: T) => Promise<void>,
+  ): Promise<void> {
+    const waiting = [...items];
+    const next = async (): Promise<void> => {
+      for (let item = waiting.shift(); item !== undefined; item = waiting.shift())
+        await work(item).catch((error: unknown) => {
+          waiting.length = 0;
+          throw error;
+        });
+    };
+    await Promise.all(Array.from({ length: CLUSTER_LIMITS.parallelLists }, next));
+  }
+
+  /** Keeps a list only if it is whole. */
+  private async read(
+    kind: StoredKind,
+    namespace: string,
+    most: number = CLUSTER_LIMITS.objects,
+  ): Promise<void> {
+    const { resource, target } = kind;
+    if (this.stored.hasList(resource, namespace)) return;
+    if (this.started.has(`${namespace}/${resource}`)) return;
+    this.started.add(`${namespace}/${resource}`);
+    const found = await this.readWithRestarts(kind, namespace, most);
+    if (typeof found === 'string')
+      this.stored.unread.push({ resource, target, namespace, reason: found });
+    else this.stored.addList(resource, namespace, found);
+  }
+
+  /** Starts again after 410 Gone: the token that it offers would mix two revisions. */
+  private async readWithRestarts(
+    kind: StoredKind,
+    namespace: string,
+    most: number,
+  ): Promise<Listed> {
+    for (let restarts = 0; ; restarts++) {
+      try {
+        return await this.readAll(kind, namespace, most);
+      } catch (error) {
+        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts) return whyUnread(error);
+      }
+    }
+  }
+
+  private async readAll(kind: StoredKind, namespace: string, most: number): Promise<Listed> {
+    const found: ObjectSummary[] = [];
+    let [left, token, emptyPages] = [most, '', 0];
+    while (left > 0) {
+      const page = await this.list(kind, namespace, Math.min(left, CLUSTER_LIMITS.pageSize), token);
+      for (const item of page.items) {
+        const summary = summarizeStored(wholeObject(item, kind), kind.resource);
+        if (summary !== undefined) found.push(summary);
+      }
+      left -= page.items.length;
+      token = page.continueToken;
+      if (token === '') return found;
+      if (page.items.length === 0 && ++emptyPages > CLUSTER_LIMITS.emptyPages) return 'failed';
+      if (Number(page.remainingItemCount ?? 0) > left) break;
+    }
+    return 'tooMany';
+  }
+
+  private list(kind: StoredKind, namespace: string, limit: number, token = ''): Promise<Page> {
+    const read = (): Promise<Page> => this.readPage(kind, namespace, limit, token);
+    return this.options.send?.(kind.resource, read) ?? read();
+  }
+
+  private async readPage(
+    { resource, onlyMetadata }: StoredKind,
+    namespace: string,
+    limit: number,
+    continueToken: string,
+  ): Promise<Page> {
+    const { source, cost } = this;
+    const { signal, onProgress } = this.options;
+    onProgress?.(resource, cost);
+    const request = { ...plainRequest(resource, namespace, BigInt(limit)), continueToken };
+    const notice = (): void => undefined;
+    // Finding a resource may take requests of its own.
+    const prepare = () => source.prepare(request, { signal, notice, needsContent: true });
+    const list = listForTarget(request, (await cached(this.prepared, resource, prepare)).target);
+    const { store } = await source.open(list, { signal, metadataOnly: onlyMetadata !== undefined });
+    const items: ListItem<StoredValue>[] = [];
+    const onItems = (some: readonly ListItem<StoredValue>[]): void => void items.push(...some);
+    cost.lists++;
+    const { last, error } = await readPages({ ...list, store, toEnd: false }, { signal, onItems });
+    signal.throwIfAborted();
+    if (last === undefined) throw error as Error;
+    cost.objects += items.length;
+    if (resource === PODS.resource) cost.pods += items.length;
+    for (const { size } of items) cost.bytes += size;
+    return { ...last, items };
+  }
+}
+
+function wholeObject(
+  { object: { object }, key, modRevision }: ListItem<StoredValue>,
+  { onlyMetadata }: StoredKind,
+): JsonObject {
+  if (object === undefined) return {};
+  const { value } = toPrintable(object, { key, modRevision, dropsManagedFields: true });
+  // An API server sends metadata under another kind, and etcd sends more than was asked for.
+  return onlyMetadata ? { ...onlyMetadata, metadata: value.metadata ?? {} } : value;
+}
+
+const causeOf = (error: unknown): unknown =>
+  error instanceof ListFailedError ? error.cause : error;
+
+const isExpired = (error: unknown): boolean =>
+  isStoreError(causeOf(error), 'expired') || isStoreError(causeOf(error), 'expiredWithContinue');
+
+/** Throws an error that concerns the whole source. */
+function whyUnread(error: unknown): Unread['reason'] {
+  if (isExpired(error)) return 'failed';
+  const cause = causeOf(error);
+  if (cause instanceof StatusError && cause.status === 403) return 'forbidden';
+  // An aggregated API or a conversion webhook may be down, or a definition just deleted.
+  if (cause instanceof StatusError && [404, 500, 503].includes(cause.status)) return 'failed';
+  if (isUnreadable(cause) || cause instanceof TargetError) return 'unreadable';
+  throw error;
+}

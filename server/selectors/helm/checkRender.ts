@@ -1,0 +1,251 @@
+/** Runs the checks of plain manifests on one render of a chart, and places the results in its templates. */
+import { dirname, join } from 'node:path';
+import { lineStart, LineIndex } from '../../common/sourceText/lines';
+import { contains } from '../../common/sourceText/span';
+import { findSelected } from '../language/across/checkAcross';
+import { nameStem, ObjectIndex } from '../language/across/objectIndex';
+import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
+import { isError } from '../language/diagnostics';
+import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { ruleOf } from '../language/rules';
+import { narrowestAt } from '../language/manifest/selectorInfo';
+import {
+  isTarget,
+  type FileSummary,
+  type ObjectSummary,
+  type Target,
+} from '../language/manifest/summary';
+import { isSlip, misspelledLabel } from '../language/selectors/typos';
+import { checkChartRules } from './chartRules';
+import {
+  RELEASE,
+  type AppliedTemplate,
+  type CheckedTemplate,
+  type Finding,
+  type Origin,
+} from './model';
+import { lineOf, linkTo, type Origins } from './origins';
+import { blockOf, type Output } from './output';
+import { selectorLines } from './selectorLines';
+import { isMet } from '../language/across/search';
+import { placeOfEntry } from '../language/across/places';
+import { runRules } from '../language/across/runRules';
+
+export interface Render {
+  readonly chart: string;
+  /** That of the release. */
+  readonly namespace: string | undefined;
+  readonly analyses: ReadonlyMap<Output, DocumentAnalysis>;
+  /** Whether a template that failed may hold such objects. */
+  readonly isLeftOut: (target: Target) => boolean;
+  /** Whether a missing subchart, or a template that our switches did not reach, may hold such objects. */
+  readonly mayBeAbsent: (target: Target) => boolean;
+  /** Turns the warning about a label without a value into a remark, if the user is meant to set it. */
+  readonly asUnset: (found: Finding, key: string, output: Output) => Finding | undefined;
+  readonly origins: Origins;
+  /** The names of the dependencies that are missing. */
+  readonly missing: readonly string[];
+  /** The switches of this render, first those of the templates at these paths. */
+  readonly switchesFor: (paths: readonly string[], namesAll?: boolean) => string;
+}
+
+export interface RenderedTemplate extends Pick<
+  CheckedTemplate,
+  'diagnostics' | 'selectors' | 'summary' | 'applied'
+> {
+  readonly output: Output;
+  readonly analysis: DocumentAnalysis;
+}
+
+/** Such output gets a note in place of an error: our own changes may be the cause. */
+export const isUnread = ({ code }: Diagnostic): boolean => ruleOf(code).isUnread === true;
+
+export class RenderChecker {
+  /** Helm applies all templates together. */
+  private readonly index = new ObjectIndex(undefined, () => this.render.chart);
+
+  constructor(private readonly render: Render) {
+    for (const [output, { summary }] of render.analyses)
+      this.index.set(
+        this.pathOf(output),
+        summary && placedSummary(summary, output, render.namespace),
+      );
+  }
+
+  check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
+    const place = { index: this.index, path: this.pathOf(output) };
+    const summary = this.index.summaryOf(place.path);
+    const across = runRules({ ...alone, ...(summary && { summary }) }, place);
+    const found = [...across.diagnostics];
+    const switches = this.render.switchesFor([place.path]);
+    const selectors = alone.selectors
+      .filter(({ anchor }) => !output.isInTest(anchor.start))
+      .map((selector) => {
+        const entries = findSelected(place, selector);
+        const owner = ownerAt(summary, output, selector.anchor.start);
+        const isMain = output.parents(selector.anchor.start).length === 2;
+        if (owner && isMain) found.push(...checkChartRules(output, owner, selector, entries));
+        const anchor = output.nearestKey(selector.anchor.start);
+        const labels = selector.alternatives?.map((each) => each.labels).join(' or ');
+        const isCompared = isTarget(selector.target.resource) && labels !== undefined;
+        const selected = isCompared ? entries.map(placeOfEntry) : undefined;
+        return { anchor, span: blockOf(output.template.text, anchor), labels, selected, switches };
+      });
+    const diagnostics = found
+      .filter((each) => !isUnread(each) && (isError(each) || !output.isInTest(each.span.start)))
+      .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
+      .filter((each) => !this.isForDependency(each, output, alone))
+      .map((each) => {
+        const origin = this.originOf(each, output, alone);
+        const linked = origin ? each : this.withLabelLink(each, output, alone);
+        const placed = { ...this.placed(linked, output, alone), origin };
+        const key = each.code === 'read-as-other' ? output.emptyKeyAt(each.span.start) : undefined;
+        return key === undefined ? placed : (this.render.asUnset(placed, key, output) ?? placed);
+      });
+    const applied: AppliedTemplate = {
+      objects: summary?.objects ?? [],
+      place: (each) => this.placed(each, output, alone),
+      keyAt: (offset) => output.nearestKey(offset),
+    };
+    return { diagnostics, selectors, summary, applied, output, analysis: alone };
+  }
+
+  private pathOf({ template }: Output): string {
+    return join(this.render.chart, template.name);
+  }
+
+  private isCertain({ code, related }: Diagnostic, owner: ObjectSummary | undefined): boolean {
+    const target = code === 'probably-misspelled' ? 'pods' : ruleOf(code).misses;
+    const near = related?.[0] && this.objectAt(related[0]);
+    if (target === undefined || near === undefined || near === owner) return true;
+    if (this.render.isLeftOut(target)) return false;
+    return (
+      !this.render.mayBeAbsent(target) ||
+      nameStem(near.name ?? '') === nameStem(owner?.name ?? '\n')
+    );
+  }
+
+  /** Whether a missing dependency may bring the Pods that a selector misses, or the value that it lacks. */
+  private isForDependency(found: Diagnostic, output: Output, alone: DocumentAnalysis): boolean {
+    const { code, span } = found;
+    const { text } = output.template;
+    const { start, end } = blockOf(text, output.nearestKey(span.start));
+    const selector = narrowestAt(alone.selectors, span.start);
+    const labels = selector?.requirements.flatMap(({ values }) => values).join() ?? '';
+    return this.render.missing.some((name) =>
+      ruleOf(code).misses
+        ? labels.includes(name)
+        : text.slice(start, end).includes(`.Values.${name}.`),
+    );
+  }
+
+  private originOf(found: Diagnostic, output: Output, alone: DocumentAnalysis): Origin | undefined {
+    const { code, span } = found;
+    const { origins } = this.render;
+    if (ruleOf(code).misses || code === 'template-labels') {
+      const [wanted, present] = this.spellings(found, output, alone) ?? ['', ''];
+      return isSlip(wanted, present) ? origins.ofTypo(wanted, present) : undefined;
+    }
+    if (!ruleOf(code).isAboutOneWord || output.literal(span)) return undefined;
+    const word = output.text.slice(span.start, span.end).replace(/^["']|["']$/g, '');
+    // A number needs its quotes where it is printed, and not where it is set.
+    const ofWord = code === 'not-a-string' ? undefined : origins.ofWord(word);
+    if (ofWord || output.hasOwnKey(span.start)) return ofWord;
+    return origins.ofLine(
+      output.text.slice(lineStart(output.text, span.start), span.end + 2),
+      word,
+    );
+  }
+
+  /** Links to the line of the values whose label makes the selector miss, or match too much. */
+  private withLabelLink(found: Diagnostic, output: Output, alone: DocumentAnalysis): Diagnostic {
+    const { code, span, related = [] } = found;
+    const isMiss = ruleOf(code).misses !== undefined || code === 'template-labels';
+    const object = isMiss || related[0] ? this.comparedObject(found, output) : undefined;
+    for (const asked of narrowestAt(alone.selectors, span.start)?.requirements ?? []) {
+      if (object === undefined || (isMiss && isMet(asked, object))) continue;
+      const [key = asked.key] = misspelledLabel(asked, object) ?? [];
+      const value = object.labels.get(key);
+      const origin = value && this.render.origins.ofLabel(key, value);
+      if (!origin) continue;
+      const link = linkTo(origin, `Sets ${key}=${value}`);
+      const message = `${found.message.replace(/\.$/, '')}. ${key}=${value} is set in ${lineOf(link, dirname(this.pathOf(output)))}.`;
+      return { ...found, message, related: [...related, link] };
+    }
+    return found;
+  }
+
+  private comparedObject({ span, related }: Diagnostic, output: Output): ObjectSummary | undefined {
+    const own = this.index.summaryOf(this.pathOf(output));
+    return related?.[0] ? this.objectAt(related[0]) : ownerAt(own, output, span.start);
+  }
+
+  /** The key or value that a selector asks for, and the similar one of the object that it misses. */
+  private spellings(
+    found: Diagnostic,
+    output: Output,
+    { selectors }: DocumentAnalysis,
+  ): readonly [string, string] | undefined {
+    const { span } = found;
+    const missed = this.comparedObject(found, output);
+    const requirements = narrowestAt(selectors, span.start)?.requirements;
+    const asked = requirements?.find((each) => contains(each.span, span.start));
+    const label = asked && missed && misspelledLabel(asked, missed);
+    if (!label) return undefined;
+    return label[0] === asked.key ? [asked.values.join(), label[1]] : [asked.key, label[0]];
+  }
+
+  private objectAt({ path, start }: RelatedPlace): ObjectSummary | undefined {
+    return this.index.summaryOf(path)?.objects.find(({ position }) => position === start);
+  }
+
+  private placed(found: Diagnostic, output: Output, { selectors }: DocumentAnalysis): Finding {
+    const within = narrowestAt(selectors, found.span.start)?.anchor ?? found.anchor ?? found.span;
+    const anchor = output.nearestKey(within.start);
+    const paths = [this.pathOf(output), ...(found.related ?? []).map(({ path }) => path)];
+    return {
+      ...found,
+      switches: this.render.switchesFor(paths, isError(found)),
+      span: output.literal(found.span) ?? anchor,
+      anchor,
+      fixes: found.fixes.flatMap((fix) => literalFix(fix, output)),
+    };
+  }
+}
+
+/** Gives each object the release's namespace, as Helm does, and its position in the template. */
+function placedSummary(
+  summary: FileSummary,
+  output: Output,
+  namespace: string = RELEASE.namespace,
+): FileSummary {
+  const lines = new LineIndex(output.template.text);
+  const objects = summary.objects
+    .filter(({ offset, span }) => !output.isInTest(offset + span.start))
+    .map((object) => ({
+      ...object,
+      namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : namespace),
+      anyRelease: RELEASE.name,
+      selectorLines: selectorLines(object, output),
+      position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
+    }));
+  return { ...summary, objects };
+}
+
+function ownerAt(
+  summary: FileSummary | undefined,
+  { text }: Output,
+  at: number,
+): ObjectSummary | undefined {
+  const object = summary?.objects.findLast(({ offset }) => offset <= at);
+  return object && object.offset >= text.lastIndexOf('\n---', at) ? object : undefined;
+}
+
+/** Only where the wrong word is in the template, and the right one is the same in every release. */
+function literalFix(fix: CodeAction, output: Output): CodeAction[] {
+  const edits = fix.edits.flatMap(({ span, text }) => {
+    const literal = output.literal(span);
+    return literal === undefined || text.includes(RELEASE.name) ? [] : { span: literal, text };
+  });
+  return edits.length === fix.edits.length ? [{ ...fix, edits }] : [];
+}

@@ -1,0 +1,293 @@
+/** Finds the object that a selector was probably meant for. */
+import { dirname } from 'node:path';
+import { sum } from '../../../common/sum';
+import { hasLabelledFields } from '../kustomize/buildSteps';
+import { isJob } from '../manifest/roles';
+import type { SelectorRequirement } from '../model';
+import { misspelledLabel, NAME_KEYS } from '../selectors/typos';
+import { nameStem, type IndexedObject } from './objectIndex';
+import { costOf, Distance, isMet, mayBeMet, some, take, type Search } from './search';
+import { wantedValues, type ObjectSummary, type ObjectSelection } from '../manifest/summary';
+
+/** Objects from each source of candidates: the same name, label, file or folder. */
+const MAX_CANDIDATES = 30;
+
+/** Why the object looks meant, from the strongest reason to the weakest. */
+export const Likeness = { name: 0, spelling: 1, labels: 2, file: 3 } as const;
+
+export interface NearMiss {
+  readonly entry: IndexedObject;
+  readonly likeness: number;
+  /** That of another object which looks more meant, but differs more. */
+  readonly bestLikeness?: number;
+  readonly distance: number;
+  /** Empty if only the namespace differs. */
+  readonly failing: readonly SelectorRequirement[];
+}
+
+export function findNearMiss(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+): NearMiss | undefined {
+  const misses = [...candidates(search, owner, selection)].flatMap((written) => {
+    if (written.object.role !== selection.target || mayBePatch(search, written)) return [];
+    if (!search.mayWatch(selection, written)) return [];
+    const built = search.withAddedLabels(written, selection.requirements);
+    const isStillMissed = selection.requirements.some((each) => !mayBeMet(each, built));
+    const entry = isStillMissed ? { ...written, object: built } : written;
+    const { object } = entry;
+    search.count(costOf(selection.requirements) * (1 + object.labels.size));
+    const failing = selection.requirements.filter((each) => !mayBeMet(each, object));
+    const likeness = Math.min(
+      likenessOf(owner.object, selection, object, failing),
+      likenessToMonitor(owner, selection, entry),
+    );
+    return [{ entry, likeness, distance: search.distance(entry), failing }];
+  });
+  const isFar = ({ distance }: NearMiss): number => Number(distance === Distance.far);
+  const convinces = (miss: NearMiss): boolean => isConvincing(search, owner, selection, miss);
+  misses.sort((a, b) => isFar(a) - isFar(b) || a.likeness - b.likeness || a.distance - b.distance);
+  const lost = misses.find((miss) => wasSelected(selection, miss.entry.object) && convinces(miss));
+  const meant = lost ?? misses.find(convinces);
+  if (meant === undefined || lost) return meant;
+  const limit = countDifferences(meant);
+  const closer = misses
+    .filter((miss) => isFar(miss) <= isFar(meant) && countDifferences(miss) < limit)
+    .sort((a, b) => countDifferences(a) - countDifferences(b));
+  const closest = closer.find(convinces);
+  if (closest) return { ...closest, bestLikeness: meant.likeness };
+  // A mere neighbor is not meant if another object has more of the labels.
+  return meant.likeness === Likeness.file && closer.length > 0 ? undefined : meant;
+}
+
+/** A workload without labels looks like a patch, unless a kustomization builds and labels it. */
+function mayBePatch(search: Search, entry: IndexedObject): boolean {
+  const { isFragment, kind } = entry.object;
+  return isFragment && !(hasLabelledFields(kind) && search.addedLabels(entry).length > 0);
+}
+
+/** A typo counts as half a difference, and another namespace as one. */
+function countDifferences({ failing, entry }: NearMiss): number {
+  return sum(failing.map((each) => (misspelledLabel(each, entry.object) ? 0.5 : 1))) || 1;
+}
+
+function candidates(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+): Set<IndexedObject> {
+  const { index } = search;
+  const { target, requirements } = selection;
+  const near = search.near(target);
+  const labels = requirements.flatMap(({ key, values }) => values.map((v) => `${key}=${v}`));
+  const sources = [
+    ...likelyNames(owner.object, selection).flatMap((name) =>
+      Object.values(Distance).map((reach) => search.named(target, name, reach)),
+    ),
+    ...labels
+      .slice(0, MAX_CANDIDATES)
+      .map((label) => search.scan([[index.get(target, 'label', label)], near])),
+    search.scan([[index.get(target, 'relabelled')]]),
+    // A dump has all namespaces in one file.
+    search.scan([owner.object.stored ? [index.get(target, 'in', selection.namespace ?? '')] : []]),
+    search.scan([search.within(target, Distance.file)]),
+    search.scan([target === 'namespaces' ? search.within(target, Distance.far) : near]),
+  ];
+  const found = sources.flatMap((source) => take(source, MAX_CANDIDATES));
+  // Policies and monitors often have a folder of their own, so any typo in their namespaces counts.
+  const own = goesByLabels(selection) && selection.namespace ? [selection.namespace] : [];
+  const namespaces = selection.matchNames?.names ?? own;
+  const inNamespace = search.scan([namespaces.map((name) => index.get(target, 'in', name))]);
+  const isMisspelled = ({ object }: IndexedObject): boolean =>
+    requirements.some((each) => !mayBeMet(each, object) && misspelledLabel(each, object));
+  return new Set([...found, ...take(inNamespace, MAX_CANDIDATES, isMisspelled)]);
+}
+
+/** A policy has any name and folder, and never the name of its peers, so its labels say more. */
+function goesByLabels({ purpose }: ObjectSelection): boolean {
+  return purpose === 'policy' || purpose === 'peer' || purpose === 'reference';
+}
+
+/** A policy for a gateway has the name of the application behind it. */
+const GATEWAY = /^istio=|gateway|waypoint/;
+
+function likelyNames({ name }: ObjectSummary, selection: ObjectSelection): string[] {
+  if (!goesByLabels(selection)) return name ? [name] : [];
+  const isAtGateway = selection.requirements.some((it) =>
+    GATEWAY.test(`${it.key}=${it.values[0]}`),
+  );
+  const own = name && selection.purpose === 'policy' && !isAtGateway ? [name] : [];
+  const naming = selection.requirements.filter(
+    ({ key }) => selection.target === 'namespaces' || NAME_KEYS.test(key),
+  );
+  return [...own, ...naming.flatMap(wantedValues).slice(0, MAX_CANDIDATES)];
+}
+
+function likenessOf(
+  owner: ObjectSummary,
+  selection: ObjectSelection,
+  object: ObjectSummary,
+  failing: readonly SelectorRequirement[],
+): number {
+  if (wasSelected(selection, object)) return Likeness.name;
+  const stem = (name: string): string => (object.role === 'namespaces' ? name : nameStem(name));
+  const names = likelyNames(owner, selection).map(stem);
+  if (object.name && names.includes(stem(object.name))) return Likeness.name;
+  if (failing.length > 1) return Likeness.file;
+  if (failing.some((each) => misspelledLabel(each, object))) return Likeness.spelling;
+  const isShared = selection.requirements.some(({ key, values }) =>
+    values.includes(object.labels.get(key) ?? '\n'),
+  );
+  return isShared ? Likeness.labels : Likeness.file;
+}
+
+/** A Service in the monitor's namespace with the port that it scrapes may be meant, whatever its labels. */
+function likenessToMonitor(
+  monitor: IndexedObject,
+  selection: ObjectSelection,
+  { object, path }: IndexedObject,
+): number {
+  const { ports } = monitor.object;
+  const hasPort = ports?.some((port) => object.ports?.includes(port)) ?? false;
+  const isOutside =
+    object.namespace && selection.matchNames?.names.includes(object.namespace) === false;
+  if (selection.target !== 'services' || isOutside || (ports && !hasPort)) return Likeness.file;
+  if (isInSelectorOf(object, selection)) return Likeness.spelling;
+  // Ports such as `metrics` are too common to count alone.
+  const values = selection.requirements.flatMap(wantedValues).map(nameStem);
+  const isRelated = path === monitor.path || values.includes(nameStem(object.name ?? '\n'));
+  return hasPort && isRelated && object.labels.size === 0 ? Likeness.labels : Likeness.file;
+}
+
+/** Whether a Service selects its Pods by the labels that the selection asks of the Service itself. */
+export function isInSelectorOf(service: ObjectSummary, { requirements }: ObjectSelection): boolean {
+  const own = service.selections[0]?.requirements ?? [];
+  const labels = new Map(own.map(({ key, values }) => [key, values.join()]));
+  const failing = requirements.filter((each) => !mayBeMet(each, service));
+  const isSelected = (each: SelectorRequirement): boolean =>
+    labels.has(each.key) && isMet(each, { labels });
+  return failing.length > 0 && failing.every(isSelected);
+}
+
+function isConvincing(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+  miss: NearMiss,
+): boolean {
+  const { entry, likeness, distance, failing } = miss;
+  if (failing.length > 0 && search.mayShareNamespace(selection.namespace, entry)) {
+    if (wasSelected(selection, entry.object) || hasUnwantedValue(search, selection, miss))
+      return true;
+  }
+  if (goesByLabels(selection)) {
+    const built = search.builtNamespaces(entry.path, entry.object.namespace);
+    const isThere =
+      entry.object.namespace === selection.namespace || built.includes(selection.namespace ?? '\n');
+    const isAlike = likeness <= Likeness.spelling || hasLabelTooMany(selection, miss);
+    if (!isAlike || (selection.namesNamespace && !isThere)) return false;
+    // Policies and Namespaces often have folders of their own.
+    const isPlaced = selection.target === 'namespaces' || (isThere && !!selection.namespace);
+    if (isPlaced) return failing.length > 0;
+    if (likeness > Likeness.spelling)
+      return distance < Distance.far && search.mayShareNamespace(selection.namespace, entry);
+  }
+  // Budgets, Services and monitors are rarely meant for a Job.
+  if (isJob(entry.object.kind) && likeness > Likeness.spelling) return false;
+  const isInNamespace = search.mayShareNamespace(selection.namespace, entry);
+  // The namespace must be the only difference, or none.
+  if (isInNamespace === (failing.length === 0)) return false;
+  // In a cluster, monitors often stand beside Prometheus, and forget to look elsewhere.
+  const isNear =
+    distance <= Distance.folder || (selection.purpose === 'monitor' && !!entry.object.stored);
+  if (!isInNamespace) return likeness === Likeness.name && isNear;
+  if (distance === Distance.far) {
+    const isWatched = selection.matchNames?.names.includes(entry.object.namespace ?? '');
+    if (isWatched && failing.every((each) => isTypo(each, entry.object))) return true;
+    return likeness === Likeness.name && isOnlyChoice(search, selection, entry);
+  }
+  if (likeness <= Likeness.spelling) return true;
+  if (likeness === Likeness.file && !isOnlyNeighbor(owner, selection, miss)) return false;
+  return distance <= Distance.folder && !isTaken(search, selection, entry);
+}
+
+/** Whether the object matched before the user changed its labels. */
+export function wasSelected({ requirements }: ObjectSelection, object: ObjectSummary): boolean {
+  const labels = object.formerLabels;
+  return labels !== undefined && requirements.every((each) => isMet(each, { labels }));
+}
+
+/**
+ * Whether a workload of the same build differs only in a value that no other selector asks for, as after
+ * a change of that label. Another component of the same application has a selector of its own.
+ */
+function hasUnwantedValue(search: Search, selection: ObjectSelection, miss: NearMiss): boolean {
+  const { entry, likeness, distance, failing } = miss;
+  const key = failing[0]?.key ?? '';
+  const isClose = likeness === Likeness.labels && distance < Distance.far;
+  if (!isClose || selection.target !== 'pods' || isJob(entry.object.kind)) return false;
+  if (!entry.object.labels.has(key)) return false;
+  return (['service', 'budget', 'policy'] as const).every(
+    (purpose) =>
+      !some(search.selectorsOf(entry, purpose, search.near(purpose)), ([, { requirements }]) =>
+        requirements.some((each) => each.key === key),
+      ),
+  );
+}
+
+/** Whether the selector names a workload's application, and asks for one key that its Pods lack. */
+function hasLabelTooMany({ requirements }: ObjectSelection, miss: NearMiss): boolean {
+  const { kind, role, labels, selectorKeys } = miss.entry.object;
+  const [extra, ...others] = miss.failing;
+  if (!extra || others.length > 0 || labels.has(extra.key) || NAME_KEYS.test(extra.key))
+    return false;
+  const met = requirements.filter(
+    (each) => wantedValues(each).length > 0 && isMet(each, { labels }),
+  );
+  const keys = met.map(({ key }) => key);
+  const isNamed =
+    keys.some((key) => NAME_KEYS.test(key)) || selectorKeys?.every((key) => keys.includes(key));
+  return role === 'pods' && !isJob(kind) && met.length > 0 && isNamed === true;
+}
+
+const OWN_DOMAIN = /(?<!kubernetes\.io)\//;
+
+/** An object that has nothing in common with the selector but its file and namespace. */
+function isOnlyNeighbor(
+  { object }: IndexedObject,
+  { purpose, requirements }: ObjectSelection,
+  miss: NearMiss,
+): boolean {
+  const other = miss.entry.object;
+  // A program labels the Pods that it creates with keys of its own domain.
+  if (requirements.every(({ key }) => OWN_DOMAIN.test(key) && !other.labels.has(key))) return false;
+  const isTemplated = object.isNamespaceTemplated || other.isNamespaceTemplated;
+  const isBeside = miss.distance === Distance.file && object.namespace === other.namespace;
+  return isBeside && !isTemplated && purpose !== 'monitor';
+}
+
+const PLACEHOLDER_NAME = /^(?:.?|my|test|example|sample|foo)$/;
+
+/** Some repositories have a folder for each kind. Others have unrelated examples with equal names. */
+function isOnlyChoice(search: Search, selection: ObjectSelection, entry: IndexedObject): boolean {
+  const stem = nameStem(entry.object.name ?? '');
+  if (entry.object.kind === 'Pod' || PLACEHOLDER_NAME.test(stem)) return false;
+  const named = search.index.get(selection.target, 'named', stem);
+  const family = [search.folder, dirname(search.folder)];
+  const isRelative = family.includes(entry.folder) || family.includes(dirname(entry.folder));
+  return (named.size === 1 || isRelative) && !isTaken(search, selection, entry);
+}
+
+/** Whether another selector of the same sort already selects the object. */
+function isTaken(search: Search, { purpose }: ObjectSelection, entry: IndexedObject): boolean {
+  const folders = [entry.folder, search.folder];
+  const where = folders.map((folder) => search.index.get(purpose, 'folder', folder));
+  const others = search.selectorsOf(entry, purpose, where);
+  return some(others, ([{ folder }]) => folders.includes(folder));
+}
+
+/** Whether the object has the key, with almost the wanted value. */
+export function isTypo(requirement: SelectorRequirement, object: ObjectSummary): boolean {
+  return misspelledLabel(requirement, object)?.[0] === requirement.key;
+}

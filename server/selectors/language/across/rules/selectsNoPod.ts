@@ -1,0 +1,310 @@
+/** Reports Services, budgets, monitors, policies and anti-affinity terms that miss their objects. */
+import { labelSelectorOf, type Span } from '../../../../engine/kube/selectors';
+import { diagnostic, type CodeAction, type Diagnostic } from '../../diagnostics';
+import type { SelectorRequirement } from '../../model';
+import { findTypo, misspelledLabel } from '../../selectors/typos';
+import {
+  findNearMiss,
+  isInSelectorOf,
+  isTypo,
+  Likeness,
+  wasSelected,
+  type NearMiss,
+} from '../nearMiss';
+import { nameStem, type IndexedObject } from '../objectIndex';
+import { describeEffect, mayLabelNamespace } from '../policies';
+import { describeEntry, forAnyRelease, relatedTo } from '../places';
+import { CONTROLLER_LABEL, templatePath } from '../../manifest/roles';
+import { Distance, isSameObject, mayBeMet, some, take, type Search } from '../search';
+import {
+  isLostLabel,
+  TARGETS,
+  wantedValues,
+  type ObjectSummary,
+  type ObjectSelection,
+} from '../../manifest/summary';
+
+/** Matching copies in other environments that are passed over. */
+const MAX_COPIES = 100;
+
+export function checkSelection(
+  search: Search,
+  owner: IndexedObject,
+  written: ObjectSelection,
+): Diagnostic[] {
+  const requirements = written.requirements.filter(({ key }) => !CONTROLLER_LABEL.test(key));
+  const selection = { ...written, requirements };
+  if (requirements.length === 0 || isMatchedBeside(search, owner, selection)) return [];
+  const miss =
+    selection.purpose === 'antiAffinity'
+      ? missOfOwnPods(owner, selection)
+      : findNearMiss(search, owner, selection);
+  if (miss === undefined) return [];
+  const open = miss.failing.filter((each) => mayBeAdded(search, owner, each, miss));
+  if (maySelectSomething(search, owner, selection, miss, open)) return [];
+  const failing = miss.failing.filter((each) => !open.includes(each));
+  const found = report(search, owner, selection, { ...miss, failing });
+  if (failing.length === 0)
+    return search.unlessMoved(found, miss.entry, written.hasNamespaceSelector);
+  if (search.index.overlays.above(owner.path).size > 0) return [found];
+  // A kustomization that is not in the index may still add the label.
+  return [{ ...found, omission: { label: failing[0]?.key } }];
+}
+
+/** The common case, which needs no search for a near miss. */
+function isMatchedBeside(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+): boolean {
+  if (selection.purpose === 'antiAffinity') return false;
+  const hasOwn = some(search.named(selection.target, owner.object.name, Distance.file));
+  return some(search.matches(selection, hasOwn ? Distance.file : Distance.folder));
+}
+
+/** A term that names another workload is not a miss. */
+function missOfOwnPods(
+  owner: IndexedObject,
+  { requirements }: ObjectSelection,
+): NearMiss | undefined {
+  const { object } = owner;
+  const failing = requirements.filter((each) => !mayBeMet(each, object));
+  const namesItself = (each: SelectorRequirement): boolean =>
+    wantedValues(each).includes(object.name ?? '\n');
+  const looksOwn = failing.every(
+    (each) =>
+      namesItself(each) ||
+      misspelledLabel(each, object) ||
+      isOtherChartName(each, requirements, object),
+  );
+  if (failing.length === 0 || !looksOwn || object.isFragment) return undefined;
+  return { entry: owner, likeness: Likeness.name, distance: Distance.file, failing };
+}
+
+const RELEASE_KEYS = ['release', 'app.kubernetes.io/instance'];
+
+/** Whether one side has a Helm chart's name, and the other its full name, which adds the release. */
+function isOtherChartName(
+  requirement: SelectorRequirement,
+  term: readonly SelectorRequirement[],
+  { labels }: ObjectSummary,
+): boolean {
+  const own = labels.get(requirement.key);
+  if (own === undefined || RELEASE_KEYS.includes(requirement.key)) return false;
+  const releases = RELEASE_KEYS.flatMap((key) => labels.get(key) ?? []);
+  const asksForRelease = term.some(({ key }) => RELEASE_KEYS.includes(key));
+  const fullNames = (name: string): string[] => [
+    ...releases.flatMap((release) => [`${release}-${name}`, `${name}-${release}`]),
+    // A release whose name contains the chart's is the full name by itself. But `db-backup` may avoid `db`.
+    ...releases.filter((release) => asksForRelease && `-${release}-`.includes(`-${name}-`)),
+  ];
+  return wantedValues(requirement).some(
+    (wanted) => fullNames(wanted).includes(own) || fullNames(own).includes(wanted),
+  );
+}
+
+function mayBeAdded(
+  search: Search,
+  owner: IndexedObject,
+  requirement: SelectorRequirement,
+  { entry }: NearMiss,
+): boolean {
+  return (
+    isSetWhileRunning(requirement, entry.object) ||
+    isTrackingLabel(search, requirement, entry.object) ||
+    (entry.object.role === 'namespaces' && mayLabelNamespace(search, requirement, entry)) ||
+    search.mayBePatched(requirement, owner, entry, isTypo(requirement, entry.object))
+  );
+}
+
+/** Argo CD writes the name of an Application into the metadata of its objects, but not into Pod templates. */
+function isTrackingLabel(
+  search: Search,
+  { key, values }: SelectorRequirement,
+  { role }: ObjectSummary,
+): boolean {
+  if (role === 'pods' || !/^(?:app\.kubernetes|argocd\.argoproj)\.io\/instance$/.test(key))
+    return false;
+  const named = search.named('operator', values[0], Distance.far);
+  return some(named, ({ object }) => object.kind === 'Application');
+}
+
+/** `open` are the failing requirements whose labels may still be added. */
+function maySelectSomething(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+  miss: NearMiss,
+  open: readonly SelectorRequirement[],
+): boolean {
+  const requirements = selection.requirements.filter((each) => !open.includes(each));
+  const query = { ...selection, requirements };
+  const isInNamespace = ({ path, object }: IndexedObject): boolean =>
+    search.builtNamespaces(path, object.namespace).includes(selection.namespace ?? '\n');
+  // The near miss in another environment says nothing about this one.
+  const counts = (entry: IndexedObject): boolean =>
+    !isSameObject(entry.object, miss.entry.object) ||
+    search.distance(entry) <= miss.distance ||
+    (isInNamespace(entry) && !isInNamespace(miss.entry));
+  const isExplained = open.length > 0 && open.length === miss.failing.length;
+  return (
+    isExplained ||
+    search.matchesStoredPod(selection) ||
+    search.matchesEntry(query) ||
+    some(search.matches(query, Distance.folder), counts) ||
+    take(search.matches(query, Distance.kustomization), MAX_COPIES).some(counts) ||
+    (!isOnlyTypos(miss) && some(search.uncertainMatches(query), counts)) ||
+    take(search.matches(query, Distance.far), MAX_COPIES).some(counts) ||
+    some(
+      search.labelledMatches(query, miss.failing[0]?.key),
+      ({ object }) => !isSameObject(object, miss.entry.object),
+    ) ||
+    mayComeFromElsewhere(search, owner, selection, miss)
+  );
+}
+
+/** A typo explains the miss better than Pods that nobody can see. */
+function isOnlyTypos({ failing, entry }: NearMiss): boolean {
+  return failing.length > 0 && failing.every((each) => isTypo(each, entry.object));
+}
+
+/** Databases and other clustered programs label their own Pods with their current role. */
+function isSetWhileRunning({ key, values }: SelectorRequirement, object: ObjectSummary): boolean {
+  const isWritten = object.labels.has(key) && !(object.pods && templatePath(object.kind) === '');
+  if (object.role !== 'pods' || isWritten || object.formerLabels?.has(key)) return false;
+  // Pods that run would have the key by now, whatever their role.
+  if (object.pods?.some((labels) => labels.has(key)) === false) return false;
+  if (ISTIO_LABEL.test(key)) return true;
+  if (object.kind === 'DeploymentConfig' && /^deployment(?:config)?$/.test(key)) return true;
+  return /active|leader|primary|master/i.test(key) || values.some((value) => ROLES.test(value));
+}
+
+/** Istio adds these labels with its proxy. */
+const ISTIO_LABEL = /^(?:service|security|topology|networking)\.istio\.io\/|^istio\.io\/rev$/;
+
+const ROLES = /^(?:master|primary|leader|active|replica|slave|secondary|follower|standby)$/i;
+
+/** Whether an operator, a chart or an unread document may hold what the selector is meant for. */
+function mayComeFromElsewhere(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+  miss: NearMiss,
+): boolean {
+  if (miss.entry === owner || wasSelected(selection, miss.entry.object)) return false;
+  const { requirements, matchNames } = selection;
+  const { namespace } = miss.entry.object;
+  const isElsewhere = namespace !== undefined && matchNames?.names.includes(namespace) === false;
+  if (isElsewhere && !search.index.overlays.isMoved(miss.entry.path)) return true;
+  const { index } = search;
+  const beside = (role: string) => index.get(role, 'folder', search.folder);
+  const isStrong = (miss.bestLikeness ?? miss.likeness) <= Likeness.spelling;
+  // A stored object shows what was really made.
+  if (isStrong && miss.entry.object.stored) return false;
+  const unread = isStrong ? index.get('unread', 'file', owner.path) : beside('unread');
+  if (unread.size > 0 || (!isStrong && beside('operator').size > 0)) return true;
+  if (isOnlyTypos(miss) || miss.entry.object.role === 'namespaces') return false;
+  // The monitor has the labels of its Service's Pods, whatever else has their name.
+  const isPair = miss.distance === Distance.file && miss.entry.object.name === owner.object.name;
+  if (isPair && selection.target === 'services' && isOnPods(search, selection)) return false;
+  const releases = miss.failing.filter(({ key }) => RELEASE_KEYS.includes(key));
+  if (releases.flatMap(wantedValues).some((it) => index.get('installs', it).size > 0)) return true;
+  const words = [owner.object.name ?? '', ...miss.failing.flatMap(({ values }) => values)];
+  const names = words.slice(0, requirements.length + 1).flatMap(nameParts);
+  const named = names.map((name) => index.get('operator', 'named', nameStem(name)));
+  return some(
+    search.scan([named, search.near('operator')]),
+    (each) => named.some((set) => set.has(each)) && search.distance(each) < Distance.far,
+  );
+}
+
+/** Operators add words before or after the name of their object: `shop-db-rw`, `prometheus-main`. */
+function nameParts(name: string): string[] {
+  const words = name.split('-');
+  return words.flatMap((_, i) => [words.slice(0, i + 1).join('-'), words.slice(i).join('-')]);
+}
+
+function report(
+  search: Search,
+  owner: IndexedObject,
+  selection: ObjectSelection,
+  miss: NearMiss,
+): Diagnostic {
+  const { entry, failing } = miss;
+  const [first] = failing;
+  // Of several differences, only a typo is known to be the wrong one.
+  const marked =
+    failing.length === 1 ? first : failing.find((each) => findTypo(each, entry.object));
+  const fixes = marked ? spellingFixes(marked, selection, miss) : [];
+  const related = [relatedTo(entry)];
+  const wrong = marked && wrongWord(marked, entry.object);
+  if (entry === owner) {
+    const message = `This term misses its own Pods, so they may all run in one place: the Pod template ${difference(miss)}.`;
+    const anchor = first?.span ?? selection.anchor;
+    return { ...diagnostic('selects-no-pod', message, wrong ?? anchor, fixes), anchor, related };
+  }
+  const { kind, code } = TARGETS[selection.target];
+  const hint = monitorHint(search, owner.object, selection, entry);
+  const effect = describeEffect(search, owner, selection, entry);
+  const subject = selection.purpose === 'peer' ? 'peer' : owner.object.kind;
+  const message = `This ${subject} selects no ${kind}: ${describeEntry(entry, owner.path)} ${difference(miss)}.${hint}${effect ? ` ${effect}` : ''}`;
+  const { anchor } = selection;
+  return { ...diagnostic(code, message, wrong ?? anchor, fixes), anchor, related };
+}
+
+/** Undefined if the requirement is written elsewhere, as behind an alias. */
+function wrongWord(requirement: SelectorRequirement, object: ObjectSummary): Span | undefined {
+  const { key, keyLocation, valueLocations = [], span } = requirement;
+  if (keyLocation === undefined) return undefined;
+  const isValue = object.labels.has(key) && valueLocations.length === 1;
+  return findTypo(requirement, object)?.span ?? (isValue ? valueLocations[0]?.span : span);
+}
+
+function monitorHint(
+  search: Search,
+  { kind }: ObjectSummary,
+  selection: ObjectSelection,
+  service: IndexedObject,
+): string {
+  if (selection.purpose !== 'monitor' || selection.target !== 'services') return '';
+  if (isOnPods(search, selection))
+    return ` Only Pods have these labels, and a ${kind} reads those of Services.`;
+  return isInSelectorOf(service.object, selection)
+    ? ` A ${kind} reads the Service's metadata.labels, not its selector.`
+    : '';
+}
+
+function isOnPods(search: Search, selection: ObjectSelection): boolean {
+  return some(search.matches({ ...selection, target: 'pods' }, Distance.kustomization));
+}
+
+/** Differences that a message names. */
+const MAX_DIFFERENCES = 3;
+
+function difference({ entry: { object }, failing }: NearMiss): string {
+  if (failing.length === 0)
+    return `has these labels, but is in namespace ${object.namespace ?? ''}`;
+  const parts = failing.slice(0, MAX_DIFFERENCES).map((each) => {
+    const values = each.values.map((it) => forAnyRelease(it, object));
+    const wanted = labelSelectorOf([{ ...each, values }]).toString();
+    const value = object.labels.get(each.key);
+    const label =
+      value === undefined ? misspelledLabel(each, object) : ([each.key, value] as const);
+    return label
+      ? `has ${label[0]}=${forAnyRelease(label[1], object)} instead of ${wanted}`
+      : `${each.operator === '=' ? 'has no label' : 'does not match'} ${wanted}`;
+  });
+  const more = failing.length - parts.length;
+  return parts.join(', and ') + (more > 0 ? `, and differs in ${more} more` : '');
+}
+
+function spellingFixes(
+  requirement: SelectorRequirement,
+  { requirements }: ObjectSelection,
+  { entry: { object }, likeness }: NearMiss,
+): readonly CodeAction[] {
+  if (likeness > Likeness.spelling || isLostLabel(requirement, object)) return [];
+  const typo = findTypo(requirement, object);
+  const isUsed = typo?.part === 'key' && requirements.some(({ key }) => key === typo.meant);
+  return typo === undefined || isUsed ? [] : typo.fixes;
+}

@@ -1,0 +1,139 @@
+/**
+ * Analyzes one YAML document of a manifest: diagnostics, selectors and summaries of objects. Offsets
+ * start at the document.
+ */
+import type { Span } from '../../../engine/kube/selectors';
+import { summarizeObject } from './summarizeObjects';
+import { UNREAD_OBJECT, type DocumentObject } from './summary';
+import { diagnostic, type Diagnostic, type OmittedCounts, sumCounts } from '../diagnostics';
+import type { SelectorInfo } from '../model';
+import { builtInSelectableFields } from '../selectors/selectableFields';
+import { findControlCharacter, parseYaml } from '../yaml/parseYaml';
+import { hasPlaceholder } from '../yaml/templates';
+import type { YamlTree } from '../yaml/yamlTree';
+import { checkSyntax } from './checkSyntax';
+import { DiagnosticCollector } from './diagnosticCollector';
+import { withFaults } from './faultyFields';
+import { findKubeObjects } from './kubeObject';
+import {
+  CONTROL_CHARACTER,
+  DOCUMENT_TOO_LARGE,
+  TOO_DEEP,
+  TOO_MUCH,
+  MANIFEST_LIMITS,
+} from './limits';
+import { firstLine, mustBeValid, type ManifestOptions } from './prefilter';
+import { mayContainTextSelectors } from './textSelectors';
+import type { LintDocument } from './lintDocument';
+import { OBJECT_RULES, DOCUMENT_RULES } from './lintRules';
+
+export interface YamlDocumentAnalysis {
+  readonly diagnostics: readonly Diagnostic[];
+  readonly omitted: OmittedCounts;
+  readonly selectors: readonly SelectorInfo[];
+  readonly templatedSelectors: number;
+  readonly summaries: readonly DocumentObject[];
+  /** Values that were reached through aliases. */
+  readonly aliasedValues: number;
+}
+
+/** `head` is what of the text is worth parsing. */
+export function analyzeYamlDocument(
+  text: string,
+  head: string,
+  options: ManifestOptions,
+): YamlDocumentAnalysis {
+  const limits = { ...MANIFEST_LIMITS, ...options.limits };
+  const control = findControlCharacter(text);
+  if (control >= 0) {
+    const isError = mustBeValid(text, options);
+    const span = { start: control, end: control + 1 };
+    return notChecked(CONTROL_CHARACTER, span, isError ? 'syntax' : 'not-checked');
+  }
+  if (head.length > limits.document) return notChecked(DOCUMENT_TOO_LARGE, firstLine(text));
+  const trees = parseYaml(head, options.throwIfCancelled);
+  if (typeof trees === 'string') {
+    return notChecked(trees === 'too deep' ? TOO_DEEP : DOCUMENT_TOO_LARGE, firstLine(text));
+  }
+  const isPatch = PATCH_DIRECTIVE.test(head);
+  const shared = {
+    text: head,
+    // All trees are within the same text.
+    mayHaveTextSelectors: mayContainTextSelectors(trees[0]?.text ?? ''),
+    fields: (resource: string) => options.fields?.(resource) ?? builtInSelectableFields(resource),
+  };
+  const found = trees.map((tree) => {
+    const collector = new DiagnosticCollector(tree, limits.diagnosticsPerDocument);
+    return checkObjects(collector, { ...shared, objects: findKubeObjects(tree, options.fileName) });
+  });
+  return {
+    diagnostics: [
+      ...checkSyntax(text, trees, options),
+      ...found
+        .flatMap(({ diagnostics }) => diagnostics)
+        .filter(({ code, omission }) => !isPatch || (!omission && code !== 'template-labels')),
+    ],
+    omitted: sumCounts(found.map(({ omitted }) => omitted)),
+    selectors: found.flatMap(({ selectors }) => selectors),
+    templatedSelectors: found.flatMap(templatedSelectors).length,
+    summaries: found.flatMap(({ summaries }) => summaries),
+    aliasedValues: trees.reduce((sum, { aliasedValues }) => sum + aliasedValues, 0),
+  };
+}
+
+/** A selector is incomplete because of a template, a mistake that is reported, or a pattern. */
+function templatedSelectors(found: ReturnType<typeof checkObjects>): SelectorInfo[] {
+  const { tree, diagnostics, summaries } = found;
+  // In flow style, `}}` only closes two maps.
+  const selectors = found.selectors.filter(
+    ({ span }) =>
+      tree.hasTemplates ||
+      hasPlaceholder(tree.text.slice(span.start, span.end).replaceAll('}', '')),
+  );
+  const hasHiddenLabels = summaries.some(({ unknownKeys }) => unknownKeys === undefined);
+  return selectors.filter(({ isComplete, form, target, span: { start, end } }) =>
+    isComplete
+      ? hasHiddenLabels && target.resource === 'pods'
+      : form !== 'text' && !diagnostics.some(({ span }) => start <= span.start && span.end <= end),
+  );
+}
+
+/** Directives of strategic merge patches and of ytt's overlays. */
+const PATCH_DIRECTIVE = /\$patch["']?:|#@overlay\//;
+
+function notChecked(
+  message: string,
+  span: Span,
+  code: 'not-checked' | 'syntax' = 'not-checked',
+): YamlDocumentAnalysis {
+  return {
+    diagnostics: [diagnostic(code, message, span)],
+    omitted: {},
+    selectors: [],
+    templatedSelectors: 0,
+    summaries: [UNREAD_OBJECT],
+    aliasedValues: 0,
+  };
+}
+
+/** Runs all lint rules, and summarizes each object with the selectors that the rules found in it. */
+function checkObjects(
+  collector: DiagnosticCollector,
+  document: LintDocument,
+): Pick<YamlDocumentAnalysis, 'diagnostics' | 'omitted' | 'selectors' | 'summaries'> & {
+  tree: YamlTree;
+} {
+  const { tree, diagnostics, omitted, selectors } = collector;
+  const summaries: DocumentObject[] = [];
+  for (const object of document.objects) {
+    const before = selectors.length;
+    for (const check of OBJECT_RULES) check(collector, object, document);
+    const summary = summarizeObject(tree, object, selectors.slice(before));
+    if (summary !== undefined) summaries.push(summary);
+  }
+  for (const check of DOCUMENT_RULES) check(collector, document);
+  if (tree.isExhausted || tree.validUntil < tree.text.length) summaries.push(UNREAD_OBJECT);
+  if (tree.isExhausted) diagnostics.push(diagnostic('not-checked', TOO_MUCH, firstLine(tree.text)));
+  const placed = withFaults(tree, document.objects, diagnostics);
+  return { tree, diagnostics: placed, omitted, selectors, summaries };
+}

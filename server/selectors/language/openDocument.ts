@@ -1,0 +1,183 @@
+/** Chooses the language of a document: manifest, script, query file or YAML query file. */
+import { dirname, resolve } from 'node:path';
+import { localPath } from '../../common/localPath';
+import type { CodeAction } from './diagnostics';
+import { indexByName, withWorkspaceResources } from './knownResources';
+import type { ThrowIfCancelled, CompletionContext, SelectorInfo } from './model';
+import { isCopiedRequest } from './query/copiedRequest';
+import type { QueryDocument } from './query/model';
+import type { KnownCustomResource, OpenContext, QueryFileOptions } from './query/options';
+import { QueryFile } from './query/queryFile';
+import { YamlQueryFile } from './query/yamlQueryFile';
+import { ManifestFile } from './manifest/manifestFile';
+import { ScriptFile } from './manifest/scriptFile';
+import { customFieldsOf } from './query/resolveResource';
+import { normalizeLineBreaks } from './yaml/templates';
+import type { LanguageDocument } from './languageDocument';
+import type { DocumentAnalysis } from './documentAnalysis';
+
+export interface DocumentInput {
+  /** A path or URI. Only the file name matters. */
+  readonly uri: string;
+  /** The editor's language id; empty without an editor. */
+  readonly languageId: string;
+  readonly text: string;
+  /** The user named this file, so it has to be valid whatever it holds. */
+  readonly isNamed?: boolean;
+}
+
+type DocumentKind = 'queries' | 'yamlQueries' | 'manifest' | 'shellscript' | 'makefile';
+
+type CustomResources = readonly KnownCustomResource[];
+
+/** Undefined if the document is in none of these languages. */
+export function openDocument(
+  document: DocumentInput,
+  throwIfCancelled: ThrowIfCancelled = () => undefined,
+  customResources: () => CustomResources = () => [],
+  workspaceResources: () => CustomResources = () => [],
+  context: () => OpenContext | undefined = () => undefined,
+): LanguageDocument | undefined {
+  const kind = documentKind(document);
+  if (kind === undefined) return undefined;
+  const { text, uri, isNamed = false } = document;
+  const allResources = () => withWorkspaceResources(customResources(), workspaceResources());
+  if (kind === 'manifest') {
+    const fileName = baseName(uri);
+    return new ManifestFile(text, {
+      fileName,
+      folder: dirname(localPath(uri) ?? resolve(uri)),
+      isNamed,
+      throwIfCancelled,
+      customResources: allResources,
+    });
+  }
+  if (kind === 'shellscript' || kind === 'makefile') {
+    const fields = (resource: string) => customFieldsOf(resource, indexByName(allResources()));
+    return new ScriptFile(text, kind === 'makefile', fields);
+  }
+  const File = kind === 'queries' ? QueryFile : YamlQueryFile;
+  return new LazyQueryDocument(
+    (changed, resources) =>
+      new File(kind === 'queries' ? changed : normalizeLineBreaks(changed), {
+        throwIfCancelled,
+        customResources: resources,
+        context: context(),
+      }),
+    text,
+    { toRun: customResources, toCheck: allResources },
+  );
+}
+
+/** Opens a document as queries, even if it is named like a manifest. */
+export function openQueries(
+  { uri, text }: Omit<DocumentInput, 'languageId'>,
+  options: QueryFileOptions,
+): QueryDocument {
+  const name = baseName(uri);
+  const isYaml =
+    !QUERIES.test(name) && (YAML.test(name) || (startsAsYaml(text) && !isCopiedRequest(text)));
+  return isYaml
+    ? new YamlQueryFile(normalizeLineBreaks(text), options)
+    : new QueryFile(text, options);
+}
+
+const YAML = /\.(?:ya?ml|json)$/i;
+
+/** Whether the text starts with a document marker, a key or a brace. */
+function startsAsYaml(text: string): boolean {
+  return /^(?:---|%YAML|\{(?!\{)|["']?[A-Za-z]+["']?[ \t]*:(?:\s|$))/.test(firstContent(text));
+}
+
+/** The start of the text after whitespace and comments. */
+function firstContent(text: string): string {
+  let at = 0;
+  for (;;) {
+    const rest = /\S/g;
+    rest.lastIndex = at;
+    const start = rest.exec(text)?.index;
+    if (start === undefined) return '';
+    if (text.charAt(start) !== '#') return text.slice(start, start + START_LENGTH);
+    const end = text.indexOf('\n', start);
+    if (end < 0) return '';
+    at = end;
+  }
+}
+
+/** Enough characters to recognize the format. */
+const START_LENGTH = 200;
+
+const QUERIES = /\.etcdlist$/i;
+const YAML_QUERIES = /\.etcdlist\.ya?ml$/i;
+/** Editor language ids. Other extensions use `helm` for templates. */
+const MANIFEST_LANGUAGES: ReadonlySet<string> = new Set(['yaml', 'helm', 'json', 'jsonc']);
+const MANIFEST = /\.(?:ya?ml|json|tpl)$/i;
+const SCRIPT = /\.(?:ba|k|z)?sh$/i;
+const SHEBANG = /^#!.{0,100}\b(?:ba|da|k|z)?sh\b/;
+const MAKEFILE = /(?:^|\\)(?:GNU)?makefile(?:\.\w+)?$|\.(?:mk|make?)$/i;
+
+function documentKind({ uri, languageId, text }: DocumentInput): DocumentKind | undefined {
+  const name = baseName(uri);
+  if (YAML_QUERIES.test(name)) return 'yamlQueries';
+  if (languageId === 'etcdlist' || QUERIES.test(name)) return 'queries';
+  if (languageId === 'shellscript' || languageId === 'makefile') return languageId;
+  if (MANIFEST_LANGUAGES.has(languageId) || MANIFEST.test(name)) return 'manifest';
+  if (languageId !== '') return undefined;
+  if (SCRIPT.test(name) || SHEBANG.test(text)) return 'shellscript';
+  if (MAKEFILE.test(name)) return 'makefile';
+  return /^(?:kubectl|GET|list)\s/.test(firstContent(text)) ? 'queries' : 'manifest';
+}
+
+function baseName(uri: string): string {
+  return uri.slice(uri.lastIndexOf('/') + 1);
+}
+
+/** Query files are short, so the first request after a change parses the whole file again. */
+class LazyQueryDocument implements LanguageDocument {
+  private toRun: QueryDocument | undefined;
+  private toCheck: QueryDocument | undefined;
+
+  constructor(
+    private readonly parse: (text: string, resources: CustomResources) => QueryDocument,
+    private text: string,
+    private readonly resources: Readonly<Record<'toRun' | 'toCheck', () => CustomResources>>,
+  ) {}
+
+  /** Ignores the workspace's definitions: they must not block a query or change what it lists. */
+  get queryDocument(): QueryDocument {
+    return (this.toRun ??= this.parse(this.text, this.resources.toRun()));
+  }
+
+  private get checked(): QueryDocument {
+    if (this.toCheck !== undefined) return this.toCheck;
+    const resources = this.resources.toCheck();
+    const isSame = resources === this.resources.toRun();
+    return (this.toCheck = isSame ? this.queryDocument : this.parse(this.text, resources));
+  }
+
+  update(text: string): void {
+    this.text = text;
+    this.invalidate();
+  }
+
+  invalidate(): void {
+    this.toRun = undefined;
+    this.toCheck = undefined;
+  }
+
+  analyze(): DocumentAnalysis {
+    return this.checked.analyze();
+  }
+
+  completionContextAt(offset: number): CompletionContext | undefined {
+    return this.checked.completionContextAt(offset);
+  }
+
+  selectorAt(offset: number): SelectorInfo | undefined {
+    return this.checked.selectorAt(offset);
+  }
+
+  codeActionsAt(offset: number): readonly CodeAction[] {
+    return this.checked.codeActionsAt(offset);
+  }
+}

@@ -1,0 +1,102 @@
+/** Splits a query file into blocks at lines that begin with `###`. */
+import type { Span } from '../../../engine/kube/selectors';
+import { skipBlanks, trimEnd, linesBetween } from '../../../common/sourceText/lines';
+import type { WrittenName } from './references';
+
+export interface Block {
+  /** From its separator, which the first block may lack, to before the next one. */
+  readonly span: Span;
+  /** The line of the separator, without what ends it. */
+  separator: Span | undefined;
+  /** The text after the `#`s; empty for none. */
+  title: string;
+  /** The first two names; a second one is an error. */
+  readonly names: WrittenName[];
+  /** Where the block's request begins; undefined without one. */
+  request: number | undefined;
+  /** The line of the request, else of the block's begin; from 0. */
+  line: number;
+}
+
+export interface Blocks {
+  readonly blocks: readonly Readonly<Block>[];
+  /** Where the unchecked text begins. */
+  readonly skippedFrom: number | undefined;
+}
+
+const SEPARATOR = /^#{3,}[ \t]*/;
+const NAME = /^#+[ \t]*@name(?:[ \t]+(.*))?$/;
+/** Titles and names are cut to this length. No valid one is longer. */
+const MAX_COMMENT_LENGTH = 500;
+
+export function readBlocks(text: string, most: number): Blocks {
+  const blocks: Block[] = [];
+  let open = newBlock(byteOrderMarkLength(text), 0);
+  const close = (end: number): void => {
+    // The text before the first separator is a block only if it has a request or a name.
+    const isEmpty =
+      open.separator === undefined && open.request === undefined && open.names.length === 0;
+    if (!isEmpty) blocks.push({ ...open, span: { start: open.span.start, end } });
+  };
+  let number = 0;
+  for (const line of linesBetween(text, byteOrderMarkLength(text), text.length)) {
+    const start = skipBlanks(text, line.start, line.end);
+    if (isSeparator(text, start)) {
+      close(line.start);
+      if (blocks.length >= most) return { blocks, skippedFrom: line.start };
+      open = newBlock(line.start, number);
+    }
+    if (start < line.end)
+      addLine(open, text, { start, end: trimEnd(text, start, line.end) }, number);
+    number++;
+  }
+  close(text.length);
+  return { blocks, skippedFrom: undefined };
+}
+
+/** Cuts a block that lacks a separator at the line that begins at `at`, after its first request. */
+export function cutBlock(text: string, block: Block, at: number): [Block, Block] {
+  const { span, request = at } = block;
+  const rest = { ...newBlock(at, block.line), span: { start: at, end: span.end } };
+  let number = block.line;
+  for (const line of linesBetween(text, request, span.end)) {
+    const start = skipBlanks(text, line.start, line.end);
+    if (start >= at && start < line.end)
+      addLine(rest, text, { start, end: trimEnd(text, start, line.end) }, number);
+    if (rest.request !== undefined) break;
+    number++;
+  }
+  const names = block.names.filter((name) => name.span.start < at);
+  return [{ ...block, span: { start: span.start, end: at }, names }, rest];
+}
+
+function newBlock(start: number, line: number): Block {
+  const span = { start, end: start };
+  return { span, separator: undefined, title: '', names: [], request: undefined, line };
+}
+
+/** `line` is without the blanks around it. */
+function addLine(block: Block, text: string, line: Span, number: number): void {
+  const { start } = line;
+  const end = Math.min(line.end, start + MAX_COMMENT_LENGTH);
+  if (isSeparator(text, start)) {
+    block.separator = line;
+    block.title = text.slice(start, end).replace(SEPARATOR, '').trim();
+  } else if (text.charAt(start) === '#') {
+    const [comment, name = ''] = NAME.exec(text.slice(start, end)) ?? [];
+    if (comment === undefined || block.names.length > 1) return;
+    block.names.push({ text: name, span: { start: name === '' ? start : end - name.length, end } });
+  } else if (block.request === undefined) {
+    block.request = start;
+    block.line = number;
+  }
+}
+
+/** Whether a line separates blocks; `start` is its first character that is no blank. */
+export function isSeparator(text: string, start: number): boolean {
+  return text.startsWith('###', start);
+}
+
+export function byteOrderMarkLength(text: string): number {
+  return text.startsWith('\ufeff') ? 1 : 0;
+}

@@ -1,0 +1,152 @@
+/** Checks the queries of a file in order, because one may use the continue token of an earlier one. */
+import type { Span } from '../../../engine/kube/selectors';
+import { type Diagnostic, type CodeAction, limitDiagnostics, diagnostic } from '../diagnostics';
+import type { SelectorInfo } from '../model';
+import { textActions, type SelectorText } from '../selectors/rewriteSelector';
+import { append } from './append';
+import { checkRequest, isError, type CheckedRequest } from './checkRequest';
+import type { CursorContext } from './completion';
+import type { SemanticToken, Query } from './model';
+import { MAX_QUERY_DIAGNOSTICS, type QueryFileOptions } from './options';
+import type { ParsedRequest, WordAtCursor } from './parsedRequest';
+import { QueryNames, type WrittenName } from './references';
+import { contains } from '../../../common/sourceText/span';
+import type { DocumentAnalysis } from '../documentAnalysis';
+
+export interface ParsedQuery {
+  readonly span: Span;
+  readonly anchor: Span;
+  readonly line: number;
+  readonly names: readonly WrittenName[];
+  readonly title?: string;
+  /** Undefined if the text is not a request in any known form. */
+  readonly request: ParsedRequest | undefined;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+class CheckedQueries {
+  readonly diagnostics: Diagnostic[] = [];
+  readonly selectors: SelectorInfo[] = [];
+  readonly queries: Query[] = [];
+  readonly semanticTokens: SemanticToken[] = [];
+  private readonly names = new QueryNames();
+  private readonly checked: (CheckedRequest | undefined)[] = [];
+
+  constructor(
+    private readonly parsed: readonly ParsedQuery[],
+    options: QueryFileOptions,
+  ) {
+    const named = parsed.map(({ names }, index) => this.names.declare(index, names));
+    parsed.forEach((unit, index) => {
+      options.throwIfCancelled?.();
+      this.check(unit, index, named[index] ?? [], options);
+    });
+  }
+
+  selectorAt(offset: number): SelectorInfo | undefined {
+    const checked = this.checked[this.indexAt(offset)];
+    return checked?.selectorSpans.some((span) => contains(span, offset))
+      ? checked.selector
+      : undefined;
+  }
+
+  requestAt(offset: number): ParsedRequest | undefined {
+    return this.parsed[this.indexAt(offset)]?.request;
+  }
+
+  wordAt(offset: number): (CursorContext & { readonly place: WordAtCursor }) | undefined {
+    const index = this.indexAt(offset);
+    const place = this.parsed[index]?.request?.wordAt(offset);
+    const checked = this.checked[index];
+    if (place === undefined || checked === undefined) return undefined;
+    const { target, fieldNames } = checked;
+    return { place, target, fieldNames, names: this.names.namesBefore(index) };
+  }
+
+  /** The index of the query at an offset, or -1. */
+  private indexAt(offset: number): number {
+    return this.parsed.findLastIndex(({ span }) => contains(span, offset));
+  }
+
+  private check(
+    unit: ParsedQuery,
+    index: number,
+    named: readonly Diagnostic[],
+    options: QueryFileOptions,
+  ): void {
+    const { request: parsed } = unit;
+    // Suggestions are skipped for diagnostics beyond the limit.
+    const suggests = this.diagnostics.length < MAX_QUERY_DIAGNOSTICS;
+    const context = { options: { ...options, suggests }, names: this.names, index };
+    const checked = parsed && checkRequest(parsed, context);
+    const own = [...named, ...unit.diagnostics];
+    const request = own.some(isError) ? undefined : checked?.request;
+    this.names.addChecked(request && checked && { request, target: checked.target });
+    append(this.diagnostics, own);
+    append(this.diagnostics, checked?.diagnostics ?? []);
+    this.checked.push(checked);
+    const name = this.names.nameOf(index);
+    const { span, anchor, line, title } = unit;
+    const place = { span, anchor, line, ...(title && { title }) };
+    const sent = checked?.sent;
+    this.queries.push({ name, form: parsed?.form, ...place, request, ...(sent && { sent }) });
+    if (checked === undefined) return;
+    this.selectors.push(checked.selector);
+    append(this.semanticTokens, checked.semanticTokens);
+  }
+}
+
+/** What both kinds of query file answer from their checked queries. */
+export abstract class CheckedQueryFile {
+  /** Diagnostics about text that exceeds a limit. */
+  protected readonly limits: Diagnostic[] = [];
+  private checkedQueries: CheckedQueries | undefined;
+
+  constructor(
+    protected readonly text: string,
+    private readonly options: QueryFileOptions = {},
+  ) {}
+
+  protected abstract parseQueries(): readonly ParsedQuery[];
+
+  protected get checked(): CheckedQueries {
+    return (this.checkedQueries ??= new CheckedQueries(this.parseQueries(), this.options));
+  }
+
+  /** Limits the diagnostics, but always keeps those about unchecked text. */
+  analyze(): DocumentAnalysis {
+    const { diagnostics, selectors } = this.checked;
+    const reported = limitDiagnostics([...this.limits, ...diagnostics], MAX_QUERY_DIAGNOSTICS);
+    return { ...reported, selectors, selectorCount: selectors.length };
+  }
+
+  queries(): readonly Query[] {
+    return this.checked.queries;
+  }
+
+  isComplete(): boolean {
+    return this.limits.length === 0;
+  }
+
+  selectorAt(offset: number): SelectorInfo | undefined {
+    return this.checked.selectorAt(offset);
+  }
+
+  codeActionsAt(offset: number): CodeAction[] {
+    const texts = selectorTexts(this.checked.requestAt(offset));
+    return texts.flatMap((selector) => textActions(selector, this.text, offset));
+  }
+
+  protected addLimit(message: string, span: Span): void {
+    this.limits.push(diagnostic('not-checked', message, span));
+  }
+}
+
+function selectorTexts(request: ParsedRequest | undefined): SelectorText[] {
+  const labels = request?.options.get('labelSelector');
+  const fields = request?.options.get('fieldSelector');
+  return [
+    ...(labels === undefined ? [] : [{ kind: 'label', text: labels.text } as const]),
+    ...(fields === undefined ? [] : [{ kind: 'field', text: fields.text } as const]),
+  ];
+}

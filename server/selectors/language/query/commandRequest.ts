@@ -1,0 +1,342 @@
+/** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
+import { FILTERS } from '../../../common/listFilters';
+import type { Span } from '../../../engine/kube/selectors';
+import { diagnostic, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
+import { goParseBool } from '../../../engine/kube/goNumbers';
+import type { CompletionChoice } from '../model';
+import {
+  flagChoices,
+  flagNames,
+  type ShellFlag,
+  parseFlags,
+  type FlagUse,
+  type ParsedFlags,
+} from '../shell/flags';
+import { WATCH_FLAGS } from '../shell/kubectlFlags';
+import { pastedTextDiagnostics } from '../shell/pastedText';
+import {
+  type ShellCommand,
+  type ShellProblemKind,
+  splitShell,
+} from '../../../common/shell/splitCommand';
+import { wordEncodingOf, wordPart, type ShellWord } from '../../../common/shell/words';
+import { encodeText } from '../../../common/sourceText/encodeText';
+import { isBlank } from '../../../common/sourceText/lines';
+import { verbatimText, documentSpan } from '../../../common/sourceText/mappedText';
+import { MATCH_CHOICES, STREAM_CHOICES } from './choices';
+import type { SemanticToken, SemanticTokenType } from './model';
+import type { QueryOptions, WordAtCursor, OptionValue } from './parsedRequest';
+import type { NamedCluster } from '../model';
+import { referenceEncoding, joinReferences } from './references';
+import { contains } from '../../../common/sourceText/span';
+
+export interface ParsedCommand extends Pick<ParsedFlags, 'operands'> {
+  readonly shell: ShellCommand;
+  readonly flags: readonly ShellFlag[];
+  readonly uses: FlagUses;
+  /** The caller adds its own diagnostics to this list. */
+  readonly diagnostics: Diagnostic[];
+  readonly span: Span;
+  readonly anchor: Span;
+  /** The offset after the command and its comment. */
+  readonly end: number;
+  /** The program's name and its verb. */
+  readonly keywords: readonly ShellWord[];
+  /** The words that may follow the program's name; absent for a command without verbs. */
+  readonly verbs?: readonly CompletionChoice[];
+}
+
+export function parseCommand(
+  text: string,
+  { start, end: limit }: Span,
+  program: string,
+  flags: readonly ShellFlag[],
+): ParsedCommand {
+  const { shell, diagnostics: split } = joinReferences(text, splitShell(text, start, limit));
+  const { words, comment } = shell;
+  const end = commandEnd(text, shell);
+  const own = end === undefined ? words : wordsBefore(words, operatorStart(text, end));
+  const { uses: all, operands, diagnostics } = parseFlags(own.slice(1), flags);
+  const uses = new FlagUses(all, program);
+  return {
+    shell,
+    flags,
+    uses,
+    operands,
+    diagnostics: [
+      ...shellDiagnostics(text, shell),
+      ...split,
+      ...diagnostics,
+      ...uses.diagnostics,
+      ...uses.effectDiagnostics(),
+    ],
+    span: { start, end: words.at(-1)?.span.end ?? start },
+    anchor: words[0]?.span ?? { start, end: start },
+    end: comment?.end ?? shell.end,
+    keywords: words.slice(0, 1),
+  };
+}
+
+/** The offset of the first operator that ends the command. */
+function commandEnd(text: string, { problems }: ShellCommand): number | undefined {
+  const operators = problems.filter(({ kind }) => kind === 'operator');
+  return operators.find(({ span }) => endsCommand(text, span.start))?.span.start;
+}
+
+/** The last of them may end in the middle of a word, as in `app=web|wc`. */
+function wordsBefore(words: readonly ShellWord[], at: number): ShellWord[] {
+  return words
+    .filter(({ span }) => span.start < at)
+    .map((word) => {
+      if (word.span.end <= at) return word;
+      const { text } = word.text;
+      let length = 0;
+      while (length < text.length && startOf(word, length) < at) length++;
+      const span = { start: word.span.start, end: at };
+      return { ...word, text: wordPart(word, 0, length), span };
+    });
+}
+
+function startOf({ text }: ShellWord, index: number): number {
+  return text.toDocument({ start: index, end: index + 1 }).start;
+}
+
+const PROBLEMS: Readonly<Record<ShellProblemKind, (text: string) => string>> = {
+  operator: (text) =>
+    /[&;]/.test(text)
+      ? `${text} is a shell operator: put the word in single quotes.`
+      : `${text} is a shell operator: put the selector in single quotes.`,
+  expansion: (text) =>
+    `A query file does not replace ${text} as a shell does: write the value, or put it in single quotes.`,
+  unclosed: (text) => `The quote ${text} is not closed on its line.`,
+};
+
+function shellDiagnostics(text: string, shell: ShellCommand): Diagnostic[] {
+  const { problems, words } = shell;
+  const end = commandEnd(text, shell) ?? Infinity;
+  const reported = problems.flatMap(({ kind, span }) => {
+    if (span.start > end) return [];
+    const shown = text.slice(span.start, span.start + 1);
+    const isOperator = kind === 'operator';
+    if (isOperator && endsCommand(text, span.start)) return textAfterCommand(text, span, words);
+    const fixes = isOperator ? quotingFix(text, span, words) : [];
+    return diagnostic('query', PROBLEMS[kind](shown), span, fixes);
+  });
+  const own = words.filter(({ span }) => span.start < end);
+  return [...reported, ...pastedTextDiagnostics(text, own)];
+}
+
+/** Whether an operator is meant as one: a selector has no pipe, and others stand within a word. */
+function endsCommand(text: string, at: number): boolean {
+  const operator = text.charAt(at);
+  if (operator === '(' || operator === ')') return false;
+  const isApart = [at - 1, at + 1].some((each) => /^\s?$/.test(text.charAt(each)));
+  return operator === '|' || isApart || operatorStart(text, at) < at;
+}
+
+/** Where an operator starts, including a redirection's file number and the blanks before it. */
+function operatorStart(text: string, at: number): number {
+  let start = at;
+  const isNumbered = /[<>]/.test(text.charAt(at)) && /^[ \t]\d$/.test(text.slice(at - 2, at));
+  if (isNumbered) start--;
+  while (isBlank(text.charAt(start - 1))) start--;
+  return start;
+}
+
+/** A pipe or a file gets the output; behind other operators stands another command. */
+function takesOutput(text: string, at: number): boolean {
+  return /^(?:>|\|(?!\|))/.test(text.slice(at, at + 2));
+}
+
+/** The diagnostic for a pipe, a redirection or another command after the request. */
+function textAfterCommand(text: string, span: Span, words: readonly ShellWord[]): Diagnostic {
+  const shown = text.slice(span.start, span.start + 1);
+  const message = `Only the command before ${shown} is run: remove the rest.`;
+  const code = takesOutput(text, span.start) ? 'no-effect' : 'query';
+  const end = words.at(-1)?.span.end ?? span.end;
+  const rest = { start: operatorStart(text, span.start), end };
+  return diagnostic(code, message, span, [spanFix('Remove', rest, '')]);
+}
+
+/** False if an operator or a typographic character makes a shell split the command wrongly. */
+export function splitsCleanly(text: string, { problems, words }: ShellCommand): boolean {
+  const isEnded = problems.some(
+    ({ kind, span }) =>
+      kind === 'operator' && !(endsCommand(text, span.start) && takesOutput(text, span.start)),
+  );
+  return !isEnded && pastedTextDiagnostics(text, words).length === 0;
+}
+
+/** Quotes the words around the operator, between two flags. */
+function quotingFix(text: string, { start }: Span, words: readonly ShellWord[]): CodeAction[] {
+  const isFlag = (word: ShellWord | undefined): boolean =>
+    word?.text.text.startsWith('-') !== false;
+  const at = words.findIndex((word) => start < word.span.end);
+  let first = at;
+  while (!isFlag(words[first - 1])) first--;
+  let last = at;
+  while (!isFlag(words[last + 1])) last++;
+  const span = { start: words[first]?.span.start ?? 0, end: words[last]?.span.end ?? 0 };
+  const raw = text.slice(span.start, span.end);
+  const put = encodeText(raw, 'shell');
+  // The words are a value only if a flag comes before them.
+  if (first < 1 || put === undefined || /^-|['"\\$`|&;]/.test(raw)) return [];
+  return [spanFix('Add quotes', span, put)];
+}
+
+/** Drops filters that a shell would expand or cut off, because their real text is unknown. */
+export function withoutUncertain(options: QueryOptions, { problems }: ShellCommand): QueryOptions {
+  const known = new Map(options);
+  for (const { name } of FILTERS) {
+    const end = documentSpan(options.get(name)?.text ?? NO_TEXT).end;
+    const isUnsure = problems.some(
+      ({ kind, span }) => kind === 'expansion' || (kind === 'operator' && span.start < end),
+    );
+    if (isUnsure) known.delete(name);
+  }
+  return known;
+}
+
+const NO_TEXT = verbatimText('', 0);
+
+/** The last use of each flag counts, as pflag has it. */
+export class FlagUses {
+  readonly diagnostics: Diagnostic[] = [];
+  private readonly last = new Map<string, FlagUse>();
+
+  constructor(
+    readonly all: readonly FlagUse[],
+    command: string,
+  ) {
+    for (const use of all) {
+      const earlier = this.last.get(use.flag.name);
+      if (earlier !== undefined && use.flag.value !== 'switch') {
+        const message = `Duplicate flag: ${command} uses the last ${flagNames(use.flag)}.`;
+        this.diagnostics.push(diagnostic('no-effect', message, earlier.name));
+      }
+      this.last.set(use.flag.name, use);
+    }
+  }
+
+  get(name: string): FlagUse | undefined {
+    return this.last.get(name);
+  }
+
+  stated(name: string): OptionValue | undefined {
+    const use = this.last.get(name);
+    if (use?.value === undefined) return undefined;
+    return { text: use.value, anchor: use.name };
+  }
+
+  /** kubectl takes an empty `--context` for none. */
+  cluster(): NamedCluster | undefined {
+    const context = this.last.get('context')?.value?.text;
+    const kubeconfig = this.last.get('kubeconfig')?.value?.text;
+    return context ? { context, ...(kubeconfig && { kubeconfig }) } : undefined;
+  }
+
+  isOn(name: string): boolean {
+    const use = this.last.get(name);
+    if (use === undefined) return false;
+    if (use.value === undefined) return true;
+    const parsed = goParseBool(use.value.text);
+    return 'value' in parsed && parsed.value;
+  }
+
+  /** Diagnostics for refused flags and those without effect, unless they are set to false. */
+  effectDiagnostics(): Diagnostic[] {
+    return [...this.last.values()].flatMap((use) => {
+      if (use.flag.value === 'switch' && !this.isOn(use.flag.name)) return [];
+      const { effect, name, why } = use.flag;
+      if (effect === 'refused') return [diagnostic('query', why, use.name)];
+      if (effect !== 'noEffect') return [];
+      return [diagnostic(WATCH_FLAGS.includes(name) ? 'no-effect' : 'idle-flag', why, use.name)];
+    });
+  }
+}
+
+const VALUE_TOKEN_TYPES: Readonly<Partial<Record<ShellFlag['value'], SemanticTokenType>>> = {
+  int: 'number',
+  whole: 'number',
+  version: 'number',
+  namespace: 'string',
+  match: 'keyword',
+  stream: 'keyword',
+  text: 'string',
+};
+
+/** Selectors and tokens are marked where they are understood. */
+export function commandTokens(command: ParsedCommand): SemanticToken[] {
+  const { keywords, shell } = command;
+  const uses = command.uses.all;
+  return [
+    ...keywords.map(({ span }): SemanticToken => ({ span, type: 'keyword' })),
+    ...uses.map(({ name }): SemanticToken => ({ span: name, type: 'parameter' })),
+    ...uses.flatMap(({ flag, value }): SemanticToken[] => {
+      const type = VALUE_TOKEN_TYPES[flag.value];
+      return type === undefined || value === undefined ? [] : [{ span: documentSpan(value), type }];
+    }),
+    ...(shell.comment === undefined ? [] : [{ span: shell.comment, type: 'comment' } as const]),
+  ];
+}
+
+/** What may be completed at an offset of the command. */
+export function wordInCommand(command: ParsedCommand, offset: number): WordAtCursor | undefined {
+  const { words, comment } = command.shell;
+  if (comment !== undefined && offset > comment.start) return undefined;
+  const word = words.find(({ span }) => contains(span, offset));
+  if (word === undefined) return wordInGap(command, offset);
+  if (command.keywords[0] === word) return undefined;
+  const at: CursorWord = { text: word.text, encodingOf: (span) => wordEncodingOf(word, span) };
+  const isFlag = word.text.text.startsWith('-');
+  if (command.keywords.includes(word) && !isFlag) return verbWord(command, at);
+  const use = command.uses.all.find(
+    ({ valueWord, value }) =>
+      valueWord === word && value !== undefined && offset >= documentSpan(value).start,
+  );
+  if (use?.value !== undefined) return valueWord(use.flag, { ...at, text: use.value });
+  if (isFlag) return flagWord(command, at);
+  return command.operands[0] === word ? { ...at, kind: 'resource' } : undefined;
+}
+
+type CursorWord = Pick<WordAtCursor, 'text' | 'encodingOf'>;
+
+function wordInGap(command: ParsedCommand, offset: number): WordAtCursor | undefined {
+  const before = command.shell.words.findLast(({ span }) => span.end < offset);
+  if (before === undefined || offset > command.shell.end) return undefined;
+  const at: CursorWord = { text: verbatimText('', offset, 'shell'), encodingOf: () => 'shell' };
+  const pending = command.flags.find((flag) => flag.value !== 'switch' && isBare(before, flag));
+  if (pending !== undefined) return valueWord(pending, at);
+  if (command.verbs && command.keywords.length < 2) return verbWord(command, at);
+  return command.operands.length > 0 ? flagWord(command, at) : { ...at, kind: 'resource' };
+}
+
+function isBare({ text }: ShellWord, { name, short }: ShellFlag): boolean {
+  return text.text === `--${name}` || (short !== '' && text.text === `-${short}`);
+}
+
+function verbWord({ verbs = [] }: ParsedCommand, at: CursorWord): WordAtCursor {
+  return { ...at, kind: 'choice', choices: verbs };
+}
+
+function flagWord({ flags, uses }: ParsedCommand, at: CursorWord): WordAtCursor {
+  const alreadyUsed = uses.all.map(({ flag }) => `--${flag.name}`);
+  return { ...at, kind: 'flag', choices: flagChoices(flags), alreadyUsed };
+}
+
+function valueWord({ value }: ShellFlag, at: CursorWord): WordAtCursor | undefined {
+  switch (value) {
+    case 'labels':
+    case 'fields':
+    case 'namespace':
+      return { ...at, kind: value };
+    case 'token':
+      return { ...at, kind: value, encodingOf: (span) => referenceEncoding(at.encodingOf(span)) };
+    case 'match':
+      return { ...at, kind: 'choice', choices: MATCH_CHOICES };
+    case 'stream':
+      return { ...at, kind: 'choice', choices: STREAM_CHOICES };
+    default:
+      return undefined;
+  }
+}

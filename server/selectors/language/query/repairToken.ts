@@ -1,0 +1,63 @@
+/** Diagnoses and restores continue tokens that were changed on their way through URLs, logs and terminals. */
+import { utf8 } from '../../../common/bytes';
+import { decodeContinue } from '../../../engine/store/continueToken';
+import { readCutToken } from '../cutTokens';
+
+/** What programs print for a variable that has no value. */
+const UNSET = new Set(['', 'undefined', 'null', 'none', 'nil', '<nil>', '<none>', '<no value>']);
+
+export const CACHE_PLACEHOLDER = 'continue-not-supported';
+
+/** The start of a shell variable, or of a command in its place. */
+export const VARIABLE = /\$\(|\$\{|\$[A-Za-z_]/;
+
+/** The likely cause of a token's refusal, and what to do. Undefined if there is no common one. */
+export function tokenAdvice(text: string): string | undefined {
+  if (UNSET.has(text.trim().toLowerCase())) return 'The variable was not set.';
+  if (text.trim() === CACHE_PLACEHOLDER) {
+    return "This is not a token: controller-runtime's cache cannot page, and returns this text instead. List without a limit, or page with the manager's APIReader.";
+  }
+  if (VARIABLE.test(text)) {
+    return 'The variable was not set: paste the token, or use {{name.continue}} in a query file.';
+  }
+  if (repairToken(text) !== undefined) {
+    return 'The token was altered: remove the padding, encoding or spaces.';
+  }
+  const isCut = readCutToken(text.replace(/(?:\.{3}|…)$/, '')) !== undefined;
+  return isCut ? "The token is cut off: copy it again from the list's metadata." : undefined;
+}
+
+/** No continue token is longer than this. */
+const MAX_LENGTH = 4096;
+
+/**
+ * Without padding, percent-encoding, spaces and line breaks, in the alphabet of URLs. Undefined if this
+ * changes nothing or makes no token.
+ */
+export function repairToken(text: string): string | undefined {
+  if (text.length > MAX_LENGTH) return undefined;
+  const token = percentDecoded(text)
+    .replace(/\s+/g, '')
+    .replace(/=+$/, '')
+    .replaceAll('+', '-')
+    .replaceAll('/', '_');
+  return token !== text && isToken(token) ? token : undefined;
+}
+
+/** Returns the text unchanged if it has an invalid escape. */
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function isToken(text: string): boolean {
+  try {
+    decodeContinue(text, utf8('/'));
+    return true;
+  } catch {
+    return false;
+  }
+}

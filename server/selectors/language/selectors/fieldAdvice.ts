@@ -1,0 +1,43 @@
+/** Advice for a field that cannot be selected by, and for a field that is written as a label. */
+import { truncate } from '../../../common/text/escape';
+import type { KnownSelectableFields } from './selectableFields';
+
+const MAX_SHOWN_FIELD = 60;
+
+/** The fields that both API groups of Events have, under the object that an Event is about. */
+const EVENT_FIELD =
+  /^(involvedObject|regarding)\.(kind|namespace|name|uid|apiVersion|resourceVersion|fieldPath)$/;
+
+/** `near` is the selectable field that was probably meant. */
+export function unknownFieldAdvice(
+  field: string,
+  { names }: Pick<KnownSelectableFields, 'names'>,
+  near: string | undefined,
+): string {
+  if (/^metadata\.labels\b/.test(field)) return 'Labels are not fields: use a label selector (-l).';
+  if (field !== field.trim()) return 'Spaces count as part of the field or value.';
+  const [, parent, name = ''] = EVENT_FIELD.exec(field) ?? [];
+  if (parent !== undefined) return eventFieldAdvice(parent, name, names);
+  const refusal = `The API server cannot select these objects by "${truncate(field, MAX_SHOWN_FIELD)}"`;
+  if (near !== undefined) return `${refusal}: use ${near}.`;
+  const only = names.length === 0 ? '' : `, only by ${names.join(', ')}`;
+  const mayBeLabel = !/^(?:metadata|spec|status)\./.test(field);
+  return `${refusal}${only}.${mayBeLabel ? ' For a label, use a label selector (-l).' : ''}`;
+}
+
+function eventFieldAdvice(parent: string, name: string, names: readonly string[]): string {
+  if (!names.includes('reason')) return 'Only events have this field.';
+  return parent === 'regarding'
+    ? `In core Events, this field is involvedObject.${name}.`
+    : `In events.k8s.io, this field is regarding.${name}.`;
+}
+
+/** Undefined unless the label key is the path of a field. Keys such as `type` may well be labels. */
+export function fieldAsLabelAdvice(
+  key: string,
+  { names }: KnownSelectableFields,
+): string | undefined {
+  const field = names.find((name) => name.toLowerCase() === key.toLowerCase());
+  if (field?.includes('.') !== true) return undefined;
+  return `${field} is a field, not a label: only a field selector (--field-selector) reads it.`;
+}

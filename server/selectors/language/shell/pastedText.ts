@@ -1,0 +1,37 @@
+/** Finds typographic spaces and dashes in commands pasted from documents and chats. */
+import { typographic } from '../../../common/typography';
+import { diagnostic, type Diagnostic, spanFix } from '../diagnostics';
+import type { ShellWord } from '../../../common/shell/words';
+
+/** Blanks that no shell splits words at. */
+const ODD_BLANK = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
+/** Hyphens and dashes that begin no flag. */
+const ODD_HYPHEN = /^[\u2010-\u2015\u2212](?=[A-Za-z])/;
+
+/** The first of each kind, outside quotes. */
+export function pastedTextDiagnostics(text: string, words: readonly ShellWord[]): Diagnostic[] {
+  const byKind = [words.map((word) => oddBlank(text, word)), words.map(oddHyphen)];
+  return byKind.flatMap((found) => found.find((each) => each !== undefined) ?? []);
+}
+
+function oddBlank(text: string, { span, quoted }: ShellWord): Diagnostic | undefined {
+  const raw = text.slice(span.start, span.end);
+  const index = raw.search(ODD_BLANK);
+  if (index < 0) return undefined;
+  const start = span.start + index;
+  if (quoted.some((each) => each.span.start <= start && start < each.span.end)) return undefined;
+  const name = typographic(raw.charAt(index))?.name ?? 'this character';
+  const message = `Replace ${name} with a plain space: a shell reads it as part of the word.`;
+  const at = { start, end: start + 1 };
+  return diagnostic('query', message, at, [spanFix('Replace with a plain space', at, ' ')]);
+}
+
+/** A long dash stands for two hyphens. */
+function oddHyphen({ text, span }: ShellWord): Diagnostic | undefined {
+  if (!ODD_HYPHEN.test(text.text)) return undefined;
+  const isLong = text.text.startsWith('\u2014') || /^.[a-z]{2}/.test(text.text);
+  const message = 'Replace the dash: flags start with "-".';
+  const at = { start: span.start, end: span.start + 1 };
+  const fix = spanFix('Replace with plain hyphens', at, isLong ? '--' : '-');
+  return diagnostic('query', message, at, [fix]);
+}

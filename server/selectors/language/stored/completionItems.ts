@@ -1,0 +1,283 @@
+/** Makes completion items from a completion context and the stored labels. */
+import { qualifiedName } from '../../../common/groupResource';
+import { cellText, truncate } from '../../../common/text/escape';
+import { counted, thousands } from '../../../common/text/numbers';
+import { BUILT_IN } from '../../../engine/kube/resources/resources';
+import { displayName } from '../../../engine/kube/resources/suggest';
+import { escapeFieldValue, labelKeyErrors, labelValueErrors } from '../../../engine/kube/selectors';
+import type { Edit } from '../../../common/sourceText/span';
+import type { CompletionContext, CompletionChoice } from '../model';
+import { fieldValues, builtInSelectableFields } from '../selectors/selectableFields';
+import { encodeText } from '../../../common/sourceText/encodeText';
+import { matchShareText } from './countText';
+import type { CountedTexts } from '../../../engine/labelIndex/countedTexts';
+import { FuzzySearch } from '../../../engine/labelIndex/fuzzySearch';
+import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+import { cached } from '../cached';
+import { unlessInvalid } from '../selectors/copySelector';
+
+export interface CompletionItem {
+  /** The text to show: one line, without hidden characters. */
+  readonly label: string;
+  /** How many objects have this value, or what it means. May be empty. */
+  readonly detail: string;
+  readonly edit: Edit;
+  /** The text as a user would type it. Editors filter by it. */
+  readonly filterText: string;
+  /** Offers are in the order of these texts. */
+  readonly sortText: string;
+}
+
+export interface CompletionItems {
+  readonly items: readonly CompletionItem[];
+  /** False when more fit: typing on must ask again. */
+  readonly complete: boolean;
+}
+
+/** The stored names that completion can offer. */
+export interface StoredNames {
+  /** The index for the resource and namespace at the cursor. */
+  readonly index: LabelIndex | undefined;
+  readonly namespaces: readonly string[];
+  /** As `PLURAL.GROUP`. */
+  readonly customResources: readonly string[];
+}
+
+/** Longer lists are not read; typing on narrows them. */
+const MAX_ITEMS = 200;
+/** Values that a person gave before: where there are more, a few offers may be left out. */
+const MAX_EXCLUDED = 1000;
+/** In UTF-16 units. Longer texts are not names or labels, and are not offered. */
+const MAX_LENGTH = 1000;
+
+export function completionItems(context: CompletionContext, known: StoredNames): CompletionItems {
+  const given = new Set(context.alreadyUsed);
+  const { candidates, more } = findCandidates(
+    context,
+    known,
+    MAX_ITEMS + Math.min(given.size, MAX_EXCLUDED),
+  );
+  const left = candidates.filter(({ text }) => !given.has(text) && isValid(context, text));
+  const items = left
+    .slice(0, MAX_ITEMS)
+    .flatMap((candidate, i) => toCompletionItem(candidate, context, i));
+  return { items, complete: !more && left.length <= MAX_ITEMS };
+}
+
+function findCandidates(context: CompletionContext, known: StoredNames, most: number): Candidates {
+  const { typed, key, choices } = context;
+  const { index } = known;
+  const among = (all: readonly StoredCandidate[]): Candidates => filterCandidates(all, typed, most);
+  switch (context.kind) {
+    case 'labelKey':
+      return storedCandidates(index?.labelKeys, index, typed, most);
+    case 'labelValue':
+      return storedCandidates(index?.labelValues(key), index, typed, most);
+    case 'fieldValue':
+      return fieldValueCandidates(context, index, most);
+    case 'fieldName':
+      return among(fieldCandidates(context, index));
+    case 'labelOperator':
+      return among(choices.length > 0 ? choices : LABEL_OPERATORS);
+    case 'fieldOperator':
+      return among(choices.length > 0 ? choices : FIELD_OPERATORS);
+    case 'resource':
+      return among(resourceCandidates(known.customResources));
+    case 'namespace':
+      return among(known.namespaces.map((text) => ({ text, detail: '' })));
+    default:
+      return among(choices);
+  }
+}
+
+/** Stored values first, then the other values that Kubernetes defines. */
+function fieldValueCandidates(
+  context: CompletionContext,
+  index: LabelIndex | undefined,
+  most: number,
+): Candidates {
+  const { key, typed, target } = context;
+  const values = storedFieldValues(key, context, index);
+  const known = storedCandidates(values, index, typed, most);
+  // An index of metadata has no counts for other fields.
+  const indexed = internalFieldName(key, target.resource, index);
+  const field = indexed ?? internalFieldName(key, target.resource, undefined);
+  const detail = index === undefined || indexed === undefined ? '' : matchShareText(0, index);
+  const fixed = fieldValues(target.resource ?? '', field ?? '')
+    .filter((text) => (values?.indexOf(text) ?? -1) < 0)
+    .map((text) => ({ text, detail }));
+  return {
+    candidates: [...known.candidates, ...filterCandidates(fixed, typed, most).candidates],
+    more: known.more,
+  };
+}
+
+/** An invalid label can be stored only by accident, so it is not offered. */
+function isValid({ kind }: CompletionContext, text: string): boolean {
+  if (text.length > MAX_LENGTH) return false;
+  if (kind === 'labelKey') return labelKeyErrors(text).length === 0;
+  return kind !== 'labelValue' || labelValueErrors(text).length === 0;
+}
+
+function toCompletionItem(
+  { text, detail }: StoredCandidate,
+  context: CompletionContext,
+  place: number,
+): CompletionItem[] {
+  const { kind, span, encoding, suffix = '' } = context;
+  const put = encodeText(kind === 'fieldValue' ? escapeFieldValue(text) : text, encoding);
+  // An empty value can be inserted only if it is written with quotes.
+  if (put === undefined || put === '') return [];
+  const isQuoted = encoding === 'yaml' && text !== '';
+  return [
+    {
+      label: cellText(text === '' ? put : text),
+      detail,
+      edit: { span, text: put + suffix },
+      filterText: isQuoted ? text : put,
+      sortText: String(place).padStart(4, '0'),
+    },
+  ];
+}
+
+// Candidates.
+
+export interface StoredCandidate extends CompletionChoice {
+  /** Other names for the candidate, such as `po` for pods. */
+  readonly aliases?: readonly string[];
+}
+
+export interface Candidates {
+  /** Best first. */
+  readonly candidates: readonly StoredCandidate[];
+  /** Whether there are others that fit. */
+  readonly more: boolean;
+}
+
+/** Operators of a label selector that is written as one text. */
+export const LABEL_OPERATORS: readonly StoredCandidate[] = [
+  { text: '=', detail: 'label has this value' },
+  { text: '!=', detail: 'label is missing or has another value' },
+  { text: 'in', detail: 'label has one of these values' },
+  { text: 'notin', detail: 'label is missing or has another value' },
+  { text: '==', detail: 'same as =' },
+  { text: '>', detail: 'label is a greater number' },
+  { text: '<', detail: 'label is a smaller number' },
+];
+
+export const FIELD_OPERATORS: readonly StoredCandidate[] = [
+  { text: '=', detail: 'field has this value' },
+  { text: '!=', detail: 'field is empty or has another value' },
+  { text: '==', detail: 'same as =' },
+];
+
+/** Goes before all that are alike. */
+const ALIAS_RANK = -1;
+
+/** The candidates that match the typed text, best first. Ties keep their order. */
+export function filterCandidates(
+  all: readonly StoredCandidate[],
+  typed: string,
+  most: number,
+): Candidates {
+  const wanted = typed.toLowerCase();
+  const ranks = new Map<number, number>();
+  new FuzzySearch(all.map(({ text }) => text)).forEachMatch(typed, (text, how) =>
+    ranks.set(text, how),
+  );
+  const ranked = all.flatMap((candidate, i) => {
+    const isAlias = candidate.aliases?.includes(wanted) === true;
+    const rank = isAlias ? ALIAS_RANK : ranks.get(i);
+    return rank === undefined ? [] : [{ candidate, rank }];
+  });
+  ranked.sort((a, b) => a.rank - b.rank);
+  const candidates = ranked.slice(0, most).map(({ candidate }) => candidate);
+  return { candidates, more: ranked.length > candidates.length };
+}
+
+/** Stored texts that fit what was typed, each with its share; none where nothing is known. */
+export function storedCandidates(
+  texts: CountedTexts | undefined,
+  index: LabelIndex | undefined,
+  typed: string,
+  most: number,
+): Candidates {
+  if (texts === undefined || index === undefined) return { candidates: [], more: false };
+  const { texts: found, more } = texts.find(typed, most);
+  // Many have the same count.
+  const shares = new Map<number, string>();
+  const shareOf = (count: number): string =>
+    cached(shares, count, () => matchShareText(count, index));
+  return { candidates: found.map(({ text, count }) => ({ text, detail: shareOf(count) })), more };
+}
+
+/** Built-in resources as kubectl names them, then custom ones. */
+export function resourceCandidates(custom: readonly string[]): StoredCandidate[] {
+  const builtIn = BUILT_IN.map((resource): StoredCandidate => {
+    const { kind, group, versions, shortNames, singular } = resource;
+    const version = versions[0] ?? '';
+    const detail = `${kind}, ${group === '' ? version : `${group}/${version}`}`;
+    const aliases = [...shortNames, singular, qualifiedName(resource)];
+    return { text: displayName(resource), detail, aliases };
+  });
+  const known = new Set(builtIn.map(({ text }) => text));
+  const others = [...new Set(custom)].filter((name) => !known.has(name));
+  return [...builtIn, ...others.map((text) => ({ text, detail: 'custom resource' }))];
+}
+
+/** Fields that the resource can be selected by, as they are written. */
+export function fieldCandidates(
+  context: CompletionContext,
+  index: LabelIndex | undefined,
+): StoredCandidate[] {
+  return writtenFields(context, index).map((text) => {
+    const values = storedFieldValues(text, context, index);
+    return { text, detail: values ? valuesText(values, index?.isExact === true) : '' };
+  });
+}
+
+function writtenFields(
+  { target, choices }: CompletionContext,
+  index: LabelIndex | undefined,
+): readonly string[] {
+  if (choices.length > 0) return choices.map(({ text }) => text);
+  const known = builtInSelectableFields(target.resource ?? '');
+  if (known !== undefined) return known.names;
+  if (index !== undefined && index.fieldNames.size > 0) return index.fieldNames.all;
+  return ['metadata.name', 'metadata.namespace'];
+}
+
+function valuesText(values: CountedTexts, isExact: boolean): string {
+  const [first] = values.find('', 1).texts;
+  if (first === undefined) return '';
+  if (!isExact) return `${counted(values.size, 'value')} in a sample`;
+  if (values.size === 1)
+    return first.text === '' ? 'always empty' : `always ${shorten(first.text)}`;
+  const often = first.count > 1 && first.text !== '' ? `, most often ${shorten(first.text)}` : '';
+  return `${thousands(values.size)} values${often}`;
+}
+
+function shorten(text: string): string {
+  return cellText(truncate(text, 60));
+}
+
+/** Stored values of a field as it is written; undefined where none are known. */
+export function storedFieldValues(
+  field: string,
+  { target }: CompletionContext,
+  index: LabelIndex | undefined,
+): CountedTexts | undefined {
+  const name = internalFieldName(field, target.resource, index);
+  return name === undefined ? undefined : index?.fieldValues(name);
+}
+
+/** The internal name of a field; undefined where the resource has no such field. */
+export function internalFieldName(
+  field: string,
+  resource: string | undefined,
+  index: LabelIndex | undefined,
+): string | undefined {
+  const transform =
+    index?.resource.fieldTransform ?? builtInSelectableFields(resource ?? '')?.transform;
+  return transform ? unlessInvalid(() => transform(field, '')[0]) : field;
+}

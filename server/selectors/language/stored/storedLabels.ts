@@ -1,0 +1,76 @@
+/** The labels stored in etcd, as the language features use them. */
+import type { NamedCluster, SelectorTarget } from '../model';
+import type { KnownCustomResource } from '../query/options';
+import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+
+export type StoredLabelsState =
+  | { readonly state: 'ready' }
+  /** The index was requested and is not ready yet. */
+  | { readonly state: 'reading' }
+  | { readonly state: 'idle' }
+  /** The index could not be read, and is not tried again for a while. */
+  | { readonly state: 'failed'; readonly sentence: string }
+  /** The index is never read: not allowed, not connected, or no such resource. */
+  | { readonly state: 'off'; readonly sentence: string };
+
+/** A document as somebody sees it now. */
+export interface DocumentVersion {
+  readonly uri: string;
+  readonly version: number;
+}
+
+export interface StoredLabels {
+  /** Whether the labels come from this context. */
+  isFrom(cluster: NamedCluster): boolean;
+  /**
+   * Returns the cached state, even if stale, and reads nothing. `resource` is kubectl's name; no
+   * namespace means all.
+   */
+  index(resource: string, namespace: string | undefined): LabelIndex | undefined;
+  /**
+   * As `index`, and has it read in the background where that is due: once for each version of a
+   * document, so that what became known never leads to more reads. Secrets are left to `whenReady`. Of
+   * what may be a custom resource the names of definitions are read first.
+   */
+  requestIndex(
+    resource: string,
+    namespace: string | undefined,
+    document: DocumentVersion,
+  ): LabelIndex | undefined;
+  /**
+   * Returns the cached index, and refreshes it in the background if it is stale. Without one, waits
+   * up to `withinMs`. Reading stops when all callers have aborted. Never rejects.
+   */
+  whenReady(
+    resource: string,
+    namespace: string | undefined,
+    signal: AbortSignal,
+    withinMs: number,
+  ): Promise<LabelIndex | undefined>;
+  /** How long ago the cached index was read. */
+  ageMs(resource: string, namespace: string | undefined): number | undefined;
+  /** Call it when a document is closed. */
+  forget(uri: string): void;
+  state(resource: string, namespace: string | undefined): StoredLabelsState;
+  /** Names of the namespaces, at most 2,000; undefined where they are not known. As `whenReady`. */
+  whenNamespaces(signal: AbortSignal, withinMs: number): Promise<readonly string[] | undefined>;
+  /** Custom resources as far as they are known now, the same array until more is known; nothing is read. */
+  readonly customResources: readonly KnownCustomResource[];
+  /** Like `whenReady`, for `customResources`. Reads the definition names if they are due. */
+  whenCustomResources(
+    signal: AbortSignal,
+    withinMs: number,
+  ): Promise<readonly KnownCustomResource[]>;
+  /** Keys that were read for all this over the open connection. */
+  readonly keysRead: number;
+  /** Called after something became known, failed or was dropped. Call the result to stop. */
+  onChanged(listener: () => void): () => void;
+}
+
+/** False for a query that names a context which is not open. */
+export function isAboutOpenCluster(
+  { cluster }: Pick<SelectorTarget, 'cluster'>,
+  stored: Pick<StoredLabels, 'isFrom'>,
+): boolean {
+  return cluster === undefined || stored.isFrom(cluster);
+}

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import {
+  explainLoggedError,
+  explainPaste,
+} from '../../../../server/diagnosis/errorLines/explainErrors';
+
+const CUT =
+  'failed to list *v1.Pod: stream error when reading response body, may be caused by closed connection. Please retry. Original error: stream error: stream ID 7; INTERNAL_ERROR';
+const GAVE_UP =
+  'Error from server (Timeout): the server was unable to return a response in the time allotted, but may still be processing the request (get pods)';
+const CACHER_STEP = 'Trace[7]: ["cacher.GetList" audit-id:1,type:pods 3001ms (08:00:00.000)]';
+
+const trace = (name: string, ms: number): string =>
+  `Trace[7]: "${name}" name:a.go:1 (04-Mar-2026 08:00:00.000) (total time: ${ms}ms):`;
+const summaries = (...lines: string[]): string[] =>
+  explainPaste(lines.join('\n')).errors.map(({ summary }) => summary);
+const reasons = (...lines: string[]): string[] =>
+  explainPaste(lines.join('\n')).errors.map(({ reason }) => reason);
+
+describe('a text with several parts', () => {
+  it("blames the server's limit for a list that is cut after 60 s", () => {
+    expect(summaries(CUT, trace('Reflector ListAndWatch', 60_040))).toEqual([
+      "A list of Pod objects ran into the server's 60 s limit while it was being sent.",
+    ]);
+  });
+
+  it.each([
+    ['Reflector ListAndWatch', 12_000],
+    ['Reflector ListAndWatch', 600_400],
+    ['DeltaFIFO Pop Process', 60_040],
+  ])('does not blame that limit if %s took %d ms', (name, ms) => {
+    expect(summaries(CUT, trace(name, ms))).toEqual([
+      'A list of Pod objects was cut while being sent.',
+    ]);
+  });
+
+  it.each([
+    ['--request-timeout=10m', /its own limit.*cannot raise/],
+    ['--request-timeout 1m30s', /its own limit.*cannot raise/],
+    ['--request-timeout=0', /its own limit.*cannot raise/],
+    ['--request-timeout=20', /after the 20 s that --request-timeout allows/],
+    ['--request-timeout=500ms', /after the 500 ms that/],
+    ['--request-timeout=1.5m', /gave up on the request/],
+    ['-A', /gave up on the request/],
+  ])('says whose limit ended a request with %s', (flag, summary) => {
+    expect(summaries(`kubectl get pods ${flag}`, GAVE_UP)).toEqual([
+      expect.stringMatching(summary),
+    ]);
+  });
+
+  it('puts a cause before a timeout, and a harmless error last', () => {
+    expect(reasons('too old resource version: 5 (9)', GAVE_UP, 'etcdserver: no leader')).toEqual([
+      'etcd-no-leader',
+      'server-timeout',
+      'revision-too-old',
+    ]);
+  });
+
+  it('finds a cache that is behind only if the wait took most of the trace', () => {
+    expect(reasons(trace('List', 3002), CACHER_STEP)).toEqual(['cache-behind']);
+    expect(reasons(trace('List', 40_000), CACHER_STEP)).toEqual([]);
+  });
+});
+
+describe('a line of any file', () => {
+  it.each([
+    ['too old resource version: 5 (9)', 'revision-too-old'],
+    ['error: You must be logged in to the server (Unauthorized)', 'unauthorized'],
+    [CUT, 'response-cut'],
+    [CACHER_STEP, 'cache-behind'],
+    ['We retry when we see context deadline exceeded.', undefined],
+    ['if (text.includes("too old resource version: 5")) relist();', undefined],
+  ])('explains %s as %s', (line, reason) => {
+    expect(explainLoggedError(line)?.reason).toBe(reason);
+  });
+});
+
+describe('a panic of bbolt', () => {
+  it.each([
+    'panic: assertion failed: Page expected to be: 412, but self identifies as 0',
+    'panic: freepages: failed to get all reachable pages (page 77: multiple references)',
+  ])('is explained with its stack, and in any file: %s', (panic) => {
+    const stack = ['', 'goroutine 9 [running]:', '\tgo.etcd.io/bbolt@v1.3.13/db.go:1204 +0x8d'];
+    const { errors } = explainPaste([panic, ...stack].join('\n'));
+    expect(errors.map(({ summary }) => summary)).toEqual(["etcd's database file is damaged."]);
+    expect(errors[0]?.advice).toMatch(/^Keep a copy .* healthy.* snapshot.*--skip-unreadable/);
+    expect(explainLoggedError(panic)).toEqual(errors[0]);
+  });
+
+  it('is not found in the source code that prints it', () => {
+    const code = 'panic(fmt.Sprintf("freepages: failed to get all reachable pages (%v)", e))';
+    expect(explainLoggedError(code)).toBeUndefined();
+  });
+});

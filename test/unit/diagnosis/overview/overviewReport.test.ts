@@ -1,0 +1,136 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { shareText } from '../../../../server/common/text/figures';
+import type { RequestSample } from '../../../../server/engine/scrape/requestsInFlight';
+import { ScrapeReader } from '../../../../server/engine/scrape/scrapeReader';
+import type { ServerHealth } from '../../../../server/engine/scrape/serverHealth';
+import type { ServerReading } from '../../../../server/engine/scrape/serverReading';
+import { serverUsage } from '../../../../server/engine/scrape/serverUsage';
+import { STORAGE_ROLES } from '../../../../server/engine/scrape/storageRoles';
+import type { EtcdUsage } from '../../../../server/protocol/etcdUsage';
+import type { Overview } from '../../../../server/protocol/overview';
+import { anonymizeReading } from '../../../../server/diagnosis/overview/anonymizeReading';
+import { accountBars } from '../../../../server/diagnosis/overview/overviewBars';
+import { overviewReport } from '../../../../server/diagnosis/overview/overviewReport';
+import { recordedScrape, type ScrapeName } from '../../../drill/recording';
+import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
+import { read } from '../../engine/scrape/texts';
+
+const ready: ServerHealth = {
+  readiness: { isReady: true, answers: 1, failures: 0, failedChecks: [] },
+  stalled: [],
+};
+
+const sampleOf = (sightingsOf: Readonly<Record<string, number>>): RequestSample => ({
+  samples: 60,
+  seen: Object.entries(sightingsOf).map(([user, sightings]) => ({
+    user,
+    verb: 'list',
+    resource: 'pods',
+    subresource: '',
+    samples: [...Array(sightings).keys()],
+    sightings,
+    requests: sightings,
+  })),
+});
+
+/** Each name that a user may choose has `acme` in it. */
+function drillReading(release: string, health = ready): ServerReading {
+  const text = (name: ScrapeName): string =>
+    readFileSync(recordedScrape(release, name), 'utf8')
+      .replaceAll('secrets', 'acmes')
+      .replace(/flow_schema="/g, '$&acme-')
+      .replace(/git_version="v[\d.]+/, '$&-acme');
+  const storage = new ScrapeReader('acme', STORAGE_ROLES);
+  storage.push(text('after'));
+  const sample = sampleOf({ 'system:serviceaccount:acme:acme': 50, 'ann@acme.example': 3 });
+  return {
+    name: 'acme',
+    namespace: 'acme',
+    serverUsage: serverUsage(storage.end()),
+    scrapes: { older: [read(text('before'))], newer: [read(text('after'))], sample, health },
+  };
+}
+
+describe.each(['1.31.4', '1.34.3'])('anonymizing the drill on %s', (release) => {
+  it('leaves no name, and changes no finding and no figure', () => {
+    const reading = drillReading(release);
+    const [plain, hidden] = [overviewReport(reading), overviewReport(anonymizeReading(reading))];
+    const judged = ({ health, parts }: Overview) => [
+      health,
+      parts.map(({ status, findings, bars }) => [
+        status,
+        findings.map(({ kind, basis, severity, reason }) => [kind, basis, severity, reason]),
+        bars?.rows.map(({ figure }) => figure),
+      ]),
+    ];
+    expect(JSON.stringify(plain)).toContain('acme/acme');
+    expect(JSON.stringify(hidden)).not.toContain('acme');
+    expect(judged(hidden)).toEqual(judged(plain));
+  });
+});
+
+it('anonymizes errors, failed checks, and fields that it does not know', () => {
+  const stalled = [{ user: 'acme', verb: 'get', resource: 'pods.acme.io', count: 5, ageMs: 9000 }];
+  const health: ServerHealth = {
+    readiness: { isReady: false, answers: 1, failures: 1, failedChecks: ['etcd', 'hook/acme'] },
+    outage: { at: 0, failedRequests: 2, path: '/metrics', error: 'acme:443', before: stalled },
+    stalled,
+    whyIncomplete: 'acme does not answer',
+  };
+  const reading = { name: 'acme', scrapes: { older: [], newer: [], health }, later: ['acme'] };
+  const hidden = anonymizeReading(reading);
+  expect(JSON.stringify(hidden)).not.toContain('acme');
+  expect(overviewReport(hidden).parts[0]?.findings[0]?.reason).toBe('etcd-check-fails');
+});
+
+it('still says which member an alarm belongs to, and what the control plane writes', () => {
+  const anonymized = (usage: EtcdUsage): Overview =>
+    overviewReport(anonymizeReading({ name: 'acme', etcdUsage: usage }));
+  const members = [{ id: 'a1', endpoint: undefined, clientUrl: undefined, isLeader: true }];
+  const alarms = [{ alarm: 'NOSPACE', memberId: 'a1' }];
+  expect(anonymized(etcdUsage([], { members, alarms })).blindSpots).toContainEqual(
+    expect.stringMatching(/^The alarm belongs to member member-1,/),
+  );
+  for (const resource of ['compact_rev_key', '/registry/peerserverleases/', '/registry/ranges/']) {
+    const key = { key: resource, resource, namespace: '', name: '', isOutside: false };
+    const mostRewritten = [{ ...key, writes: 100, bytes: 9000, isDeleted: false }];
+    const usage = etcdUsage([resourceUsage(resource, 100, [], 9000)], { mostRewritten });
+    expect(anonymized(usage).parts[0]?.findings).toEqual([]);
+  }
+});
+
+it('gives each finding a title, and each share the value that its text shows', () => {
+  const { parts } = overviewReport(drillReading('1.34.3'));
+  const titles = parts.flatMap(({ findings }) => findings.map(({ title }) => typeof title));
+  expect(new Set(titles)).toEqual(new Set(['string']));
+  const table = parts.find(({ question }) => question === 'usage')!.tables[0]!;
+  const share = table.rows[0]!.cells[table.columns.findIndex(({ header }) => header === 'Share')]!;
+  expect(share.text).toBe(shareText(Number(share.value), 1));
+});
+
+describe('the bars of the accounts', () => {
+  const lengths = (sightings: Record<string, number>, progress: number) =>
+    accountBars({ sample: sampleOf(sightings), progress })?.rows.map(({ length }) => length);
+
+  it('grow to their shares, and join similar accounts', () => {
+    const sightings = { ann: 10, 'agent-1': 15, 'agent-2': 15 };
+    expect(lengths(sightings, 0.5)).toEqual([0.375, 0.125]);
+    expect(lengths(sightings, 1)).toEqual([0.75, 0.25]);
+  });
+
+  it('stay short and give no share for a stray request', () => {
+    expect(accountBars({ sample: sampleOf({ ann: 1 }), progress: 1 })?.rows).toMatchObject([
+      { length: 0.1, figure: { text: '1 time' } },
+    ]);
+  });
+});
+
+it('tells an account that may read only its namespace what still works', () => {
+  const refused = { isForbidden: true, why: 'forbidden' };
+  const reading = { name: 'prod', namespace: 'shop', health: ready };
+  const overview = overviewReport({ ...reading, noUsage: refused, scrapes: refused });
+  expect(overview).toMatchObject({ namespace: 'shop', parts: [] });
+  expect(overview.missing).toMatch(/load and storage are not shown.* in namespace shop\.$/);
+  expect(overview.health[0]?.status).toBe('healthy');
+});

@@ -1,0 +1,62 @@
+/** Each filter reaches the request from every entry point. */
+import { Command } from 'commander';
+import { describe, expect, it } from 'vitest';
+import { addFlags } from '../../../../server/cli/args/flags';
+import { getPlan, QUERY_FLAGS } from '../../../../server/cli/args/get';
+import { requestArgs, requestFromQuery } from '../../../../server/cli/run/planForQuery';
+import { FILTERS, type FilterName } from '../../../../server/common/listFilters';
+import { explainRequestOf } from '../../../../server/explain/ways/explainRequest';
+import { requestLine } from '../../../../server/explain/ways/requestText';
+import { toListRequest } from '../../../../server/lsp/lists/query';
+import { findResource } from '../../../../server/engine/kube/resources/resources';
+import { listForTarget } from '../../../../server/engine/lists/prepare';
+import type { ListRequest } from '../../../../server/engine/lists/request';
+import { builtInTarget } from '../../../../server/engine/lists/targets/target';
+import { defaultQuery, queryFilters } from '../../../../server/protocol/model';
+import { isUnfiltered } from '../../../../server/engine/store/predicate';
+import { request } from '../../selectors/language/query/support';
+
+const EXAMPLES: Record<FilterName, string> = {
+  labelSelector: 'app=nginx',
+  fieldSelector: 'spec.nodeName=node-1',
+  contains: 'nginx:1.27',
+};
+
+const pods = builtInTarget(findResource('pods')!, '/registry');
+
+function fromArgs(args: readonly string[]): ListRequest {
+  const command = new Command().argument('[resource]').exitOverride();
+  addFlags(command, QUERY_FLAGS);
+  command.parse(args, { from: 'user' });
+  return getPlan(command.args, command.opts(), {}).request;
+}
+
+describe.each(FILTERS)('$flag', ({ name, flag, shortFlag, label }) => {
+  const text = EXAMPLES[name];
+  const expected = fromArgs(['pods', '--limit=100', flag, text]);
+
+  it('reaches the engine and explain', () => {
+    expect(isUnfiltered(listForTarget(expected, pods).options.predicate)).toBe(false);
+    expect(requestLine(explainRequestOf(expected))).toContain(`${label} ${text}`);
+  });
+
+  it('makes the same request in both kinds of query file', () => {
+    const line = request(`list pods --limit=100 ${flag} ${text}`);
+    const yaml = request(`resource: pods\nlimit: 100\n${name}: ${text}`, {}, true);
+    expect(requestFromQuery(line!, '')).toEqual(expected);
+    expect(requestFromQuery(yaml!, '')).toEqual(expected);
+  });
+
+  it('has the same names and makes the same request in the panel', () => {
+    const shown = queryFilters.find((filter) => filter.name === name);
+    expect(shown).toMatchObject({ label, flag: shortFlag ?? flag });
+    expect(toListRequest({ ...defaultQuery, [name]: text })).toEqual({
+      ...expected,
+      readMode: 'auto',
+    });
+  });
+
+  it('is part of the command that repeats the list', () => {
+    expect(fromArgs(requestArgs(expected).slice(1))).toEqual(expected);
+  });
+});

@@ -1,0 +1,163 @@
+import { describe, expect, it } from 'vitest';
+import { parseDefinition } from '../../../../../server/engine/lists/targets/customDefinition';
+import { parseFieldSelector } from '../../../../../server/engine/kube/selectors';
+import { resolveResource } from '../../../../../server/engine/lists/targets/resolveResource';
+import { decryptedTarget } from '../../../../../server/engine/lists/targets/decryptedTarget';
+import { customTarget, prefixTarget } from '../../../../../server/engine/lists/targets/target';
+import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
+import { EtcdError } from '../../../../../server/engine/etcd/errors';
+import { fakeEtcd, lookup } from './fakeEtcd';
+
+const definition = (extra: object = {}) =>
+  utf8(
+    JSON.stringify({
+      kind: 'CustomResourceDefinition',
+      apiVersion: 'apiextensions.k8s.io/v1',
+      metadata: { name: 'widgets.example.com' },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { plural: 'widgets', singular: 'widget', kind: 'Widget', shortNames: ['wd'] },
+        versions: [
+          { name: 'v1', storage: false },
+          {
+            name: 'v2',
+            storage: true,
+            selectableFields: [{ jsonPath: '.spec.color' }, { jsonPath: '.spec[*]' }],
+          },
+        ],
+        ...extra,
+      },
+    }),
+  );
+
+const prefix = '/registry/apiextensions.k8s.io/customresourcedefinitions/';
+
+const stored = new Map([
+  [`${prefix}gadgets.example.com`, utf8('k8s\0 no definition')],
+  [`${prefix}widgets.example.com`, definition()],
+]);
+
+describe('parseDefinition', () => {
+  it('reads the group, plural, scope, versions and selectable fields', () => {
+    expect(parseDefinition(definition())).toMatchObject({
+      group: 'example.com',
+      plural: 'widgets',
+      namespaced: true,
+      versions: [{ name: 'v1' }, { storage: true, selectablePaths: ['.spec.color', '.spec[*]'] }],
+    });
+    expect(parseDefinition(definition({ scope: 'Cluster' })).namespaced).toBe(false);
+  });
+
+  it.each(['{}', '{"spec":5}', '[]', 'k8s\0', '{"spec":{"group":"g","names":[]}}'])(
+    'rejects %j',
+    (text) => {
+      expect(() => parseDefinition(utf8(text))).toThrow();
+    },
+  );
+});
+
+it('names the kind of an encrypted custom resource', () => {
+  const widgets = customTarget(parseDefinition(definition()), '', '/registry');
+  const { decoder } = decryptedTarget(widgets, { root: '/registry', encryption: undefined });
+  const item = { key: utf8('/registry/example.com/widgets/web/a'), modRevision: 1n };
+  const { object } = decoder({ readsFields: false, onNonObject: () => undefined }).decode(
+    utf8('k8s:enc:aescbc:v1:key1:xxxx'),
+    item,
+  );
+  expect(object).toMatchObject({
+    kind: 'Widget',
+    apiVersion: 'example.com/v2',
+    metadata: { name: 'a', namespace: 'web' },
+  });
+});
+
+it('refuses a custom resource in a version that its definition lacks, as an API server does', () => {
+  const widgets = customTarget(parseDefinition(definition()), '', '/registry');
+  const decoder = widgets.decoder({ readsFields: false, onNonObject: () => undefined });
+  const item = { key: utf8('/registry/example.com/widgets/web/a'), modRevision: 1n };
+  const read = (version: string) =>
+    decoder.decode(
+      utf8(`{"apiVersion":"example.com/${version}","kind":"Widget","metadata":{}}`),
+      item,
+    );
+  expect(read('v1').object).toMatchObject({ apiVersion: 'example.com/v2' });
+  expect(() => read('v3')).toThrow(
+    'request to convert CR from an invalid group/version: example.com/v3',
+  );
+});
+
+describe('resolveResource', () => {
+  it('reads nothing for the full name of a built-in resource', async () => {
+    const { asked, range } = fakeEtcd(stored);
+    const target = await resolveResource('services', lookup(range));
+    expect([target.path, target.namespaced, asked.length]).toEqual(['/services/specs', true, 0]);
+  });
+
+  it('reads one definition for a full name', async () => {
+    const { asked, range } = fakeEtcd(stored);
+    const target = await resolveResource('widgets.example.com', lookup(range));
+    expect(target).toMatchObject({ path: '/example.com/widgets', name: 'widgets.example.com' });
+    expect(asked.map(({ key }) => utf8Lossy(key))).toEqual([`${prefix}widgets.example.com`]);
+  });
+
+  it.each(['widgets', 'wd', 'Widget'])('finds %s among the definitions', async (word) => {
+    const { asked, range } = fakeEtcd(stored);
+    const target = await resolveResource(word, lookup(range));
+    expect(target.path).toBe('/example.com/widgets');
+    expect(asked[0]?.keysOnly).toBe(true);
+  });
+
+  it('accepts selectable fields, and skips paths that the API server would refuse', async () => {
+    const target = await resolveResource('wd', lookup(fakeEtcd(stored).range));
+    expect(parseFieldSelector('spec.color=red', target.fieldTransform).toString()).toBe(
+      'spec.color=red',
+    );
+    expect(() => parseFieldSelector('spec.size=1', target.fieldTransform)).toThrow('spec.size');
+  });
+
+  it('says when a definition cannot be read', async () => {
+    await expect(
+      resolveResource('gadgets.example.com', lookup(fakeEtcd(stored).range)),
+    ).rejects.toMatchObject({
+      kind: 'unreadableDefinition',
+      message: expect.stringContaining(
+        'the definition of "gadgets.example.com" cannot be read',
+      ) as string,
+    });
+  });
+
+  it('reports an unknown resource, even when etcd is unreachable', async () => {
+    await expect(resolveResource('widgits', lookup(fakeEtcd(stored).range))).rejects.toMatchObject({
+      kind: 'unknownResource',
+      message: expect.stringContaining('there is no resource "widgits"') as string,
+    });
+    const gone = new EtcdError({ code: 'unavailable', message: 'gone', endpoint: 'fake:1' });
+    await expect(
+      resolveResource(
+        'podz',
+        lookup(() => Promise.reject(gone)),
+      ),
+    ).rejects.toMatchObject({
+      kind: 'unknownResource',
+      message: expect.stringContaining('custom resources could not be looked up') as string,
+    });
+  });
+});
+
+describe('a plain prefix', () => {
+  it('decodes Kubernetes objects and passes other values through', () => {
+    const nonObjects: unknown[] = [];
+    const onNonObject = (value: unknown): void => {
+      nonObjects.push(value);
+    };
+    const decoder = prefixTarget('/registry/x/').decoder({ readsFields: false, onNonObject });
+    const item = { key: utf8('/k'), modRevision: 1n };
+    const object = decoder.decode(definition(), item);
+    expect(object.object?.kind).toBe('CustomResourceDefinition');
+    const value = decoder.decode(utf8('k8s:enc:aescbc:v1:k:x'), item);
+    expect(value.object).toBeUndefined();
+    expect(() => decoder.attributes(value)).toThrow('not a Kubernetes object');
+    expect(nonObjects).toEqual([value]);
+  });
+});

@@ -1,0 +1,795 @@
+/** Both transports of a context, with a fake API server, login plugin and kubectl. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import { connect, createServer as createTcpServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { TLSSocket } from 'node:tls';
+import { gzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  ContextClient,
+  contextNames,
+  type ClientOptions,
+} from '../../../../../../server/engine/sources/apiServer/client/contextClient';
+import { Deadline } from '../../../../../../server/engine/sources/apiServer/client/deadline';
+import type { GetOptions } from '../../../../../../server/engine/sources/apiServer/client/kubectl';
+import { LoginCancelledError } from '../../../../../../server/engine/sources/apiServer/client/errors';
+import type { ShowLogin } from '../../../../../../server/engine/sources/apiServer/client/loginWait';
+import { systemClock } from '../../../../../../server/common/clock';
+import { isOutage } from '../../../../../../server/lsp/connections/contextConnection';
+import { makeCertificates } from '../../../../../support/certificates';
+import {
+  kubeconfigText,
+  listen,
+  startFakeApiServer,
+  type Handler,
+} from '../../../../../support/fakeApiServer';
+import { CONFIG_VIEW } from '../../../../../support/fakeKubectl';
+import { waitFor } from '../../../../../support/waitFor';
+
+let home = '';
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'etcd-list-home-'));
+});
+afterEach(() => {
+  rmSync(home, { recursive: true });
+});
+
+function write(name: string, content: string): string {
+  const path = join(home, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content, { mode: 0o755 });
+  return path;
+}
+
+const useConfig = (cluster: object, user?: object) =>
+  write('.kube/config', kubeconfigText(cluster, user));
+
+/** Returns the arguments of each run so far. */
+function script(name: string, body: string): () => string[] {
+  const log = `${write(name, `#!/bin/sh\necho "$*" >> "$0.log"\n${body}\n`)}.log`;
+  return () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').slice(0, -1) : []);
+}
+
+const kubectl = (server = 'https://cluster.test', version = 'v1.34.0') =>
+  script(
+    'bin/kubectl',
+    `case "$1 $2" in
+'config view') printf 'server=${server}' ;;
+'config current-context') echo k3s ;;
+'config get-contexts') echo k3s ;;
+version*) echo '{"clientVersion": {"gitVersion": "${version}"}}' ;;
+*) printf 'kubectl %s KUBERC=%s' "$*" "$KUBERC" ;;
+esac`,
+  );
+
+const limit = (value: number) => ({ value, text: `${value}`, advice: 'Raise it' });
+const options = (change: Partial<ClientOptions> = {}): ClientOptions => ({
+  clock: manualClock(),
+  signal: new AbortController().signal,
+  stdin: 'ignore',
+  canPrompt: false,
+  timeout: limit(0),
+  byteBudget: limit(1e6),
+  ...change,
+  env: { HOME: home, PATH: join(home, 'bin'), ...change.env },
+});
+
+/** Moves only when a test advances it, so that a busy machine cannot end a pause between logins. */
+function manualClock() {
+  const clock = { ms: Date.UTC(2020, 0), now: () => clock.ms, monotonic: () => clock.ms };
+  return clock;
+}
+
+function connectTo(context: string, all: ClientOptions): ContextClient {
+  const client = new ContextClient(context, all);
+  onTestFinished(() => {
+    client.close();
+  });
+  return client;
+}
+
+function open(change?: Partial<ClientOptions>, context = 'prod') {
+  const client = connectTo(context, options(change));
+  return (path = '/api', how: GetOptions = {}) => text(client.get(path, how));
+}
+
+const echo: Handler = (request, response) => response.end(request.url);
+
+async function serve(handle = echo) {
+  const server = await startFakeApiServer(handle);
+  useConfig({ server: server.url });
+  return server;
+}
+
+describe('a direct read', () => {
+  it('keeps the path of the URL, and sends GETs over one connection', async () => {
+    const { url, requests, sockets } = await startFakeApiServer(echo);
+    useConfig({ server: `${url}/clusters/prod/` });
+    const get = open();
+    expect(await get('/api?limit=1')).toBe('/clusters/prod/api?limit=1');
+    expect(await get('/metrics')).toBe('/clusters/prod/metrics');
+    expect(requests.map(({ method }) => method)).toEqual(['GET', 'GET']);
+    expect(sockets.size).toBe(1);
+    await get('/metrics', { connection: 1 });
+    expect(sockets.size).toBe(2);
+  });
+
+  it('sends no credentials over http://', async () => {
+    const { url, requests } = await startFakeApiServer(echo);
+    useConfig({ server: url }, { token: 'secret' });
+    await open()();
+    expect(requests[0]?.headers).not.toHaveProperty('authorization');
+  });
+
+  it('unpacks gzip, and counts the unpacked bytes against the budget', async () => {
+    const { requests } = await serve((_, response) =>
+      response.setHeader('Content-Encoding', 'gzip').end(gzipSync('é'.repeat(500))),
+    );
+    expect(await open({ byteBudget: limit(1000) })()).toBe('é'.repeat(500));
+    expect(requests[0]?.headers['accept-encoding']).toBe('gzip');
+    await expect(open({ byteBudget: limit(999) })()).rejects.toThrow('more than 999. Raise it');
+  });
+
+  it('throws the fields of a Status', async () => {
+    const status = { reason: 'Expired', message: 'too\x1b old', metadata: { continue: 'next' } };
+    await serve((_, response) => response.writeHead(410).end(JSON.stringify(status)));
+    await expect(open()('/api/v1/pods?continue=old')).rejects.toMatchObject({
+      message: 'cannot read /api/v1/pods in context prod: 410 Expired: too\\x1b old',
+      status: 410,
+      reason: 'Expired',
+      upstream: 'too\\x1b old',
+      continueToken: 'next',
+    });
+  });
+
+  it('does not follow a redirect', async () => {
+    const { requests } = await serve((_, response) =>
+      response.writeHead(302, { Location: '/login' }).end(),
+    );
+    await expect(open()()).rejects.toThrow('302 Found: redirects are not followed');
+    expect(requests).toHaveLength(1);
+  });
+
+  it('obeys Retry-After ten times', async () => {
+    const { requests } = await serve((_, response, count) =>
+      response.writeHead(count === 13 ? 200 : 429, { 'Retry-After': '0' }).end('done'),
+    );
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ status: 429 });
+    expect(requests).toHaveLength(11);
+    expect(await get()).toBe('done');
+  });
+
+  it('connects again if the server closes the idle connection', async () => {
+    await serve((request, response, count) =>
+      count === 2 ? request.socket.destroy() : response.end('ok'),
+    );
+    const get = open();
+    expect([await get(), await get()]).toEqual(['ok', 'ok']);
+  });
+
+  it.each([{}, { 'Content-Encoding': 'gzip' }])('fails if a reply breaks off: %j', async (head) => {
+    await serve((request, response) =>
+      response.writeHead(200, head).write(gzipSync('{}'), () => request.socket.destroy()),
+    );
+    await expect(open()()).rejects.toThrow('the connection was closed');
+  });
+
+  it.each<[string, Handler]>([
+    ['before its headers', () => undefined],
+    ['in its body', (_, response) => response.write('{"items":')],
+  ])('times out if the reply stalls %s', async (_, handle) => {
+    await serve(handle);
+    await expect(open({ timeout: limit(100) })()).rejects.toThrow(
+      'reading /api in context prod did not finish in 100. Raise it',
+    );
+  });
+
+  it('closes the connection when it is cancelled', async () => {
+    const { requests } = await serve(() => undefined);
+    const stop = new AbortController();
+    const reply = open({ signal: stop.signal })();
+    const { socket } = await waitFor(() => requests[0]);
+    stop.abort(new Error('stopped'));
+    await expect(reply).rejects.toThrow('stopped');
+    await waitFor(() => socket.destroyed);
+  });
+});
+
+describe('a long-lived client', () => {
+  it('cancels one request, and finishes the others', async () => {
+    const waiting: ServerResponse[] = [];
+    await serve((_, response, count) => (count > 2 ? response.end('c') : waiting.push(response)));
+    const get = open();
+    const stop = new AbortController();
+    const [first, second] = [get('/a', { signal: stop.signal }), get('/b')];
+    await waitFor(() => waiting.length === 2);
+    stop.abort(new Error('stopped'));
+    await expect(first).rejects.toThrow('stopped');
+    for (const response of waiting) response.end('b');
+    expect([await second, await get('/c')]).toEqual(['b', 'c']);
+  });
+
+  it('sends an Accept header for one request', async () => {
+    await serve(({ headers }, response) => response.end(headers.accept));
+    const get = open();
+    expect([await get('/a', { accept: 'a/b' }), await get()]).toEqual([
+      'a/b',
+      'application/json, */*',
+    ]);
+  });
+
+  it('reads its limits for each request', async () => {
+    await serve(({ url }, response) => url !== '/stall' && response.end('12345'));
+    const changing = { ...options(), byteBudget: limit(4) };
+    const { get } = connectTo('prod', changing);
+    await expect(text(get('/api'))).rejects.toMatchObject({ kind: 'overBudget' });
+    changing.byteBudget = limit(5);
+    expect(await text(get('/api'))).toBe('12345');
+    changing.timeout = limit(20);
+    await expect(text(get('/stall'))).rejects.toMatchObject({ kind: 'timeout' });
+  });
+
+  it('reads again after the server was unreachable', async () => {
+    await serve(({ socket }, response, count) =>
+      count === 1 ? socket.destroy() : response.end('ok'),
+    );
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ kind: 'unreachable' });
+    expect(await get()).toBe('ok');
+  });
+
+  it('does not reuse a connection that was idle for long', async () => {
+    const { sockets } = await serve();
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    clock.ms += 91_000;
+    await get();
+    expect(sockets.size).toBe(2);
+  });
+
+  it('ends its requests when it is closed', async () => {
+    const { requests } = await serve(() => undefined);
+    const client = connectTo('prod', options());
+    const reply = text(client.get('/api'));
+    await waitFor(() => requests[0]);
+    client.close();
+    await expect(reply).rejects.toMatchObject({ name: 'AbortError' });
+    await expect(text(client.get('/api'))).rejects.toMatchObject({ name: 'AbortError' });
+    expect(requests).toHaveLength(1);
+  });
+});
+
+it('does not count paused time against a deadline', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = { ...systemClock, monotonic: () => Date.now() };
+  const deadline = new Deadline(100, new AbortController().signal, clock);
+  vi.advanceTimersByTime(60);
+  deadline.pause();
+  vi.advanceTimersByTime(1000);
+  deadline.resume();
+  vi.advanceTimersByTime(39);
+  expect(deadline.hasExpired).toBe(false);
+  vi.advanceTimersByTime(1);
+  expect(deadline.signal.aborted).toBe(true);
+});
+
+describe('the kubeconfig', () => {
+  it('skips missing files of KUBECONFIG, and lets the first file win', async () => {
+    const { url } = await startFakeApiServer(echo);
+    const files = ['a', 'b'].map((name) =>
+      write(name, kubeconfigText({ server: `${url}/${name}` })),
+    );
+    const env = { KUBECONFIG: [join(home, 'missing'), ...files].join(delimiter) };
+    expect(await open({ env }, '.')()).toBe('/a/api');
+    expect(await open({ env, kubeconfig: files[1] })()).toBe('/b/api');
+  });
+
+  it('asks kubectl for the contexts only if it has none', async () => {
+    const calls = kubectl();
+    expect(await contextNames(options())).toEqual(['k3s']);
+    useConfig({ server: 'https://cluster.test' });
+    expect(await contextNames(options())).toEqual(['prod']);
+    expect(calls()).toHaveLength(1);
+  });
+
+  it('gives no contexts and no error if it is missing and kubectl is missing or fails', async () => {
+    const onStderr = vi.fn();
+    expect(await contextNames(options())).toEqual([]);
+    script('bin/kubectl', 'echo "permission denied" >&2; exit 1');
+    expect(await contextNames(options({ onStderr }))).toEqual([]);
+    expect(onStderr).not.toHaveBeenCalled();
+  });
+
+  it('fails with a config error if the file is broken', async () => {
+    write('.kube/config', 'contexts: [');
+    await expect(contextNames(options())).rejects.toMatchObject({ kind: 'config' });
+  });
+
+  it('finds a context that was added after a request failed', async () => {
+    const get = open();
+    await expect(get()).rejects.toMatchObject({ kind: 'config' });
+    await serve();
+    expect(await get()).toBe('/api');
+  });
+
+  it('keeps the context that was current at the first request', async () => {
+    const { url } = await serve();
+    const client = connectTo('.', options());
+    await text(client.get('/api'));
+    useConfig({ server: `${url}/other` });
+    expect([await text(client.get('/api')), client.name, client.server]).toEqual([
+      '/api',
+      'prod',
+      url,
+    ]);
+  });
+
+  it.each(['prod', '.'])('has no default server for %s', async (context) => {
+    await expect(open({}, context)()).rejects.toThrow('found no kubeconfig');
+  });
+
+  it('does not quote a broken file', async () => {
+    write('.kube/config', 'users: [token: "hunter2');
+    await expect(open()()).rejects.toThrow(
+      /^\S+ cannot be read as a kubeconfig \(line 1\), and kubectl was/,
+    );
+  });
+});
+
+describe('kubectl', () => {
+  it.each([
+    ['https://gateway.test/clusters/a/', 'v1.33.4+k3s1', '/clusters/a/api'],
+    ['https://gateway.test/clusters/a', 'v1.34.0', '/api'],
+    ['https://gateway.test:6443/', 'unknown', '/api'],
+  ])('reads %s with %s as %s, without kuberc', async (server, version, path) => {
+    kubectl(server, version);
+    expect(await open({}, '.')()).toBe(`kubectl --context=k3s get --raw ${path} KUBERC=off`);
+  });
+
+  it.each([
+    ['https://gateway.test/clusters/a', 'may drop it and read another cluster'],
+    ['', 'context prod names no server'],
+  ])('sends nothing that may reach another cluster than "%s"', async (server, message) => {
+    const calls = kubectl(server, 'unknown');
+    await expect(open()()).rejects.toThrow(message);
+    expect(calls().join()).not.toContain('--raw');
+  });
+
+  it('gets the file of --kubeconfig', async () => {
+    kubectl();
+    const kubeconfig = write('empty', '');
+    expect(await open({ kubeconfig })()).toContain(`--kubeconfig=${kubeconfig}`);
+  });
+
+  it('looks up the name and the URL once for concurrent requests', async () => {
+    const calls = kubectl('https://ann:hunter2@cluster.test:6443');
+    const client = connectTo('.', options());
+    await Promise.all([text(client.get('/a')), text(client.get('/b'))]);
+    expect([client.name, client.server]).toEqual(['k3s', 'https://cluster.test:6443']);
+    expect(calls().filter((call) => call.startsWith('config'))).toHaveLength(2);
+  });
+
+  it.each([
+    ['The connection to the server a.test was refused', 'unreachable'],
+    ['Unable to connect to the server: getting credentials: exec: failed', 'login'],
+    ['Error in configuration: context was not found', 'config'],
+    ['something else', 'other'],
+  ])('gives "%s" the kind %s', async (line, kind) => {
+    script('bin/kubectl', `${CONFIG_VIEW}\necho "${line}" >&2; exit 1`);
+    const message = `kubectl could not read /api in context prod: ${line}`;
+    await expect(open()()).rejects.toMatchObject({ kind, message });
+  });
+
+  it('names a missing login plugin, although advice follows the error', async () => {
+    const cause =
+      'Unable to connect to the server: getting credentials: exec: executable sso not found';
+    const lines = [cause, '', 'It is not installed.', '', 'To learn more, see:', 'the manual'];
+    script('bin/kubectl', `${CONFIG_VIEW}\necho "${lines.join('\n')}" >&2; exit 1`);
+    const message = `kubectl could not read /api in context prod: ${cause}. To learn more, see: the manual`;
+    await expect(open()()).rejects.toMatchObject({ kind: 'login', message });
+  });
+
+  it('shows an error without the password of a URL', async () => {
+    const line = 'error: invalid proxy-url ftp://ann:hunter2@proxy.test/a@b';
+    script('bin/kubectl', `${CONFIG_VIEW}\necho "${line}" >&2; exit 1`);
+    const lines: string[] = [];
+    const get = open({ onStderr: (each) => lines.push(each) });
+    await expect(get()).rejects.toThrow('kubectl could not read');
+    expect(lines).toEqual(['error: invalid proxy-url ftp://***@proxy.test/a@b']);
+  });
+
+  it('throws the status that it prints', async () => {
+    script('bin/kubectl', 'echo "Error from server (Expired): too old" >&2; exit 1');
+    await expect(open()()).rejects.toMatchObject({ status: 410, upstream: 'too old' });
+  });
+
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: 'login' };
+  it.each([
+    ['an auth-provider', { 'auth-provider': { name: 'oidc' } }],
+    ['impersonated groups', { as: 'ann', 'as-groups': ['dev'] }],
+    ['a plugin that does not start', { exec }],
+  ])('reads a context with %s', async (_, user) => {
+    kubectl();
+    useConfig({ server: (await startFakeApiServer(echo)).url.replace('http', 'https') }, user);
+    expect(await open()()).toMatch(/^kubectl /);
+  });
+
+  it('decides whether a plugin may run if kuberc has a policy', async () => {
+    kubectl();
+    const logins = script('bin/login', '');
+    useConfig({ server: (await startFakeApiServer(echo)).url.replace('http', 'https') }, { exec });
+    write('.kube/kuberc', 'kind: Preference\ncredentialPluginPolicy: DenyAll\n');
+    expect(await open()()).toMatch(/ KUBERC=$/);
+    expect(logins()).toEqual([]);
+  });
+});
+
+describe('over TLS', () => {
+  const certificates = makeCertificates();
+  afterAll(() => {
+    certificates.remove();
+  });
+
+  const whoAmI: Handler = ({ headers, socket }, response) =>
+    response.end(
+      socket instanceof TLSSocket && socket.authorized
+        ? 'certificate'
+        : (headers.authorization ?? 'nobody'),
+    );
+
+  async function serveTls(user: object, handle = whoAmI, cluster: object = {}) {
+    const server = await startFakeApiServer(handle, certificates);
+    useConfig({ server: server.url, 'certificate-authority': certificates.ca, ...cluster }, user);
+    return server;
+  }
+
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: './login' };
+  const plugin = (status: object, before = '') =>
+    script('.kube/login', `${before}\nprintf %s '${JSON.stringify({ status })}'`);
+
+  it.each([
+    [{}, 'nobody'],
+    [{ token: 'abc', exec }, 'Bearer abc'],
+    [{ tokenFile: 'token' }, 'Bearer from-file'],
+    [{ username: 'a', password: 'b' }, 'Basic YTpi'],
+    [
+      { 'client-certificate': certificates.clientCert, 'client-key': certificates.clientKey },
+      'certificate',
+    ],
+  ])('logs in, case %#', async (user, who) => {
+    write('.kube/token', 'from-file\n');
+    const { requests } = await serveTls(user);
+    expect(await open()()).toBe(who);
+    expect(requests[0]?.headers).not.toHaveProperty('impersonate-user');
+  });
+
+  it.each([
+    ['has a line break', { token: 'abc\n' }],
+    [
+      'does not belong',
+      { 'client-certificate': certificates.clientCert, 'client-key': certificates.serverKey },
+    ],
+  ])('says that a credential %s', async (why, user) => {
+    await serveTls(user);
+    const reply = open()();
+    await expect(reply).rejects.toThrow(why);
+    await expect(reply).rejects.toMatchObject({ kind: 'login' });
+  });
+
+  it('impersonates a user', async () => {
+    const { requests } = await serveTls({ token: 'abc', as: 'ann' });
+    await open()();
+    expect(requests[0]?.headers['impersonate-user']).toBe('ann');
+  });
+
+  it.each([{ 'certificate-authority': certificates.wrongCa }, { 'tls-server-name': 'other.test' }])(
+    'sends nothing to a server that it cannot verify, case %#',
+    async (cluster) => {
+      const { requests } = await serveTls({ token: 'abc' }, whoAmI, cluster);
+      await expect(open()()).rejects.toThrow(/cert.*, and kubectl was not found/);
+      expect(requests).toEqual([]);
+    },
+  );
+
+  it('points to the certificate authority if it does not know the signer', async () => {
+    await serveTls({}, whoAmI, { 'certificate-authority': certificates.wrongCa });
+    await expect(open()()).rejects.toThrow("(check the cluster's certificate-authority)");
+  });
+
+  it('runs a plugin once, on the first read, and shows its prompt', async () => {
+    const logins = plugin({ token: 'abc' }, 'printf "$GREETING $KUBERNETES_EXEC_INFO" >&2');
+    const env = [{ name: 'GREETING', value: 'Code?' }];
+    const { url, sockets } = await serveTls({
+      exec: { ...exec, args: ['-x'], env, provideClusterInfo: true },
+    });
+    let stderr = '';
+    const get = open({ canPrompt: true, onStderr: (line) => (stderr += line) });
+    expect(logins()).toEqual([]);
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect([logins(), sockets.size]).toEqual([['-x'], 1]);
+    const ca = readFileSync(certificates.ca, 'base64');
+    expect(JSON.parse(stderr.replace('Code? ', ''))).toEqual({
+      kind: 'ExecCredential',
+      apiVersion: exec.apiVersion,
+      spec: { interactive: true, cluster: { server: url, 'certificate-authority-data': ca } },
+    });
+  });
+
+  it("uses a plugin's certificate, and renews it when it has expired", async () => {
+    const logins = plugin({
+      clientCertificateData: readFileSync(certificates.clientCert, 'utf8'),
+      clientKeyData: readFileSync(certificates.clientKey, 'utf8'),
+      expirationTimestamp: '2001-01-01T00:00:00Z',
+    });
+    await serveTls({ exec });
+    const get = open();
+    expect([await get(), await get()]).toEqual(['certificate', 'certificate']);
+    expect(logins()).toHaveLength(2);
+  });
+
+  it('logs in again once if the server stops accepting a token', async () => {
+    const logins = plugin({ token: 'abc' });
+    await serveTls({ exec }, (_, response, count) =>
+      response.writeHead(count === 1 ? 200 : 401).end(),
+    );
+    const get = open();
+    await get();
+    await expect(get()).rejects.toMatchObject({ status: 401 });
+    expect(logins()).toHaveLength(2);
+  });
+
+  it.each([
+    ['echo "session expired" >&2; exit 1', /login failed: session expired$/],
+    ['echo hunter2; exit', /login printed no token and no certificate$/],
+  ])('repeats a login that failed only after a pause: %s', async (before, message) => {
+    const logins = plugin({}, before);
+    await serveTls({ exec });
+    const clock = manualClock();
+    const get = open({ clock });
+    await Promise.all([get(), get()].map((reply) => expect(reply).rejects.toThrow(message)));
+    await expect(get()).rejects.toThrow(message);
+    await expect(get()).rejects.toMatchObject({ kind: 'login' });
+    expect(logins()).toHaveLength(1);
+    plugin({ token: 'abc' });
+    clock.ms += 3000;
+    expect(await get()).toBe('Bearer abc');
+  });
+
+  it('continues a login when the request that started it is cancelled', async () => {
+    const logins = plugin({ token: 'abc' }, 'until [ -e "$HOME/go" ]; do /bin/sleep 0.01; done');
+    await serveTls({ exec });
+    const get = open();
+    const stop = new AbortController();
+    const [first, second] = [get('/a', { signal: stop.signal }), get('/b')];
+    await waitFor(() => logins().length === 1);
+    stop.abort(new Error('stopped'));
+    await expect(first).rejects.toThrow('stopped');
+    write('go', '');
+    expect([await second, logins().length]).toEqual(['Bearer abc', 1]);
+  });
+
+  it('stops a login that nobody waits for, and starts another for the next request', async () => {
+    const logins = plugin(
+      { token: 'abc' },
+      '[ -e "$HOME/go" ] || { echo waiting >&2; exec /bin/sleep 600; }',
+    );
+    await serveTls({ exec });
+    const stop = new AbortController();
+    const get = open({
+      onStderr: () => {
+        stop.abort(new Error('stopped'));
+      },
+    });
+    await expect(get('/a', { signal: stop.signal })).rejects.toThrow('stopped');
+    write('go', '');
+    expect([await get(), logins().length]).toEqual(['Bearer abc', 2]);
+  });
+
+  it('logs in once for all requests that get a 401 together', async () => {
+    const logins = plugin({ token: 'old' });
+    await serveTls({ exec }, ({ headers }, response, count) =>
+      response.writeHead(count === 1 || headers.authorization === 'Bearer new' ? 200 : 401).end(),
+    );
+    const get = open();
+    await get();
+    plugin({ token: 'new' });
+    await Promise.all([get(), get(), get()]);
+    expect(logins()).toHaveLength(2);
+  });
+
+  it('reads a token file again after a minute', async () => {
+    write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' });
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    write('.kube/token', 'new');
+    expect(await get()).toBe('Bearer old');
+    clock.ms += 60_000;
+    expect(await get()).toBe('Bearer new');
+  });
+
+  it('does not fall back to a kubectl that has another server for the context', async () => {
+    const calls = kubectl('https://other.test');
+    const token = write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' });
+    const clock = manualClock();
+    const get = open({ clock });
+    await get();
+    rmSync(token);
+    clock.ms += 60_000;
+    await expect(get()).rejects.toThrow('kubectl has another server for it');
+    expect(calls().join()).not.toContain('--raw');
+  });
+
+  it('replaces a token that the server never accepted, after a pause', async () => {
+    write('.kube/token', 'old');
+    await serveTls({ tokenFile: 'token' }, ({ headers }, response) =>
+      response.writeHead(headers.authorization === 'Bearer new' ? 200 : 401).end('ok'),
+    );
+    const clock = manualClock();
+    const get = open({ clock });
+    await expect(get()).rejects.toMatchObject({ status: 401, kind: 'login' });
+    write('.kube/token', 'new');
+    clock.ms += 3000;
+    expect(await get()).toBe('ok');
+  });
+
+  const PROMPT = 'echo "Enter the code X1" >&2';
+  const UNTIL_GO = 'until [ -e "$HOME/go" ]; do /bin/sleep 0.01; done';
+
+  function recordNotices() {
+    const seen = { lines: [] as string[], open: 0, cancel: (): void => undefined };
+    const showLogin: ShowLogin = (cancel) => {
+      seen.open++;
+      seen.cancel = cancel;
+      return {
+        add: (line) => void seen.lines.push(line),
+        end: () => {
+          seen.open--;
+        },
+      };
+    };
+    return { seen, showLogin };
+  }
+
+  /** Lets the timeout pass once the login waits, and then lets the login finish. */
+  async function outwait(change: Partial<ClientOptions>, isWaiting: () => boolean) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const get = open({ ...change, timeout: limit(600_000) });
+    const first = get();
+    await waitFor(() => isWaiting() || undefined);
+    const second = get();
+    await vi.advanceTimersByTimeAsync(1);
+    vi.advanceTimersByTime(600_000);
+    vi.useRealTimers();
+    write('go', '');
+    return Promise.all([first, second]);
+  }
+
+  it('keeps waiting once a plugin has printed a message, without a terminal', async () => {
+    plugin({ token: 'abc' }, `${PROMPT}; ${UNTIL_GO}`);
+    await serveTls({ exec });
+    const lines: string[] = [];
+    const replies = await outwait({ onStderr: (line) => lines.push(line) }, () => lines.length > 0);
+    expect([replies, lines]).toEqual([['Bearer abc', 'Bearer abc'], ['Enter the code X1']]);
+  });
+
+  it('keeps waiting for a silent plugin while a notice can cancel it', async () => {
+    const logins = plugin({ token: 'abc' }, UNTIL_GO);
+    await serveTls({ exec });
+    const { seen, showLogin } = recordNotices();
+    const replies = await outwait({ showLogin }, () => logins().length > 0 && seen.open === 1);
+    expect([replies, seen.open]).toEqual([['Bearer abc', 'Bearer abc'], 0]);
+  });
+
+  it('ends all requests when the login is cancelled, and does not ask again at once', async () => {
+    const logins = plugin({}, `${PROMPT}; exec /bin/sleep 600`);
+    await serveTls({ exec });
+    const { seen, showLogin } = recordNotices();
+    const get = open({ showLogin });
+    const replies = [get(), get()].map((each) => expect(each).rejects.toThrow(LoginCancelledError));
+    await waitFor(() => seen.lines[0]);
+    seen.cancel();
+    await Promise.all(replies);
+    await expect(get()).rejects.toThrow(LoginCancelledError);
+    expect([seen.lines, seen.open, logins().length]).toEqual([['Enter the code X1'], 0, 1]);
+  });
+
+  it('shows the message of a plugin that kubectl runs, and keeps waiting', async () => {
+    const login = `echo "Warning: old" >&2; ${PROMPT}; ${UNTIL_GO}`;
+    script('bin/kubectl', `${CONFIG_VIEW}\n${login}\nprintf ok`);
+    const { seen, showLogin } = recordNotices();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const reply = open({ showLogin, timeout: limit(600_000) })();
+    await waitFor(() => seen.lines[0]);
+    vi.advanceTimersByTime(600_000);
+    write('go', '');
+    expect([await reply, seen.lines, seen.open]).toEqual(['ok', ['Enter the code X1'], 0]);
+  });
+
+  it('times out after a message if the timeout also limits the login', async () => {
+    plugin({}, `${PROMPT}; exec /bin/sleep 600`);
+    await serveTls({ exec });
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const lines: string[] = [];
+    const onStderr = (line: string) => void lines.push(line);
+    const reply = open({ onStderr, limitsLogin: true, timeout: limit(600_000) })();
+    const failed = expect(reply).rejects.toThrow('did not finish in 600');
+    await waitFor(() => lines[0]);
+    vi.advanceTimersByTime(600_000);
+    await failed;
+  });
+
+  it('times out on a silent plugin, without a terminal', async () => {
+    plugin({}, 'exec /bin/sleep 600');
+    await serveTls({ exec });
+    await expect(open({ timeout: limit(200) })()).rejects.toThrow('did not finish in 200');
+  });
+
+  it('treats a silent server as an outage, but not a plugin that waits', async () => {
+    const runs = plugin({}, 'exec /bin/sleep 600');
+    let wasAsked = false;
+    const isDown = async (user: object, hasStalled: () => boolean): Promise<unknown> => {
+      await serveTls(user, () => (wasAsked = true));
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+      const result = open({ timeout: limit(600_000) })().catch(isOutage);
+      await waitFor(() => hasStalled() || undefined);
+      vi.advanceTimersByTime(600_000);
+      vi.useRealTimers();
+      return result;
+    };
+    expect(await isDown({ exec }, () => runs().length > 0)).toBe(false);
+    expect(await isDown({ token: 'a' }, () => wasAsked)).toBe(true);
+  });
+
+  function tunnel(socket: Socket, port: number): void {
+    const upstream = connect(port, '127.0.0.1').on('error', () => socket.destroy());
+    socket
+      .on('error', () => upstream.destroy())
+      .pipe(upstream)
+      .pipe(socket);
+  }
+
+  it('goes through an HTTP proxy', async () => {
+    const targets: string[] = [];
+    const proxy = createServer().on('connect', ({ url = '' }, socket: Socket) => {
+      targets.push(`https://${url}`);
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      tunnel(socket, Number(url.split(':')[1]));
+    });
+    const cluster = { 'proxy-url': `http://127.0.0.1:${await listen(proxy)}` };
+    const { url } = await serveTls({ token: 'abc' }, whoAmI, cluster);
+    const get = open();
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect(targets).toEqual([url]);
+  });
+
+  it('goes through a SOCKS proxy', async () => {
+    let tunnels = 0;
+    const proxy = createTcpServer((socket) => {
+      socket.once('data', () => {
+        socket.write(Uint8Array.of(5, 0));
+        socket.once('data', (request) => {
+          tunnels++;
+          socket.write(Uint8Array.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
+          tunnel(socket, request.readUInt16BE(request.length - 2));
+        });
+      });
+    });
+    const cluster = { 'proxy-url': `socks5://127.0.0.1:${await listen(proxy)}` };
+    await serveTls({ token: 'abc' }, whoAmI, cluster);
+    const get = open();
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect(tunnels).toBe(1);
+  });
+});

@@ -1,0 +1,216 @@
+/** The small lists that measure a resource through an API server. */
+import { Readable } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
+import { systemClock } from '../../../../../server/common/clock';
+import { silentLog } from '../../../../../server/common/log';
+import { ContextConnection } from '../../../../../server/lsp/connections/contextConnection';
+import { LabelStore } from '../../../../../server/lsp/labelIndexes/labelStore';
+import { ServerSettings } from '../../../../../server/lsp/settings';
+import { plainRequest } from '../../../../../server/engine/lists/request';
+import type { SampleRequest } from '../../../../../server/engine/lists/servedSample';
+import { explainRequestOf } from '../../../../../server/explain/ways/explainRequest';
+import { measureSource } from '../../../../../server/explain/answer/measureSource';
+import type { Evidence } from '../../../../../server/explain/facts/evidence';
+import { gatherFacts } from '../../../../../server/explain/facts/gatherFacts';
+import { ApiServerSource } from '../../../../../server/engine/sources/apiServer/apiServerSource';
+import { decodeContinue, encodeContinue } from '../../../../../server/engine/store/continueToken';
+
+const NAMESPACES = ['a', 'b', 'c', 'd', 'e'];
+const ROOT = utf8('/');
+
+/** 400 objects in each namespace. Every second one has the label `even`, and 4 have `rare`. */
+const objectsOf = (bytes: number) =>
+  Array.from({ length: 2000 }, (_, i) => ({
+    metadata: {
+      namespace: NAMESPACES[Math.floor(i / 400)] ?? '',
+      name: `o${String(i).padStart(4, '0')}`,
+      labels: { ...(i % 2 === 1 && { even: 'y' }), ...(i % 500 === 7 && { rare: 'y' }) },
+    },
+    data: 'x'.repeat(bytes),
+  }));
+
+function reply({ pathname, searchParams: query }: URL, isMetadata: boolean, bytes: number): object {
+  if (pathname === '/api/v1/namespaces')
+    return { items: NAMESPACES.map((name) => ({ metadata: { name } })) };
+  const namespace = /namespaces\/(\w+)\//.exec(pathname)?.[1];
+  const keyOf = ({ metadata }: { metadata: { namespace: string; name: string } }): string =>
+    `${namespace === undefined ? `/${metadata.namespace}` : ''}/${metadata.name}`;
+  const [token, label] = [query.get('continue'), query.get('labelSelector')];
+  const start = token === null ? '' : utf8Lossy(decodeContinue(token, ROOT).key);
+  const matching = objectsOf(bytes)
+    .filter((each) => (namespace ?? each.metadata.namespace) === each.metadata.namespace)
+    .filter((each) => keyOf(each) >= start && (label === null || label in each.metadata.labels));
+  const items = matching.slice(0, Number(query.get('limit')));
+  const remaining = matching.length - items.length;
+  const last = items.at(-1);
+  const more = last &&
+    remaining > 0 && {
+      continue: encodeContinue(utf8(`${keyOf(last)}\0`), ROOT, 9n),
+      ...(label === null && { remainingItemCount: remaining }),
+    };
+  return {
+    kind: 'List',
+    metadata: { resourceVersion: '9', ...more },
+    items: isMetadata ? items.map(({ metadata }) => ({ metadata })) : items,
+  };
+}
+
+function recordedSource(bytes: number, byteBudget = Infinity) {
+  const sent: { readonly query: URLSearchParams; readonly isMetadata: boolean }[] = [];
+  const get = (path: string, options?: { readonly accept?: string | undefined }) => {
+    const url = new URL(path, 'https://server.example');
+    const isMetadata = options?.accept?.includes('PartialObjectMetadata') ?? false;
+    sent.push({ query: url.searchParams, isMetadata });
+    return Readable.from([JSON.stringify(reply(url, isMetadata, bytes))]);
+  };
+  const source = new ApiServerSource({ get, close: () => undefined }, systemClock, byteBudget);
+  return { source, sent };
+}
+
+async function sample(
+  resource: string,
+  changed: Partial<SampleRequest> = {},
+  bytes = 1000,
+  byteBudget = Infinity,
+) {
+  const { source, sent } = recordedSource(bytes, byteBudget);
+  const { signal } = new AbortController();
+  const target = await source.findTarget(
+    { resource, namespace: '' },
+    { signal, notice: () => undefined },
+  );
+  const request = {
+    target,
+    namespace: '',
+    labelSelector: '',
+    fieldSelector: '',
+    isCached: true,
+    storedBytes: undefined,
+  };
+  const found = await source.sampleServed({ ...request, ...changed }, signal);
+  const whole = sent
+    .filter(({ isMetadata }) => !isMetadata)
+    .map(({ query }) => Number(query.get('limit')));
+  return { ...found, sent, whole };
+}
+
+describe('a sample through an API server', () => {
+  it('counts all objects, reads a few in full, and reports its own requests', async () => {
+    const { keys, sizes, sent, whole, cost } = await sample('configmaps');
+    expect(keys).toBe(2000);
+    expect(whole).toEqual([3, 3, 3, 3, 3, 3]);
+    expect(sizes.map(({ bytes, objects }) => Math.floor(bytes / objects / 100))).toEqual([
+      10, 10, 10, 10, 10,
+    ]);
+    expect(cost.requests).toBe(sent.length);
+    expect(sent.filter(({ query }) => !query.has('limit'))).toEqual([]);
+  });
+
+  it('counts a namespace and the whole resource', async () => {
+    expect(await sample('pods', { namespace: 'b' })).toMatchObject({
+      keys: 400,
+      resourceKeys: 2000,
+    });
+  });
+
+  it.each([
+    ['rare', { objects: 2000, matched: 4 }],
+    ['even', { objects: 2000, matched: 1000 }],
+  ])('lets the cache apply the selector %s', async (labelSelector, matches) => {
+    expect((await sample('pods', { labelSelector })).matches).toMatchObject({
+      ...matches,
+    });
+  });
+
+  it('sends no selector that would make etcd read many large objects', async () => {
+    const large = { isCached: false, labelSelector: 'even' };
+    const { matches, sent } = await sample('events', large, 20_000);
+    expect(matches).toBeUndefined();
+    expect(sent.filter(({ query }) => query.has('labelSelector'))).toEqual([]);
+  });
+
+  it('leaves the matches unknown if their metadata exceeds the byte budget', async () => {
+    expect((await sample('pods', { labelSelector: 'even' }, 10, 50_000)).matches).toBeUndefined();
+    expect((await sample('pods', { labelSelector: 'rare' }, 10, 50_000)).matches?.matched).toBe(4);
+  });
+
+  it('reads one Secret in full, and none if the metrics have the size', async () => {
+    expect((await sample('secrets', { labelSelector: 'rare' })).whole).toEqual([1]);
+    expect((await sample('secrets', { labelSelector: 'rare', storedBytes: 900 })).whole).toEqual(
+      [],
+    );
+  });
+});
+
+describe('a label index from an API server', () => {
+  async function index(resource: string, exactUpTo = 5000, byteBudget = Infinity) {
+    const { source, sent } = recordedSource(10, byteBudget);
+    const connection = new ContextConnection(
+      {
+        name: 'x',
+        id: { kind: 'context', id: 'x' },
+        source,
+        clock: systemClock,
+        onChange: () => undefined,
+      },
+      { context: 'x' },
+    );
+    const settings = new ServerSettings(() => undefined);
+    settings.update({ 'completion.exactUpTo': exactUpTo });
+    const holder = { usable: () => ({ connection }) };
+    const store = new LabelStore({ holder, settings, clock: systemClock, log: silentLog });
+    const found = await store.whenReady(resource, undefined, new AbortController().signal, 20_000);
+    expect(sent.every(({ isMetadata }) => isMetadata)).toBe(true);
+    return { found, queries: sent.map(({ query }) => String(query)), turns: connection.turns };
+  }
+
+  it('has all objects, from one list that the watch cache answers', async () => {
+    const { found, queries } = await index('pods');
+    expect(found).toMatchObject({ isExact: true, isFair: true, coverage: { objects: 2000 } });
+    expect(queries).toEqual(['limit=8', 'limit=4000&resourceVersion=0']);
+  });
+
+  it.each(['events', 'events.events.k8s.io'])(
+    'has only a few %s, and is not fair',
+    async (name) => {
+      const { found, turns } = await index(name);
+      expect(found).toMatchObject({ isFair: false, coverage: { objects: 500, total: 2000 } });
+      expect(found?.fieldValues('metadata.name')?.size).toBe(500);
+      expect(turns.sampleNotes).toEqual([
+        `The counters include this window's own reads for completion: 5 lists of ${name} (500 objects).`,
+      ]);
+    },
+  );
+
+  it('is not fair beyond the setting or the byte budget', async () => {
+    expect((await index('pods', 499)).found?.isFair).toBe(false);
+    expect((await index('pods', 5000, 50_000)).found?.isFair).toBe(false);
+  });
+});
+
+const runs = (version: string): Evidence => ({ origin: { kind: 'context' }, version });
+const FLAG = { kind: 'flag' } as const;
+
+it.each<[string, Evidence[], boolean]>([
+  ['pods', [runs('v1.34.3')], true],
+  ['pods', [], false],
+  ['pods', [runs('v1.30.2'), { origin: FLAG, version: '1.34' }], false],
+  ['events', [runs('v1.34.3'), { origin: FLAG, watchCache: true }], false],
+])('sends a selector of %s only to a proven cache (%#)', async (resource, evidence, isSent) => {
+  const { source, sent } = recordedSource(20_000);
+  const asked = explainRequestOf({ ...plainRequest(resource, '', 0n), labelSelector: 'rare' });
+  const options = { signal: new AbortController().signal, notice: () => undefined };
+  const measured = await measureSource(asked, source, gatherFacts(evidence), options);
+  expect(measured?.stored.keys).toBe(2000);
+  expect(sent.some(({ query }) => query.has('labelSelector'))).toBe(isSent);
+});
+
+it('does not take a sample of equal objects for their exact mean size', async () => {
+  const { source } = recordedSource(1000);
+  const asked = explainRequestOf(plainRequest('configmaps', '', 0n));
+  const options = { signal: new AbortController().signal, notice: () => undefined };
+  const list = await measureSource(asked, source, gatherFacts([]), options);
+  const { low, likely, high } = list!.stored.jsonBytes!;
+  expect([low / likely, high / likely]).toEqual([expect.closeTo(0.9), expect.closeTo(1.1)]);
+});

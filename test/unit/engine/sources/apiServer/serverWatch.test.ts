@@ -1,0 +1,104 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { API_SERVER_PING_MS } from '../../../../../server/engine/store/watchHangs';
+import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiServer';
+import { follow, limit, openContext } from '../../../../support/followedList';
+import { object } from '../../../../support/kubeObjects';
+import { waitFor } from '../../../../support/waitFor';
+
+const configMap = (revision: number) =>
+  object('v1 ConfigMap', 'a', undefined, { resourceVersion: `${revision}` });
+const line = (type: string, object: object): string => `${JSON.stringify({ type, object })}\n`;
+const noPauses = { timing: { wait: () => Promise.resolve(), random: () => 1 } };
+
+type Reply = (response: ServerResponse) => void;
+
+/** Lists one object of revision 3 at revision 10. Watches get these replies, and then stay quiet. */
+async function serve(...replies: Reply[]) {
+  const watchedFrom: (string | null)[] = [];
+  const { url } = await startFakeApiServer((request, response) => {
+    const { pathname, searchParams } = new URL(request.url!, url);
+    const list = {
+      kind: 'ConfigMapList',
+      metadata: { resourceVersion: '10' },
+      items: [configMap(3)],
+    };
+    if (searchParams.has('watch')) {
+      const reply = replies[watchedFrom.length];
+      watchedFrom.push(searchParams.get('resourceVersion'));
+      if (reply) reply(response);
+      else response.flushHeaders();
+    } else if (pathname === '/version') response.destroy();
+    else response.end(JSON.stringify(pathname.endsWith('/a') ? configMap(3) : list));
+  });
+  const folder = mkdtempSync(join(tmpdir(), 'watch-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
+  return {
+    source: await openContext(join(folder, 'config'), { byteBudget: limit(1000) }),
+    watchedFrom,
+  };
+}
+
+it('continues after the last whole event or bookmark', async () => {
+  const { source, watchedFrom } = await serve(
+    (response) => response.end(`${line('MODIFIED', configMap(11))}{"type":"DEL`),
+    (response) => response.writeHead(503).end(),
+    (response) => response.end(line('BOOKMARK', { metadata: { resourceVersion: '20' } })),
+  );
+  const seen = await follow(source, {}, noPauses);
+  await expect.poll(seen.kinds).toEqual(['watching', 'broken', 'watching', 'watching']);
+  expect(watchedFrom).toEqual(['10', '11', '11', '20']);
+  expect(seen.events()).toEqual(['MODIFIED a']);
+});
+
+it('pauses longer before each new list while the watch keeps expiring', async () => {
+  const gone: Reply = (response) =>
+    response.end(line('ERROR', { code: 410, reason: 'Expired', message: 'too old' }));
+  const { source } = await serve(...Array<Reply>(8).fill(gone));
+  const { states } = await follow(source, {}, noPauses);
+  await expect
+    .poll(() => states.flatMap((state) => (state.kind === 'expired' ? state.retryInMs / 1000 : [])))
+    .toEqual([0, 1, 2, 4, 8, 16, 30, 30]);
+});
+
+it('watches an unchanged object from the latest revision, not from its own', async () => {
+  const { source, watchedFrom } = await serve();
+  await follow(source, { namespace: 'shop', name: 'a' });
+  await expect.poll(() => watchedFrom).toEqual(['10']);
+});
+
+it('reads more than the byte budget in all', async () => {
+  const events = Array.from({ length: 50 }, (_, i) => line('MODIFIED', configMap(11 + i)));
+  const { source } = await serve((response) => response.write(events.join('')));
+  const seen = await follow(source);
+  await expect
+    .poll(() => seen.cost)
+    .toEqual({ read: 50, matched: 50, bytes: events.join('').length - 50 });
+});
+
+it.each([
+  ['403 Forbidden', 403, ''],
+  ['is not JSON', 200, '<html>\n'],
+  ['is not a watch', 200, '{}\n'],
+  ['is not a Kubernetes object', 200, line('ADDED', {})],
+  ['larger than the byte budget', 200, 'x'.repeat(2000)],
+])('ends with the error "%s"', async (message, status, body) => {
+  const { source } = await serve((response) => response.writeHead(status).end(body));
+  const seen = await follow(source);
+  await expect.poll(() => String(seen.error)).toContain(message);
+});
+
+it('reports a quiet watch as broken if the server fails a ping', async () => {
+  const { source } = await serve();
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const seen = await follow(source, {}, noPauses);
+  await waitFor(() => seen.states.length === 1);
+  vi.advanceTimersByTime(API_SERVER_PING_MS);
+  await waitFor(() => seen.states.length === 3);
+  expect(seen.kinds()).toEqual(['watching', 'broken', 'watching']);
+});

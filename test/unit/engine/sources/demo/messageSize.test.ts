@@ -1,0 +1,17 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { rangeResponseSize } from '../../../../../server/engine/sources/demo/messageSize';
+import { rangeResponse } from '../../../../../server/engine/etcd/rpc/codecs';
+import { runs } from '../../../../support/testSize';
+import { arbitraryRangeResponse } from './rangeResponses';
+
+describe('rangeResponseSize', () => {
+  it('equals the length of the encoded message', () => {
+    fc.assert(
+      fc.property(arbitraryRangeResponse, (one) => {
+        expect(rangeResponseSize(one)).toBe(rangeResponse.encode(one).length);
+      }),
+      runs(100, 300),
+    );
+  });
+});

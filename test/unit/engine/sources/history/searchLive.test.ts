@@ -1,0 +1,54 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { utf8 } from '../../../../../server/common/bytes';
+import { startDemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
+import type { Search } from '../../../../../server/engine/sources/history/search';
+import { searchLive } from '../../../../../server/engine/sources/history/searchLive';
+import { openEtcd } from '../../../../support/followedList';
+import { overriding } from '../../../../support/readerOverride';
+import { batch, modified, progress, scriptedWatches } from '../../../../support/scriptedWatch';
+
+const writes = (first: number, last: number) =>
+  Array.from({ length: last - first + 1 }, (_, i) => modified('/app/a', BigInt(first + i)));
+
+const searchOfApp = (): Search => ({
+  keys: { key: utf8('/app/'), rangeEnd: utf8('/app0') },
+  onlyDeleted: true,
+  selects: ({ isDeletion }) => isDeletion,
+  limit: 20,
+  confirmed: false,
+  signal: new AbortController().signal,
+  cost: { requests: 0, bytes: 0, replayedRevisions: 0 },
+});
+
+/** An etcd whose latest revision is this one. */
+async function readerAt(revision: number) {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  etcd.store.putAll(utf8('/other'), Array(revision - 1).fill(utf8('1')) as Uint8Array[]);
+  return (await openEtcd({ endpoints: [etcd.endpoint] })).etcd!.reader;
+}
+
+it('counts what etcd rereads after a full batch that arrives in fragments', async () => {
+  const { watch } = scriptedWatches([
+    { steps: [progress(2001n)] },
+    { steps: [batch(writes(2, 601), true), batch(writes(602, 1001)), progress(2001n)] },
+  ]);
+  const search = searchOfApp();
+  await searchLive(overriding(await readerAt(2001), { watch }), search);
+  const [firstWatch, secondWatch, reread] = [500, 2000, 1000];
+  expect(search.cost.replayedRevisions).toBe(firstWatch + secondWatch + reread);
+});
+
+it('refuses kine', async () => {
+  const reader = await readerAt(2);
+  const kine = overriding(reader, {
+    status: async (endpoint) => ({ ...(await reader.status(endpoint)), isKine: true }),
+  });
+  await expect(searchLive(kine, searchOfApp())).rejects.toThrow('this server is kine');
+});
+
+it('asks for progress, so that one watch is enough for keys without changes', async () => {
+  const search = searchOfApp();
+  expect((await searchLive(await readerAt(10), search)).writes).toEqual([]);
+  expect(search.cost.replayedRevisions).toBe(9);
+});

@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { utf8 } from '../../../../../server/common/bytes';
+import { EtcdError } from '../../../../../server/engine/etcd/errors';
+import type { StoredRevision } from '../../../../../server/engine/etcd/interfaces';
+import {
+  describeDamage,
+  describeWriteTime,
+} from '../../../../../server/engine/notices/snapshotDamage';
+import { findWriteTime } from '../../../../../server/engine/sources/snapshot/writeTime';
+import type { EtcdAccess } from '../../../../../server/engine/sources/source';
+
+const { signal } = new AbortController();
+const at = (minute: number): string => `2026-03-09T18:${minute}:00Z`;
+
+interface Write {
+  readonly kind: string;
+  readonly metadata?: object;
+  readonly fields?: object;
+  readonly version?: bigint;
+  readonly isBroken?: boolean;
+}
+
+const managed = (kind: string, minute: number, fields = {}): Write => ({
+  kind,
+  metadata: { managedFields: [{ manager: 'a', time: at(minute) }] },
+  fields,
+});
+
+/** The minute that is found in these writes, which have the revisions 1, 2, … */
+async function minuteOf(writes: readonly Write[], upTo?: bigint): Promise<number | undefined> {
+  const stored = writes.map(({ kind, metadata, fields, version = 2n, isBroken }, i) => {
+    const [key, revision] = [`/registry/${kind.toLowerCase()}s/shop/a`, BigInt(i + 1)];
+    const object = { apiVersion: 'v1', kind, metadata: { name: 'a', ...metadata }, ...fields };
+    const read = () => {
+      if (isBroken) throw new EtcdError({ code: 'other', message: 'damaged', endpoint: '' });
+      const value = utf8(JSON.stringify(object));
+      return { key: utf8(key), value, modRevision: revision, version };
+    };
+    return { key, revision, isDeletion: false, read } as StoredRevision;
+  });
+  const reader = {
+    status: () => Promise.resolve({ revision: BigInt(writes.length) }),
+    revisionsBetween: (from: bigint, to: bigint) =>
+      stored.filter(({ revision }) => revision >= from && revision <= to),
+  };
+  const time = await findWriteTime({ etcd: { reader } as unknown as EtcdAccess }, signal, upTo);
+  return time && new Date(time).getUTCMinutes();
+}
+
+describe("the time of a snapshot's newest write", () => {
+  const created = { creationTimestamp: at(20) };
+
+  it.each<[string, Write, number | undefined]>([
+    ['managedFields', managed('Pod', 30), 30],
+    ["a Lease's renewal", { kind: 'Lease', fields: { spec: { renewTime: at(31) } } }, 31],
+    ['an Event', { kind: 'Event', fields: { lastTimestamp: at(32) } }, 32],
+    ['a creation', { kind: 'Pod', metadata: created, version: 1n }, 20],
+    ["the server's clock", managed('Lease', 30, { spec: { renewTime: at(59) } }), 30],
+    ['no update without a time', { kind: 'Pod', metadata: created }, undefined],
+    ['no deletionTimestamp', { kind: 'Pod', metadata: { deletionTimestamp: at(59) } }, undefined],
+  ])('comes from %s', async (_, write, minute) => {
+    expect(await minuteOf([write])).toBe(minute);
+  });
+
+  it('comes from a Lease if the last writes only rewrote old objects', async () => {
+    const rewrites = Array.from({ length: 100 }, () => managed('Secret', 10));
+    expect(await minuteOf([managed('Lease', 40), ...rewrites])).toBe(40);
+  });
+
+  it('ignores the writes after the revision that was asked for', async () => {
+    expect(await minuteOf([managed('Pod', 30), managed('Pod', 40)], 1n)).toBe(30);
+  });
+
+  it('ignores a damaged value', async () => {
+    expect(await minuteOf([managed('Pod', 30), { kind: 'Pod', isBroken: true }])).toBe(30);
+  });
+
+  it('is shown with its age, unless it lies in the future', () => {
+    const [early, late] = [Date.parse(at(10)), Date.parse(at(37))];
+    expect(describeWriteTime(early, late, {})).toMatch(
+      / is from 2026-03-09 18:10:00 UTC, 27 min ago$/,
+    );
+    expect(describeWriteTime(late, early, {}, 5n)).toBe(
+      'revision 5 is from 2026-03-09 18:37:00 UTC or later',
+    );
+  });
+});
+
+it('names the newest lost revisions, and counts the other ranges', () => {
+  const single = ['1', '3', '5', '7', '9'].map((from) => ({ from, to: from }));
+  const lost = [...single, { from: '11', to: '20' }, { from: '30' }];
+  expect(describeDamage('a.db', { why: 'page 4 is damaged', lost })).toContain(
+    'page 4 is damaged. Lost revisions: 5, 7, 9, 11 to 20, 30 and later, and 2 older ranges. Objects may',
+  );
+});

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { utf8 } from '../../../../../server/common/bytes';
+import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
+import { cachedItem } from '../../../../../server/engine/store/cache/cachedItem';
+import { estimateItemBytes } from '../../../../../server/engine/store/cache/footprint';
+import { meanItemBytes } from '../../../../../server/engine/store/cache/sizeCheck';
+import { objectDecoder } from '../../../../../server/engine/store/objectDecoder';
+import { compressed } from '../../../../support/compressed';
+import { scriptedValue } from '../../../../support/scriptedEtcd';
+
+it('counts a compressed object at its inflated size, and reports its stored size', () => {
+  const object = { apiVersion: 'v1', kind: 'ConfigMap', data: { a: 'x'.repeat(100_000) } };
+  const value = compressed(utf8(JSON.stringify(object)));
+  const stored = { ...scriptedValue('/registry/configmaps/web/a', new Map()), value };
+  const item = cachedItem(objectDecoder(metadataFields(true), false), stored);
+  expect(item.size).toBe(value.length);
+  expect(estimateItemBytes(item)).toBeGreaterThan(100_000);
+  expect(meanItemBytes([stored])).toBe(estimateItemBytes(item));
+});

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
+import { findBasis } from '../../../../server/explain/answer/basis';
+import { estimateOf } from '../../../../server/explain/answer/estimate';
+import { indexedKeys } from '../../../../server/explain/answer/estimateSample';
+import { estimateText } from '../../../../server/explain/answer/estimateText';
+import { explain } from '../../../../server/explain/answer/explain';
+import { summarize } from '../../../../server/explain/answer/summary';
+import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
+import { request } from '../../selectors/language/query/support';
+import { knownServer as facts } from './support';
+
+function explained(query: string, matched: number, isFair = true) {
+  const asked = explainRequestOfQuery(request(query)!);
+  const sample = indexedKeys({ keys: 9000, objects: 500, places: 1, matched, isFair });
+  const stored = { ...sample, bytesPerKey: exactly(2000) };
+  const explanation = explain(asked, facts);
+  return {
+    ...summarize({ explanation, facts, asked, basis: findBasis(asked, facts, stored) }),
+    table: estimateText(estimateOf(asked, explanation, stored)!),
+  };
+}
+
+it('gives an upper bound for a sample without a match', () => {
+  const { answer, costs, cheaper, table } = explained('list pods -l app=web', 0);
+  expect(answer).toMatch(/scans 9,000 Pods and sends fewer than \d+\./);
+  expect(costs[2]?.text).toMatch(/fewer than \d+ objects, up to [\d.]+ [kM]B as JSON/);
+  expect(cheaper.find(({ name }) => name === 'protobuf')?.saves).toBe('bytes and encoding time');
+  expect(table).toMatch(/of which fewer than \d+ match/);
+  expect(table).toMatch(/This query .* fewer than \d+ /);
+});
+
+it('shows ranges for a sample with few matches, and promises no figure as a saving', () => {
+  const { answer, costs, cheaper } = explained('list events -l app=web --limit=20', 3);
+  expect(answer).toMatch(/reads [\d,]+ to [\d,]+ keys/);
+  expect(costs[0]?.text).toMatch(/ keys, [\d.]+ [kM]B to [\d.]+ MB/);
+  expect(cheaper.find(({ name }) => name === 'oneNamespace')?.saves).not.toMatch(/\d/);
+});
+
+it('shows one figure for a sample with many matches', () => {
+  expect(explained('list pods -l app=web', 400).answer).toContain('sends ~7,200.');
+});
+
+it('says that the matches of an unfair sample are unknown', () => {
+  const { missing, cost, table } = explained('list pods -l app=web', 0, false);
+  expect(missing).toBe('matchRate');
+  expect(cost?.sent.objects).toBeUndefined();
+  expect(table).toMatch(/This query .* unknown /);
+});
+
+it('prints a limit of 1,000 whole where nothing is counted', () => {
+  const asked = explainRequestOfQuery(request('list events -l app=web --limit=1000')!);
+  const basis = findBasis(asked, facts, undefined);
+  const { answer } = summarize({ explanation: explain(asked, facts), facts, asked, basis });
+  expect(answer).toContain('it reads until 1,000 match and sends at most 1,000 objects.');
+});

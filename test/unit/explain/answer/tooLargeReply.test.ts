@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
+import { explain } from '../../../../server/explain/answer/explain';
+import { summarize } from '../../../../server/explain/answer/summary';
+import { asked, server } from '../cost/support';
+
+const FAILS = 'This request fails: one reply of etcd is about 4.3 GB, and gRPC allows 2 GiB. Kube';
+
+it.each([
+  ['1.30', 'secrets', 750_000, 5700, FAILS],
+  ['1.30', 'secrets?labelSelector=a', 750_000, 5700, FAILS],
+  [
+    '1.30',
+    'secrets?limit=500&labelSelector=a',
+    750_000,
+    300_000,
+    'This request may fail: one reply of etcd is up to 3',
+  ],
+  ['1.30', 'secrets', 2 ** 20, 2048, 'This request fails'],
+  ['1.30', 'secrets', 2 ** 20 - 1, 2048, 'Kubernetes'],
+  ['1.30', 'secrets?limit=500', 750_000, 5700, 'Kubernetes'],
+  ['1.30', 'secrets?resourceVersion=0', 750_000, 5700, 'Kubernetes'],
+  ['1.34', 'secrets', 750_000, 5700, 'Kubernetes'],
+])(
+  'on %s, the answer for %s with %i keys of %i bytes starts with "%s"',
+  (version, uri, keys, size, start) => {
+    const [request, facts] = [asked(uri), server(version)];
+    const basis = { known: { keys, bytesPerKey: exactly(size) }, text: '' };
+    const { answer } = summarize({
+      explanation: explain(request, facts),
+      facts,
+      asked: request,
+      basis,
+    });
+    expect(answer.slice(0, start.length)).toBe(start);
+  },
+);

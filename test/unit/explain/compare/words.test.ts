@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { wayNames } from '../../../../server/explain/compare/model';
+import { describeWay } from '../../../../server/explain/compare/words';
+
+it.each([
+  [true, false, ['stream', 'naive', 'adaptive']],
+  [true, true, ['naive', 'adaptive']],
+  [false, false, ['naive', 'adaptive']],
+])(
+  'marks the ways that Kubernetes lacks (selector: %s, to the end: %s)',
+  (filtered, toTheEnd, ours) => {
+    const isMarked = (text: string): boolean => text.startsWith('not in Kubernetes');
+    expect(wayNames.filter((way) => isMarked(describeWay(way, { filtered, toTheEnd })))).toEqual(
+      ours,
+    );
+  },
+);

@@ -1,0 +1,28 @@
+import { utf8 } from '../../../../server/common/bytes';
+import { exactly } from '../../../../server/common/text/estimatedFigure';
+import { requestOf } from '../../../../server/diagnosis/audit/count/requestShape';
+import type { Matches } from '../../../../server/explain/cost/estimateModel';
+import type { ExplainRequest } from '../../../../server/explain/ways/explainRequest';
+import type { ServerFacts } from '../../../../server/explain/facts/serverFacts';
+import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { encodeContinue } from '../../../../server/engine/store/continueToken';
+
+const TOKEN = encodeContinue(utf8('/a/b\0'), utf8('/'), 7n);
+
+/** A path without a leading slash is below `/api/v1`. */
+export function asked(uri: string, more: Partial<ExplainRequest> = {}): ExplainRequest {
+  const full = (uri.startsWith('/') ? uri : `/api/v1/${uri}`).replace('TOKEN', TOKEN);
+  return { ...requestOf(uri.includes('watch=1') ? 'watch' : 'list', full), ...more };
+}
+
+export const server = (version: string, gates: Record<string, boolean> = {}): ServerFacts =>
+  gatherFacts([{ origin: { kind: 'context' }, version, setGates: new Map(Object.entries(gates)) }]);
+
+export const share = (rate: number): Matches => ({
+  kind: 'share',
+  share: exactly(rate),
+  clustered: false,
+});
+
+export const PODS = { keys: 2000, bytesPerKey: exactly(2000) };
+export const WALK = { toEnd: true };

@@ -1,0 +1,157 @@
+/** Where the bars of a page size chart go. The first pages and the last one always get a label. */
+import { thousands } from '../../server/common/text/numbers';
+import type { PageRead } from '../../server/protocol/estimate';
+
+export interface ChartBar {
+  /** Position of its page. A narrow bar shows the largest of several pages. */
+  readonly index: number;
+  readonly x: number;
+  readonly width: number;
+  /** Heights in pixels. */
+  readonly askedHeight: number;
+  readonly keysHeight: number;
+  readonly matchedHeight: number;
+  readonly isLabelled: boolean;
+}
+
+export interface ChartLayout {
+  readonly bars: readonly ChartBar[];
+  /** The pages without a label. */
+  readonly middle?: { readonly x: number; readonly width: number; readonly count: number };
+  /** Where the last bar ends. */
+  readonly extent: number;
+}
+
+export interface Scale {
+  readonly heightOf: (keys: number) => number;
+  readonly isLinear: boolean;
+}
+
+export const BARS_HEIGHT = 64;
+/** High enough to show matches and dropped keys in the smallest page. */
+const SMALLEST_PAGE_HEIGHT = 8;
+const MIN_BAR_HEIGHT = 4;
+const MIN_PART_HEIGHT = 2;
+/** A labelled slot has room for `10,000` and an arrow. */
+const MIN_SLOT = 54;
+const MAX_SLOT = 104;
+export const GAP = 16;
+const NARROW_SLOT = 4;
+/** Enough to show pages of 100 doubling up to the cap. */
+const MAX_FIRST_LABELS = 8;
+
+/** The size that a page is labelled with. */
+export const chartSizeOf = ({ asked, keys }: PageRead): number => (asked > 0 ? asked : keys);
+
+/**
+ * For each page, whether it may hold more matches than it shows: a list that is full does not check
+ * the rest of its page. The first page has the size of the limit.
+ */
+export function findCutPages(pages: readonly PageRead[]): boolean[] {
+  const limit = pages[0]?.asked ?? 0;
+  let sum = 0;
+  return pages.map(({ keys, matched }) => {
+    sum += matched;
+    return limit > 0 && matched > 0 && matched < keys && sum % limit === 0;
+  });
+}
+
+/**
+ * Linear where that leaves the smallest page visible. Otherwise a power scale that does, because a
+ * page of 100 beside one of 6,400 would be a single pixel.
+ */
+export function scaleFor(pages: readonly PageRead[], minTop = 1): Scale {
+  const sizes = pages.map(chartSizeOf).filter((size) => size > 0);
+  const top = sizes.reduce((max, size) => Math.max(max, size), minTop);
+  // A stream's last chunk may be tiny, so only the first size counts.
+  const ratio = (sizes[0] ?? top) / top;
+  const wanted = SMALLEST_PAGE_HEIGHT / BARS_HEIGHT;
+  const power = ratio >= wanted ? 1 : Math.log(wanted) / Math.log(ratio);
+  return {
+    isLinear: power === 1,
+    heightOf: (keys) =>
+      keys === 0 ? 0 : Math.max(MIN_BAR_HEIGHT, Math.round(BARS_HEIGHT * (keys / top) ** power)),
+  };
+}
+
+/** The matches' share of the bar. It is full only if all keys matched, and empty only if none did. */
+function matchedHeightOf({ keys, matched }: PageRead, height: number): number {
+  if (matched === 0 || matched >= keys) return matched === 0 ? 0 : height;
+  const share = Math.round((height * matched) / keys);
+  return Math.min(Math.max(share, MIN_PART_HEIGHT), height - MIN_PART_HEIGHT);
+}
+
+type Place = Pick<ChartBar, 'index' | 'x' | 'width' | 'isLabelled'>;
+
+/** Pages `from` to `to` in narrow bars. Where they do not fit, a bar takes the largest of a group. */
+function narrowPlaces(
+  pages: readonly PageRead[],
+  [from, to]: readonly [number, number],
+  x: number,
+  width: number,
+): Place[] {
+  const perBar = Math.ceil((to - from) / Math.max(1, Math.floor(width / NARROW_SLOT)));
+  const slot = width / Math.ceil((to - from) / perBar);
+  const places: Place[] = [];
+  for (let start = from; start < to; start += perBar) {
+    const keys = pages.slice(start, Math.min(start + perBar, to)).map((page) => page.keys);
+    const index = start + keys.indexOf(keys.reduce((max, count) => Math.max(max, count)));
+    places.push({ index, x: x + places.length * slot, width: slot * 0.75, isLabelled: false });
+  }
+  return places;
+}
+
+function placePages(
+  pages: readonly PageRead[],
+  width: number,
+): { readonly places: readonly Place[] } & Pick<ChartLayout, 'middle'> {
+  const labelled = (index: number, x: number, slot: number): Place => ({
+    index,
+    x,
+    width: slot - GAP,
+    isLabelled: true,
+  });
+  const slots = Math.max(3, Math.floor(width / MIN_SLOT));
+  if (pages.length <= slots) {
+    // Slots keep their width while the first pages arrive.
+    const count = Math.max(pages.length, Math.min(slots, MAX_FIRST_LABELS));
+    const slot = Math.min(MAX_SLOT, Math.floor(width / count));
+    return { places: pages.map((_, index) => labelled(index, index * slot, slot)) };
+  }
+  const first = Math.max(1, Math.min(MAX_FIRST_LABELS, slots - 3));
+  const last = pages.length - 1;
+  const x = first * MIN_SLOT;
+  const room = Math.min(width - x - MIN_SLOT - GAP, (last - first) * MIN_SLOT);
+  const middle = { x, width: Math.max(NARROW_SLOT, room), count: last - first };
+  const places = [
+    ...pages.slice(0, first).map((_, index) => labelled(index, index * MIN_SLOT, MIN_SLOT)),
+    ...narrowPlaces(pages, [first, last], x, middle.width),
+    labelled(last, x + middle.width + GAP, MIN_SLOT),
+  ];
+  return { places, middle };
+}
+
+export function layoutChart(pages: readonly PageRead[], width: number, scale: Scale): ChartLayout {
+  const { places, middle } = placePages(pages, width);
+  const bars = places.flatMap((place): ChartBar[] => {
+    const page = pages[place.index];
+    if (!page) return [];
+    const keysHeight = scale.heightOf(page.keys);
+    const matchedHeight = matchedHeightOf(page, keysHeight);
+    return [{ ...place, askedHeight: scale.heightOf(page.asked), keysHeight, matchedHeight }];
+  });
+  const last = bars.at(-1);
+  return { bars, ...(middle && { middle }), extent: last ? last.x + last.width : 0 };
+}
+
+/** `100 → 200 → 400 → … → 6,400`. */
+export function sizesText(
+  pages: readonly PageRead[],
+  format: (size: number) => string = thousands,
+): string {
+  const text = (some: readonly PageRead[]): string[] =>
+    some.map((page) => format(chartSizeOf(page)));
+  const isShort = pages.length <= 5;
+  const parts = isShort ? text(pages) : [...text(pages.slice(0, 3)), '…', ...text(pages.slice(-1))];
+  return parts.join(' → ');
+}

@@ -1,0 +1,264 @@
+/** The grid's columns: what each shows of a row, and which of them there is room for. */
+import { cellText } from '../../server/common/text/escape';
+import { bytesText } from '../../server/common/text/numbers';
+import { labelsText } from '../../server/common/text/rows';
+import { age } from '../../server/common/text/time';
+import type { ColumnChoice, ListColumns, ListRow } from '../../server/protocol/model';
+import { cellState, type CellState } from './cellStates';
+
+export interface GridColumn {
+  /** The key under which its visibility and width are saved. */
+  readonly id: string;
+  /** As kubectl prints it. */
+  readonly title: string;
+  /** Index into the row's cells; absent for the columns that all resources have. */
+  readonly cell?: number;
+  /** The value, exact to the character. */
+  readonly copy: (row: ListRow) => string;
+  /** The text to display; defaults to the copied value. */
+  readonly text?: (row: ListRow, now: number) => string;
+  /** kubectl shows this column of the resource only with `-o wide`. */
+  readonly isWide?: boolean;
+  readonly state?: (row: ListRow) => CellState | undefined;
+}
+
+/** The class of a column that every object has is its name. */
+export const columnClass = ({ id, cell }: GridColumn): string =>
+  `cell ${cell === undefined ? id : 'own'}`;
+
+/** Escapes line breaks and direction marks, which could stretch a row or disguise a name. */
+export function columnText({ text, copy }: GridColumn, row: ListRow, now: number): string {
+  return text ? text(row, now) : cellText(copy(row));
+}
+
+const before: readonly GridColumn[] = [
+  { id: 'namespace', title: 'NAMESPACE', copy: ({ namespace }) => namespace },
+  { id: 'name', title: 'NAME', copy: ({ name }) => name },
+];
+
+const after: readonly GridColumn[] = [
+  {
+    id: 'age',
+    title: 'AGE',
+    copy: ({ created }) => created,
+    text: ({ created }, now) => age(created, now),
+  },
+  {
+    id: 'size',
+    title: 'SIZE',
+    copy: ({ size }) => String(size),
+    text: ({ size }) => bytesText(size),
+  },
+  { id: 'labels', title: 'LABELS', copy: ({ labels }) => labelsText(labels) },
+  { id: 'version', title: 'REVISION', copy: ({ version }) => version },
+];
+
+/** Shown only if the user chooses them, and then beside the name, where they need no scrolling. */
+const storageColumns: readonly GridColumn[] = [
+  { id: 'stored-as', title: 'STORED AS', copy: ({ storage }) => storage?.[0] ?? '' },
+  { id: 'encryption', title: 'ENCRYPTION', copy: ({ storage }) => storage?.[1] ?? '' },
+];
+
+/**
+ * All that can be shown of a list's rows, in order.
+ * @param isJson An API server sent the objects as JSON, so their stored size and form are unknown.
+ */
+export function allColumns(list: ListColumns | null, isJson = false): readonly GridColumn[] {
+  const headers = list?.headers ?? [];
+  const own = headers.map((header, cell): GridColumn => {
+    // A definition may give two columns one name.
+    const isAgain = headers.indexOf(header) < cell;
+    const id = isAgain ? `=${header} ${cell}` : `=${header}`;
+    return {
+      id,
+      title: cellText(header),
+      cell,
+      isWide: list?.wide?.includes(header) ?? false,
+      copy: ({ cells = [] }) => cells[cell] ?? '',
+      state: ({ cells = [] }) => cellState(header, (name) => cells[headers.indexOf(name)] ?? ''),
+    };
+  });
+  const rest = after.map((column) =>
+    isJson && column.id === 'size' ? { ...column, title: 'JSON SIZE' } : column,
+  );
+  return [...before, ...(isJson ? [] : storageColumns), ...own, ...rest];
+}
+
+const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = '' }) => value };
+
+export const withValueColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, valueColumn);
+
+const foundInColumn: GridColumn = {
+  id: 'found-in',
+  title: 'FOUND IN',
+  copy: ({ foundIn = '' }) => foundIn,
+};
+
+export const withFoundInColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, foundInColumn);
+
+/** The columns that the user has asked for in another way than by the Columns menu. */
+export const askedColumns: readonly string[] = [valueColumn.id, foundInColumn.id];
+
+export const isPlainValue = ({ value }: ListRow): boolean => value !== undefined;
+
+/** Columns that show an object's status, best first. */
+const states = ['=STATUS', '=PHASE', '=READY'];
+
+/** An Event's name says nothing, so kubectl shows its object instead. */
+const eventColumns = ['=OBJECT', '=REASON', '=MESSAGE'];
+
+const areEvents = (ids: readonly string[]): boolean => eventColumns.every((id) => ids.includes(id));
+
+/** Below this width, in pixels, a row has no room for READY beside STATUS. */
+const TWO_STATES_WIDTH = 400;
+
+/** The columns shown at any width: name, status, a search's field, and namespace or age. */
+function essentialColumns(wanted: readonly string[], width: number): readonly string[] {
+  const asked = askedColumns.filter((id) => wanted.includes(id));
+  if (areEvents(wanted)) return [...eventColumns, ...asked];
+  const isSearch = asked.includes(foundInColumn.id);
+  const isWanted = (id: string): boolean => wanted.includes(id);
+  const known = states.filter(isWanted).slice(0, isSearch || width < TWO_STATES_WIDTH ? 1 : 2);
+  const status = known.length > 0 ? known : [wanted.find((id) => id.startsWith('='))];
+  const last =
+    isSearch && width < TWO_STATES_WIDTH ? undefined : ['namespace', 'age'].find(isWanted);
+  return ['name', ...asked, ...status, last].filter((id) => id !== undefined);
+}
+
+const hasValue = (text: string): boolean => !/^(?:<none>|<unset>)?$/.test(text);
+
+/** The default columns, most important first, without the empty ones. */
+export function wantedColumns(
+  columns: readonly GridColumn[],
+  sample: readonly ListRow[],
+  inOneNamespace: boolean,
+): readonly string[] {
+  const saying = ({ copy }: GridColumn): boolean =>
+    sample.length === 0 || sample.some((row) => hasValue(copy(row)));
+  const usual = columns.filter((column) => !storageColumns.includes(column));
+  const filled = usual.filter((column) => column.id === 'name' || saying(column));
+  const all = filled.map(({ id }) => id);
+  const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;
+  const own = filled.filter(({ cell }) => cell !== undefined);
+  const defaults = own.filter(({ isWide }) => !isWide).map(({ id }) => id);
+  // An Event's message needs all the room that is left.
+  const order = areEvents(ids)
+    ? [...askedColumns, 'namespace', ...defaults]
+    : ['name', ...askedColumns, 'namespace', ...defaults, 'age', '=NODE', ...ids];
+  return [...new Set(order)].filter((id) => ids.includes(id));
+}
+
+/** Pixels that a column takes at most before the others have their room. */
+const most: Readonly<Record<string, number>> = { name: 420, labels: 170, '=MESSAGE': 340 };
+const MAX_CELL_WIDTH = 260;
+const least = 44;
+const MIN_NAME_WIDTH = 120;
+const NARROW_NAMESPACE_WIDTH = 104;
+
+export interface Room {
+  /** Pixels for the row. */
+  readonly width: number;
+  /** The grid is so narrow that it shows only the essential columns. */
+  readonly isNarrow: boolean;
+  /** Pixels that a column's texts take. */
+  readonly needs: (column: GridColumn) => number;
+}
+
+export interface ColumnsLayout {
+  readonly columns: readonly GridColumn[];
+  /** For `grid-template-columns`. */
+  readonly tracks: string;
+  /** The row's minimum width, in pixels. */
+  readonly width: number;
+}
+
+interface Sized {
+  readonly column: GridColumn;
+  /** The user has set the width. */
+  readonly isFixed: boolean;
+  readonly width: number;
+}
+
+export function layoutColumns(
+  all: readonly GridColumn[],
+  wanted: readonly string[],
+  choice: ColumnChoice | undefined,
+  room: Room,
+): ColumnsLayout {
+  const sized = all.map((column): Sized => {
+    const own = choice?.widths.find(({ id }) => id === column.id)?.width;
+    const isTight = room.isNarrow && column.id === 'namespace';
+    const bound = isTight ? NARROW_NAMESPACE_WIDTH : (most[column.id] ?? MAX_CELL_WIDTH);
+    const width = own ?? Math.max(least, Math.min(room.needs(column), bound));
+    return { column, isFixed: own !== undefined, width };
+  });
+  const ids = shownIds(sized, wanted, choice, room);
+  return spread(
+    sized.filter(({ column }) => ids.has(column.id)),
+    room,
+    room.isNarrow || !choice?.shown,
+  );
+}
+
+function shownIds(
+  sized: readonly Sized[],
+  wanted: readonly string[],
+  choice: ColumnChoice | undefined,
+  room: Room,
+): ReadonlySet<string> {
+  const always = essentialColumns(wanted, room.width);
+  if (room.isNarrow) return new Set(always);
+  if (choice?.shown) return new Set([...choice.shown, ...askedColumns]);
+  let left = room.width;
+  const shown = new Set<string>();
+  for (const id of new Set([...always, ...wanted])) {
+    left -= sized.find(({ column }) => column.id === id)?.width ?? 0;
+    // A less important column never takes the room that a more important one lacks.
+    if (left < 0 && !always.includes(id)) break;
+    shown.add(id);
+  }
+  return shown;
+}
+
+/**
+ * The name shrinks when room is short, then the widest status, message or value, unless the user
+ * chose the columns. Free width goes to a value, message or found field, or else to the name, since later rows may
+ * have longer names than those measured.
+ */
+function spread(shown: readonly Sized[], { width, needs }: Room, mayCut: boolean): ColumnsLayout {
+  const taken = shown.reduce((sum, each) => sum + each.width, 0);
+  const left = width - taken;
+  const flexible = shown.filter(({ isFixed }) => !isFixed);
+  const firstOf = (...ids: string[]): Sized | undefined =>
+    ids.flatMap((id) => flexible.filter(({ column }) => column.id === id))[0];
+  const name = firstOf('name', '=OBJECT');
+  const [widest] = flexible
+    .filter(
+      (each) =>
+        each !== name && (each.column.cell !== undefined || askedColumns.includes(each.column.id)),
+    )
+    .sort((a, b) => b.width - a.width);
+  const growing = firstOf('value', '=MESSAGE', 'found-in', 'name');
+  const lacking = Math.max(0, -left - (name ? Math.max(0, name.width - MIN_NAME_WIDTH) : 0));
+  const spare = Math.max(0, left - (name ? needs(name.column) - name.width : 0));
+  const widths = shown.map((each) => {
+    const { column, isFixed, width: own } = each;
+    if (isFixed) return own;
+    if (each === widest && mayCut) return Math.max(least, own - lacking);
+    if (column.id === 'labels') return Math.min(own + Math.floor(spare / 2), needs(column));
+    if (each !== name) return own;
+    if (left < 0) return Math.max(Math.min(own, MIN_NAME_WIDTH), own + left);
+    return column.id === 'name' ? Math.min(own + left, Math.max(own, needs(column))) : own;
+  });
+  const tracks = widths.map((each, index) =>
+    shown[index] === growing ? `minmax(${each}px, 1fr)` : `${each}px`,
+  );
+  return {
+    columns: shown.map(({ column }) => column),
+    // An empty last track takes the remaining width.
+    tracks: [...tracks, ...(growing ? [] : ['minmax(0, 1fr)'])].join(' '),
+    width: widths.reduce((sum, each) => sum + each, 0),
+  };
+}

@@ -1,0 +1,469 @@
+/** Turns user actions into requests to the host and changes of the state. */
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import type { CheckResult } from '../../server/protocol/check';
+import { checkThenList, type Clearance } from '../../server/protocol/checkThenList';
+import type { LinkName } from '../../server/protocol/links';
+import type {
+  ColumnChoice,
+  HistoryEntry,
+  ListDone,
+  ListEvent,
+  ListQuery,
+  Measure,
+} from '../../server/protocol/model';
+import type { PanelRequest, PanelRequests } from '../../server/protocol/panel';
+import type { QueryToExplain } from '../../server/protocol/queryToExplain';
+import { sameQuery } from '../../server/protocol/sameQuery';
+import { readsRest, weightOf } from '../../server/protocol/unlimited';
+import { estimateRest } from './estimateFromRun';
+import { attempt, failureOfError, reportOtherConnection } from './failures';
+import { Explainer } from './explainer';
+import type { PanelClient } from '../../server/protocol/panelRpc';
+import { TokenInspector } from './inspector';
+import { Latest } from './latest';
+import { NameSuggestions } from './names';
+import { Outputs } from './outputs';
+import {
+  canResume,
+  indexOfRow,
+  isRunning,
+  revisionAt,
+  type RunCause,
+  type Continuation,
+} from './run';
+import { lacksToken } from './savedRun';
+import { SelectorHelp } from './selectorHelp';
+import { hidesRun } from './state';
+import { emptyQuery, sameSelection } from './query';
+import type { Store } from './store';
+import { connectionChanged, whyNoRun } from './texts';
+import type { PanelState } from './panelState';
+import { Trail } from './trail';
+import { Watcher } from './watcher';
+import type { WatchedRow } from './watchState';
+
+const debounceMs = 150;
+
+/** The labels field, the connection menu, the banner's first action, or the field with a problem. */
+export type FocusTarget = 'query' | 'connections' | 'banner' | CheckResult;
+
+type Start = Omit<Continuation, 'listId'> & { readonly query: ListQuery };
+
+export class Controller {
+  readonly inspector: TokenInspector;
+  readonly explainer: Explainer;
+  readonly names: NameSuggestions;
+  readonly outputs: Outputs;
+  readonly selectors: SelectorHelp;
+  readonly trail: Trail;
+  readonly watcher: Watcher;
+  private readonly checks: Latest<ListQuery, CheckResult>;
+  private listNumber = 0;
+  private counting = new CancellationTokenSource();
+  private listing = new CancellationTokenSource();
+  private runs = 0;
+  private readonly session = crypto.randomUUID();
+
+  constructor(
+    readonly store: Store,
+    private readonly rpc: PanelClient,
+    private readonly focus: (target: FocusTarget) => void,
+  ) {
+    this.checks = new Latest(
+      debounceMs,
+      (query, token) => rpc.call('check', query, token),
+      (query, result) => store.dispatch({ type: 'checked', query, result }),
+      // A failed check is ignored: running the query reports the same problem.
+      () => undefined,
+    );
+    this.names = new NameSuggestions(store, rpc);
+    this.selectors = new SelectorHelp(store, rpc);
+    this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
+    this.trail = new Trail(store, rpc, (query, follow) => this.runGiven(query, follow));
+    this.outputs = new Outputs(store, rpc);
+    this.inspector = new TokenInspector(store, rpc, debounceMs);
+    this.explainer = new Explainer(store, rpc, debounceMs);
+    store.subscribe((state, previous) => {
+      if (previous?.ready) this.refreshAfterChange(state, previous);
+      if (state.ready) this.keepQuery(state, previous);
+    });
+  }
+
+  private keepQuery({ query, example }: PanelState, previous: PanelState | null): void {
+    if (previous?.ready && query === previous.query && example === previous.example) return;
+    this.rpc.call('keepQuery', { query, example }).catch(() => undefined);
+  }
+
+  /** Refreshes the check, the token and Explain after the connection or the query changes. */
+  private refreshAfterChange(state: PanelState, previous: PanelState): void {
+    const isOther = state.connectionNumber !== previous.connectionNumber;
+    const { resource, namespace } = previous.query;
+    if (isOther) this.selectors.cancel();
+    if (isOther) this.checks.request(state.query, true);
+    if (isOther || state.query.resource !== resource || state.query.namespace !== namespace)
+      this.inspector.askAgain();
+    this.inspector.changed(state, previous);
+    this.explainer.changed(state, previous);
+  }
+
+  /** Cancels debounced requests. */
+  dispose(): void {
+    this.checks.cancel();
+    this.selectors.cancel();
+    this.inspector.dispose();
+    this.explainer.dispose();
+  }
+
+  async start(): Promise<void> {
+    const start = await this.attempt(() => this.rpc.call('ready', null));
+    if (!start) return;
+    this.store.dispatch({ type: 'started', start });
+    this.checks.request(this.store.state.query, true);
+    this.inspector.askAgain();
+    this.explainer.changed(this.store.state);
+  }
+
+  /** Applies the user's change to the query. */
+  edit(patch: Partial<ListQuery>): void {
+    const { query: before, intended } = this.store.state;
+    const isOtherResource = (patch.resource ?? before.resource) !== before.resource;
+    this.setQuery({ ...(isOtherResource && this.trail.clearSelectors()), ...patch });
+    // It is no longer the query that ran elsewhere.
+    if (intended?.by === 'history' && !sameQuery(before, this.store.state.query))
+      this.store.dispatch({ type: 'intended', intended: null });
+    if (!sameSelection(before, this.store.state.query)) this.selectors.checkMatches();
+  }
+
+  private setQuery(patch: Partial<ListQuery>): void {
+    this.store.dispatch({ type: 'edit', patch });
+    this.checks.request(this.store.state.query);
+  }
+
+  private replaceQuery(query: ListQuery): void {
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.setQuery({ ...emptyQuery, ...query });
+  }
+
+  /** Runs the query on the open source, although it was meant for another. */
+  runHere(): void {
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.focus('query');
+    void this.run();
+  }
+
+  /** Puts a query from the host into the query bar and runs it. */
+  runGiven(query: ListQuery, follow: boolean): void {
+    this.replaceQuery(query);
+    void this.run(follow);
+  }
+
+  /** Runs one of Explain's cheaper ways, beside the run that Explain is about. */
+  runCheaper(query: ListQuery): void {
+    if (!hidesRun(this.store.state)) this.store.dispatch({ type: 'pin', isOn: true });
+    this.runGiven(query, false);
+  }
+
+  explainGiven(given: QueryToExplain): void {
+    this.replaceQuery(given.query);
+    this.explainer.open(given);
+  }
+
+  /** Runs the query of the query bar. */
+  async run(follow = false, over: Partial<ListQuery> = {}): Promise<void> {
+    if (!this.requireIntended() || !this.requireConnection()) return;
+    const query = { ...this.store.state.query, ...over };
+    await this.checkThenList({ query, follow, cause: 'fresh', continueToken: '' });
+  }
+
+  async continueList(cause: RunCause, follow: boolean, continueToken: string): Promise<void> {
+    const { run } = this.store.state;
+    if (run && this.requireConnection())
+      await this.checkThenList({ query: run.query, follow, cause, continueToken });
+  }
+
+  /** Asks the user to choose if the query is meant for another source. */
+  private requireIntended(): boolean {
+    const { intended } = this.store.state;
+    if (!intended) return true;
+    this.store.dispatch({ type: 'intended', intended: { ...intended, isShown: true } });
+    this.focus('banner');
+    return false;
+  }
+
+  /** Says why nothing can run, and offers the connections if none is open. The current rows stay. */
+  private requireConnection(): boolean {
+    const sentence = whyNoRun(this.store.state);
+    if (sentence === '') return true;
+    this.store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
+    const { status, server } = this.store.state;
+    if (status.state === 'disconnected' && server !== 'gone') this.focus('connections');
+    return false;
+  }
+
+  /** A failed count is shown as a failed list. */
+  private async checkThenList(start: Start): Promise<void> {
+    this.endCounting();
+    const { store, runs } = this;
+    const { connectionNumber } = store.state;
+    const isNewest = (): boolean => runs === this.runs;
+    const isWanted = (): boolean => isNewest() && connectionNumber === store.state.connectionNumber;
+    try {
+      const ended = await checkThenList(start.query, {
+        check: () => this.check(start, isNewest),
+        measure: () => this.measure(start.query),
+        confirm: (text, fillsCache) => this.confirm(start.query, text, fillsCache),
+        isWanted,
+        list: (clearance) => this.list(start, clearance),
+      });
+      if (ended.end === 'invalid') this.refuse(start, ended.check);
+      else if (ended.end !== 'listed' && isNewest()) {
+        this.endCounting();
+        if (connectionNumber !== store.state.connectionNumber)
+          store.dispatch({ type: 'trouble', failure: connectionChanged });
+      }
+    } catch (error) {
+      if (!isNewest()) return;
+      const listId = this.begin(start);
+      store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
+    }
+  }
+
+  private async check(start: Start, isNewest: () => boolean): Promise<CheckResult | undefined> {
+    const check = await this.attempt(() => this.rpc.call('check', start.query));
+    const isFresh = start.cause === 'fresh';
+    if (!check || !isNewest() || (!isFresh && reportOtherConnection(this.store))) return undefined;
+    this.show(start.query, check);
+    // The query of a later page has run already, and is not in the query bar to be fixed.
+    return isFresh ? check : { ...check, problems: [] };
+  }
+
+  /** Shows the result of the check, unless the query has changed since. */
+  private show(checked: ListQuery, result: CheckResult): void {
+    const { query } = this.store.state;
+    if (sameQuery(checked, query)) this.store.dispatch({ type: 'checked', query, result });
+  }
+
+  private refuse({ query }: Start, check: CheckResult): void {
+    this.store.dispatch({ type: 'edit', patch: query });
+    this.store.dispatch({ type: 'checked', query: this.store.state.query, result: check });
+    this.focus(check);
+  }
+
+  private measure(query: ListQuery): Promise<Measure> {
+    this.store.dispatch({ type: 'counting', on: true });
+    this.counting = new CancellationTokenSource();
+    return this.rpc.call('measure', query, this.counting.token);
+  }
+
+  private async confirm(
+    { resource }: ListQuery,
+    text: string,
+    fillsCache = false,
+  ): Promise<boolean> {
+    return (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache })).yes;
+  }
+
+  private begin(start: Start): string {
+    if (start.cause === 'fresh') this.watcher.stop();
+    this.trail.endUnlessAt(start.query);
+    this.stop();
+    this.listing = new CancellationTokenSource();
+    const listId = `${this.session}-${++this.listNumber}`;
+    this.store.dispatch({ type: 'run', listId, at: Date.now(), ...start });
+    return listId;
+  }
+
+  private async list(start: Start, clearance: Clearance): Promise<void> {
+    const before = this.store.state.run?.listId ?? '';
+    const listId = this.begin(start);
+    const { query, follow, continueToken } = start;
+    const rows = this.store.state.run?.rowsBefore ?? 0;
+    const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
+    try {
+      const how = { ...clearance, acknowledged: true, cells: true };
+      const connectionNumber = this.store.state.run?.connectionNumber ?? null;
+      const origin = position && connectionNumber !== null && { connectionNumber };
+      const params = { listId, query, position, follow, ...how, ...origin };
+      const done = await this.rpc.call('list', params, this.listing.token);
+      this.store.dispatch({ type: 'done', listId, done });
+      this.checkAfterList(done);
+    } catch (error) {
+      this.store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
+    }
+  }
+
+  private checkAfterList({ failure }: ListDone): void {
+    const { check, query, run } = this.store.state;
+    // The list may have read the definition that a warning was about.
+    if (check?.problems.length) this.checks.request(query, true);
+    // A Deployment gives its Pods the labels that it selects, so they cannot be misspelled.
+    const isOfDeployment = this.trail.stepOf(query)?.next?.name === 'replicaSets';
+    if (!failure && run?.rowCount === 0 && !isOfDeployment) this.selectors.checkMatches(true);
+  }
+
+  /** Acknowledges a batch. The server pauses a list when the page falls behind. */
+  taken(events: readonly ListEvent[]): void {
+    const last = events.at(-1);
+    if (!last) return;
+    const { listId, seq } = last;
+    this.rpc.call('taken', { listId, seq }).catch(() => undefined);
+  }
+
+  /** Abandons a run that is still being checked or counted. */
+  private endCounting(): void {
+    this.runs += 1;
+    if (!this.store.state.counting) return;
+    this.store.dispatch({ type: 'counting', on: false });
+    this.counting.cancel();
+  }
+
+  /** Ends the running list, if there is one, and what is being counted. */
+  stop(): void {
+    this.endCounting();
+    const { run } = this.store.state;
+    if (!isRunning(run) || run.phase === 'stopping') return;
+    this.store.dispatch({ type: 'stopping' });
+    this.listing.cancel();
+  }
+
+  nextPage(follow: boolean): void {
+    const token = this.store.state.run?.total?.continue ?? '';
+    if (token !== '') void this.continueList('nextPage', follow, token);
+  }
+
+  /** Asks first if the rest is large, as a list without a limit does. */
+  async fetchAllPages(): Promise<void> {
+    const { run } = this.store.state;
+    if (!run) return;
+    let rest = estimateRest(run);
+    // An API server does not count the rest of a list with a selector. If it counts nothing, we go on.
+    if (!rest && run.served)
+      rest = await this.rpc.call('measure', run.query).catch(() => undefined);
+    if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
+      const text = readsRest(run.query, rest, !run.served);
+      if (!(await this.attempt(() => this.confirm(run.query, text)))) return;
+    }
+    const token = run.total?.continue;
+    if (token && run === this.store.state.run) await this.continueList('nextPage', true, token);
+  }
+
+  /** Continues with the token that a 410 offered. The new rows come from a later snapshot. */
+  continueAtLatest(): void {
+    const { run } = this.store.state;
+    const token = run?.failure?.continueToken;
+    if (run && token) void this.continueList('laterSnapshot', run.follow, token);
+  }
+
+  /** Continues an interrupted list after its last complete page. */
+  resume(): void {
+    const { run } = this.store.state;
+    if (!run?.resume || !canResume(run)) return;
+    void this.continueList('resume', run.follow, run.resume.token);
+  }
+
+  /** Runs the query again from its first page, at the latest revision. */
+  startAgain(over: Partial<ListQuery> = {}): void {
+    if (!this.requireConnection()) return;
+    const { state } = this.store;
+    const { skipUnreadable, ...query } = {
+      ...emptyQuery,
+      ...(state.run && !lacksToken(state.run) ? state.run.query : state.query),
+      ...over,
+    };
+    if (state.run && !state.run.past) this.store.dispatch({ type: 'intended', intended: null });
+    // Skipping applies to this run only, so it does not go into the query bar.
+    this.setQuery(over.skipUnreadable === false ? { ...query, skipUnreadable } : query);
+    void this.run(state.run?.follow ?? false, { skipUnreadable });
+  }
+
+  showPast(entry: HistoryEntry): void {
+    this.watcher.stop();
+    this.stop();
+    this.trail.endUnlessAt(entry.query);
+    this.store.dispatch({ type: 'past', entry });
+    this.checks.request(this.store.state.query, true);
+  }
+
+  /** Ignores the response: a status notification may already be newer. */
+  async connect(
+    how: 'choose' | 'snapshot' | 'add' | 'disconnect' | PanelRequests['connect']['params'],
+  ): Promise<void> {
+    const { rpc } = this;
+    // The query is the next step, and the button that was pressed may go away.
+    if (how !== 'disconnect') this.focus('query');
+    await this.attempt<unknown>(() => {
+      if (how === 'choose') return rpc.call('chooseConnection', null);
+      if (how === 'snapshot') return rpc.call('openSnapshot', null);
+      if (how === 'add') return rpc.call('addConnection', null);
+      if (how === 'disconnect') return rpc.call('disconnect', null);
+      return rpc.call('connect', how);
+    });
+  }
+
+  /** Connects to the same source with another storage root, and runs the list again. */
+  async useRoot(root: string): Promise<void> {
+    const { status } = this.store.state;
+    if (status.state !== 'connected') return;
+    await this.connect({ source: status.source, root });
+    this.startAgain();
+  }
+
+  open(row: WatchedRow): void {
+    const object = this.listedObject(row);
+    if (object) this.send('openObject', object);
+  }
+
+  async followLink(name: LinkName, row: WatchedRow): Promise<void> {
+    const object = this.listedObject(row);
+    if (object) await this.trail.follow(name, object);
+  }
+
+  /** Shows an error and returns undefined if the row came from another connection. */
+  private listedObject(row: WatchedRow): PanelRequests['openObject']['params'] | undefined {
+    const { run, watch } = this.store.state;
+    if (!run || reportOtherConnection(this.store)) return undefined;
+    return {
+      row,
+      revision: row.change
+        ? row.version
+        : (watch.listRevision ?? revisionAt(run, indexOfRow(run, row))),
+      resource: run.query.resource,
+      ...(run.connectionNumber !== null && { connectionNumber: run.connectionNumber }),
+    };
+  }
+
+  showHistory({ key }: WatchedRow): void {
+    const { run } = this.store.state;
+    if (!run || reportOtherConnection(this.store)) return;
+    this.send('showHistory', { resource: run.query.resource, key });
+  }
+
+  /** The host opens the comparison's page, which asks before it reads. */
+  compare(): void {
+    if (!this.requireIntended() || !this.requireConnection()) return;
+    this.send('compare', this.store.state.query);
+  }
+
+  /** Adds the label to the selector and lists again. */
+  filterByLabel(label: string): void {
+    const { run, query } = this.store.state;
+    const { labelSelector } = run?.query ?? query;
+    const all = labelSelector.trim() === '' ? [] : [labelSelector];
+    this.startAgain({ labelSelector: [...all, label].join(','), continueToken: '' });
+  }
+
+  /** Null restores the default columns. */
+  chooseColumns(resource: string, choice: ColumnChoice | null): void {
+    this.store.dispatch({ type: 'columnChoice', resource, choice });
+    this.send('keepColumns', { resource, choice });
+  }
+
+  /** Asks the host for something that has no result here, and shows its failure. */
+  send<M extends PanelRequest>(method: M, params: PanelRequests[M]['params']): void {
+    void this.attempt(() => this.rpc.call(method, params));
+  }
+
+  private attempt<T>(action: () => Promise<T>): Promise<T | undefined> {
+    return attempt(this.store, action);
+  }
+}

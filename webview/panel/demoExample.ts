@@ -1,0 +1,73 @@
+/** Puts the demo's example selector or a context's namespace into an empty query, and takes it out for another source. */
+import type { KeptQuery } from '../../server/protocol/keptQuery';
+import type { ListQuery } from '../../server/protocol/model';
+import { sameQuery } from '../../server/protocol/sameQuery';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import { emptyQuery } from './query';
+
+/** Few Pods of the demo match it, so the pages double. */
+export const EXAMPLE_SELECTOR = 'app=nginx';
+
+const isDemo = (status: ConnectionStatus): boolean => status.state === 'connected' && status.isDemo;
+
+const withLabels = (query: ListQuery, labelSelector: string): ListQuery => ({
+  ...query,
+  labelSelector,
+});
+
+export function queryOnConnection(
+  { query, example }: KeptQuery,
+  status: ConnectionStatus,
+): KeptQuery {
+  if (status.state !== 'connected') return { query, example };
+  const own = withoutFilledIn({ query, example });
+  const isEmpty = sameQuery(own, emptyQuery);
+  if (status.isDemo) {
+    if (example === 'shown' || example === 'dismissed') return { query, example };
+    return isEmpty
+      ? { query: withLabels(own, EXAMPLE_SELECTOR), example: 'shown' }
+      : { query: own, example: 'dismissed' };
+  }
+  if (example === 'userNamespace') return { query, example };
+  const { contextNamespace: namespace } = status;
+  return namespace !== undefined && (isEmpty || example === 'contextNamespace')
+    ? { query: { ...own, namespace }, example: 'contextNamespace' }
+    : { query: own, example: 'due' };
+}
+
+function withoutFilledIn({ query, example }: KeptQuery): ListQuery {
+  if (example === 'shown') return withLabels(query, '');
+  return example === 'contextNamespace' ? { ...query, namespace: '' } : query;
+}
+
+/** `restored` is the page's own state after a reload. It wins, because only it has the continue token. */
+export function queryAtStart(
+  restored: ListQuery,
+  kept: KeptQuery | undefined,
+  status: ConnectionStatus,
+): KeptQuery {
+  const query = kept && sameQuery(restored, emptyQuery) ? kept.query : restored;
+  if (kept?.example === 'contextNamespace' || kept?.example === 'userNamespace') {
+    return queryOnConnection({ query, example: kept.example }, status);
+  }
+  const isShown = kept?.example === 'shown' && query.labelSelector === EXAMPLE_SELECTOR;
+  const isDismissed = kept?.example === 'dismissed' && isDemo(status);
+  const otherwise = isDismissed ? 'dismissed' : 'due';
+  return queryOnConnection({ query, example: isShown ? 'shown' : otherwise }, status);
+}
+
+/** A selector that the user types is theirs, even if it equals the example. The example fits only Pods. */
+export function queryAfterEdit(
+  { query, example }: KeptQuery,
+  patch: Partial<ListQuery>,
+): KeptQuery {
+  const next = { ...query, ...patch };
+  if (example === 'contextNamespace' && 'namespace' in patch) {
+    return { query: next, example: 'userNamespace' };
+  }
+  if (example !== 'shown') return { query: next, example };
+  const isTyped = 'labelSelector' in patch && !('resource' in patch);
+  const isSameList = next.resource === query.resource && next.labelSelector === EXAMPLE_SELECTOR;
+  if (isSameList && !isTyped) return { query: next, example };
+  return { query: withLabels(next, patch.labelSelector ?? ''), example: 'dismissed' };
+}

@@ -1,0 +1,36 @@
+/** Reports failures of requests other than lists. */
+import { isElsewhere } from './run';
+import { nameOf } from './state';
+import type { Store } from './store';
+import { otherConnectionText } from './texts';
+import { failureIn, type Failure } from '../../server/protocol/errors';
+
+/** Shows a failure and returns undefined. A cancellation is not shown. */
+export async function attempt<T>(store: Store, action: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await action();
+  } catch (error) {
+    const failure = failureOfError(error);
+    if (failure.code !== 'cancelled') store.dispatch({ type: 'trouble', failure });
+    return undefined;
+  }
+}
+
+/** Shows an error and returns true if the rows came from another connection. */
+export function reportOtherConnection(store: Store): boolean {
+  const { run, status } = store.state;
+  if (!run || !isElsewhere(run, status)) return false;
+  const sentence = otherConnectionText(run, nameOf(status));
+  store.dispatch({ type: 'trouble', failure: { code: 'notConnected', sentence } });
+  return true;
+}
+
+export function failureOfError(error: unknown): Failure {
+  const text = error instanceof Error ? error.message : String(error);
+  return (
+    failureIn(error) ?? {
+      code: 'internal',
+      sentence: `Unexpected error in the panel: ${text}.`,
+    }
+  );
+}

@@ -1,0 +1,162 @@
+/** Puts the page together: state, requests to the host, and the views. */
+import { render, type VNode } from 'preact';
+import type { PanelClient, PanelListeners } from '../../server/protocol/panelRpc';
+import { Controller } from './controller';
+import { FocusKeeper } from './focus';
+import { connectHost, type VsCodeApi } from './host';
+import { explainText, listenForPaste } from './paste';
+import { isRunning } from './run';
+import { readSaved, savedParts, savedState } from './savedState';
+import { initialState } from './state';
+import { Store } from './store';
+import { connectTrail } from './views/back';
+import { Banners, focusBanner } from './views/banner';
+import { Chart } from './views/chart';
+import { Empty } from './views/empty';
+import { ExplainTab } from './views/explainTab';
+import { goToFilter } from './views/filterKeys';
+import { Footer } from './views/footer';
+import { Grid } from './views/grid';
+import { Announcer } from './views/live';
+import { focusQuery, focusStops, QueryBar } from './views/queryBar';
+import { Results } from './views/results';
+import { Tabs } from './views/tabs';
+import { TokenTab } from './views/tokenTab';
+import { TotalsView } from './views/totals';
+import { TripsTab } from './views/tripsTable';
+import type { ViewProps } from './views/view';
+import { WatchCacheList } from './views/watchCaches';
+import type { PanelState } from './panelState';
+
+function listeners(
+  store: Store,
+  controller: () => Controller,
+  rpc: () => PanelClient,
+): PanelListeners {
+  return {
+    status: (status) => store.dispatch({ type: 'status', status }),
+    listEvents: (events) => {
+      store.dispatch({ type: 'events', events });
+      controller().taken(events);
+    },
+    watchCaches: (watchCaches) => store.dispatch({ type: 'watchCaches', watchCaches }),
+    history: (history) => store.dispatch({ type: 'history', history }),
+    inspectToken: (given) => controller().inspector.inspect(given),
+    shown: () => controller().inspector.checkAgain(),
+    runQuery: ({ query, follow, isLink }) =>
+      isLink ? controller().trail.goTo(query) : controller().runGiven(query, follow),
+    showPast: (entry) => controller().showPast(entry),
+    explainQuery: (given) => controller().explainGiven(given),
+    explainText: ({ text }) => void explainText(controller(), rpc(), text),
+    explainAnew: () => controller().explainer.again(),
+    connections: (connections) => store.dispatch({ type: 'connections', connections }),
+    serverGone: ({ recovered, failure }) =>
+      store.dispatch({ type: 'server', recovered, ...(failure && { failure }) }),
+    trusted: (trusted) => store.dispatch({ type: 'trusted', trusted }),
+  };
+}
+
+interface PanelProps extends ViewProps {
+  readonly grid: Grid;
+  readonly announcer: Announcer;
+}
+
+function Panel({ grid, announcer, ...view }: PanelProps): VNode {
+  const rows = (
+    <div class="rows-part">
+      <Empty {...view} />
+      <Results {...view} grid={grid} />
+    </div>
+  );
+  return (
+    <>
+      <h1 class="heard">etcd LIST Explorer</h1>
+      <QueryBar {...view} />
+      <Banners {...view} />
+      <WatchCacheList {...view} />
+      <TotalsView {...view} />
+      <Chart {...view} />
+      <Tabs
+        {...view}
+        parts={[
+          { tab: 'rows', title: 'Results', content: rows },
+          { tab: 'roundTrips', title: 'Requests', content: <TripsTab {...view} /> },
+          { tab: 'explain', title: 'Explain', content: <ExplainTab {...view} /> },
+          { tab: 'token', title: 'Token', content: <TokenTab {...view} /> },
+        ]}
+      />
+      <Footer {...view} shownRows={() => grid.shownRows()} />
+      <div class="heard" role="status" aria-live="polite">
+        {/* A new element makes a screen reader say the same text again. */}
+        <span key={announcer.count}>{announcer.text}</span>
+      </div>
+    </>
+  );
+}
+
+/** The default menu has only Cut, Copy and Paste, so it is kept for text fields and selected text. */
+function limitContextMenu(event: MouseEvent): void {
+  const [target] = event.composedPath();
+  const isField = target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement;
+  if (!isField && getSelection()?.isCollapsed !== false) event.preventDefault();
+}
+
+export function startWebview(api: VsCodeApi, root: HTMLElement): void {
+  const store = new Store(initialState(readSaved(api)));
+  const rpc: PanelClient = connectHost(
+    api,
+    listeners(
+      store,
+      () => controller,
+      () => rpc,
+    ),
+  );
+  const controller: Controller = new Controller(store, rpc, (target) => {
+    store.show();
+    if (target === 'banner') focusBanner();
+    else focusQuery(target, controller);
+  });
+  const parts = { controller, grid: new Grid(controller), announcer: new Announcer() };
+  const show = (state: PanelState): void => {
+    root.hidden = !state.ready;
+    render(<Panel {...parts} state={state} />, root);
+  };
+  const closed = new AbortController();
+  const { signal } = closed;
+  root.replaceChildren();
+  show(store.state);
+  connectTrail(controller, parts.grid, signal);
+  root.addEventListener('contextmenu', limitContextMenu);
+  // A menu or a list of suggestions takes Escape first.
+  document.addEventListener(
+    'keydown',
+    ({ key, defaultPrevented, isComposing }) => {
+      if (key === 'Escape' && !defaultPrevented && !isComposing) controller.stop();
+    },
+    { signal },
+  );
+  document.addEventListener('keydown', (event) => goToFilter(event, store), { signal });
+  // On a busy machine, the next key may arrive before the next frame and meet the old page.
+  for (const type of ['click', 'keydown']) root.addEventListener(type, () => store.showChanges());
+  const focus = new FocusKeeper(focusStops());
+  store.subscribe((state, previous) => {
+    const held = document.activeElement;
+    parts.announcer.follow(state, previous);
+    show(state);
+    focus.afterChange(held, isRunning(state.run) || state.counting);
+    const before = previous && savedParts(previous);
+    if (savedParts(state).some((value, index) => value !== before?.[index]))
+      api.setState(savedState(state));
+  });
+  window.addEventListener(
+    'pagehide',
+    () => {
+      closed.abort();
+      controller.dispose();
+      render(null, root);
+    },
+    { once: true },
+  );
+  listenForPaste(controller, rpc);
+  void controller.start();
+}

@@ -1,0 +1,74 @@
+/** All that the panel shows. `state.ts` changes it. */
+import type { Failure } from '../../server/protocol/errors';
+import type { CheckResult, QueryProblem } from '../../server/protocol/check';
+import type { ErrorAdvice } from '../../server/protocol/errorAdvice';
+import type { KeptQuery } from '../../server/protocol/keptQuery';
+import type { LinkName } from '../../server/protocol/links';
+import type { HistoryEntry, ListQuery, ResourceEntry } from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import type { PanelStart, PanelTab, SourceChoice } from '../../server/protocol/panel';
+import type { WatchCacheInfo } from '../../server/protocol/watchCache';
+import type { PinnedFigures } from './pinnedRun';
+import type { Run } from './run';
+import type { IntendedSource } from './sourceChoices';
+import type { ExplainState } from './explainState';
+import type { TokenState } from './tokenState';
+import type { WatchState } from './watchState';
+
+/** A list that a link left or led to. */
+export interface TrailStep {
+  readonly query: ListQuery;
+  readonly follow: boolean;
+  readonly filter: string;
+  /** The key of the row to select. Defaults to the first row. */
+  readonly selected?: string | undefined;
+  /** A link filled in the selectors. */
+  readonly isLink?: boolean;
+  /** The link to offer if the list is empty. */
+  readonly next?: { readonly name: LinkName; readonly query: ListQuery } | undefined;
+}
+
+export interface PanelState {
+  /** False until the host has answered `ready`. */
+  readonly ready: boolean;
+  readonly trusted: boolean;
+  readonly status: ConnectionStatus;
+  readonly connections: readonly SourceChoice[];
+  /** Set while the query is meant for a source that is not the open one. It does not run then. */
+  readonly intended: IntendedSource | null;
+  readonly history: readonly HistoryEntry[];
+  readonly resources: readonly ResourceEntry[];
+  readonly namespaces: readonly string[];
+  readonly query: ListQuery;
+  readonly example: KeptQuery['example'];
+  readonly check: CheckResult | null;
+  /** Warnings that a selector of the query matches nothing on this connection. */
+  readonly unmatched: readonly QueryProblem[];
+  readonly moreOpen: boolean;
+  /** Whether the numbers of a run are all shown, with its chart in full size. */
+  readonly detailsOpen: boolean;
+  /** The request that a user chose in the chart, by its number; another object for each choice. */
+  readonly request: { readonly n: number } | null;
+  readonly tab: PanelTab;
+  readonly run: Run | null;
+  /** The lists that Back returns to, the latest last. */
+  readonly trail: readonly TrailStep[];
+  readonly watch: WatchState;
+  readonly pinned: PinnedFigures | null;
+  readonly token: TokenState;
+  readonly explain: ExplainState;
+  readonly server: 'up' | 'gone' | 'recovered';
+  /** Why the server is gone, and whether it is started again. */
+  readonly serverFailure: Failure | null;
+  /** What failed outside of a list: connecting, opening, saving. */
+  readonly trouble: Failure | null;
+  /** The errors that the last pasted text states. */
+  readonly pastedErrors: readonly ErrorAdvice[];
+  /** An unlimited list is being counted, or waits for confirmation. */
+  readonly counting: boolean;
+  readonly watchCaches: readonly WatchCacheInfo[];
+  /** The user's column choices for each resource. */
+  readonly columnChoices: PanelStart['columnChoices'];
+  /** Increases whenever the connection changes, so that stale responses can be dropped. */
+  readonly connectionNumber: number;
+}

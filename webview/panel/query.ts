@@ -1,0 +1,72 @@
+/** The query bar's initial query, and the options behind its ⋯ button. */
+import type { QueryField, QueryFix } from '../../server/protocol/check';
+import { defaultQuery, queryFilters, type ListQuery } from '../../server/protocol/model';
+import type { Ability } from '../../server/protocol/sources';
+import type { ConnectionStatus } from '../../server/protocol/status';
+
+export const emptyQuery: ListQuery = {
+  ...defaultQuery,
+  contains: undefined,
+  serveFrom: undefined,
+  named: undefined,
+};
+
+/** Whether both choose the same objects, however they read them. */
+export function sameSelection(a: ListQuery, b: ListQuery): boolean {
+  const names = ['resource', 'namespace', ...queryFilters.map(({ name }) => name)] as const;
+  return names.every((name) => (a[name] ?? '') === (b[name] ?? ''));
+}
+
+export const fixEdit = (
+  field: QueryField,
+  { text, fieldSelector }: QueryFix,
+): Partial<ListQuery> => ({
+  [field]: text,
+  ...(fieldSelector !== undefined && { fieldSelector }),
+});
+
+/** The label selector is always visible; a narrow panel has the other filters behind ⋯. */
+const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
+
+/** An option behind ⋯ that is set, and the edit that resets it. */
+export interface SetOption {
+  readonly text: string;
+  readonly clear: Partial<ListQuery>;
+}
+
+/** The options behind ⋯ that differ from their defaults. */
+export function setOptions(query: ListQuery): readonly SetOption[] {
+  const { readMode, resourceVersion, resourceVersionMatch } = query;
+  const options: readonly (readonly [name: keyof ListQuery, text: string])[] = [
+    ...moreFilters.map(({ name, label }) => [name, `${label} ${query[name]}`] as const),
+    ['readMode', readMode === 'stream' ? 'read as a stream' : 'read in pages'],
+    ['serveFrom', 'from the watch cache'],
+    ['resourceVersion', `resourceVersion ${resourceVersion}`],
+    ['resourceVersionMatch', resourceVersionMatch],
+    ['continueToken', 'continue token'],
+    ['skipUnreadable', 'skip unreadable objects'],
+  ];
+  return options
+    .filter(([name]) => (query[name] ?? '') !== (emptyQuery[name] ?? ''))
+    .map(([name, text]) => ({ text, clear: { [name]: emptyQuery[name] } }));
+}
+
+/** The options that only some sources have. */
+export const optionNeeds = {
+  contains: 'search',
+  readMode: 'chooseStream',
+  serveFrom: 'watchCache',
+  skipUnreadable: 'skipUnreadable',
+} as const satisfies Partial<Record<keyof ListQuery, Ability>>;
+
+export const lacks = (status: ConnectionStatus, ability: Ability): boolean =>
+  status.state === 'connected' && status.cannot[ability] !== undefined;
+
+/** The edit that resets the options that are set although the source lacks them. */
+export function resetUnsupported(query: ListQuery, status: ConnectionStatus): Partial<ListQuery> {
+  const names = Object.keys(optionNeeds) as (keyof typeof optionNeeds)[];
+  const unsupported = names.filter(
+    (name) => lacks(status, optionNeeds[name]) && query[name] !== emptyQuery[name],
+  );
+  return Object.fromEntries(unsupported.map((name) => [name, emptyQuery[name]]));
+}

@@ -1,0 +1,101 @@
+/** The columns of the Requests tab: for requests to etcd, and for those to an API server. */
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { receiptKeyText } from '../../server/common/text/rows';
+import { duration } from '../../server/common/text/time';
+import { retryText } from '../../server/protocol/costText';
+import { isOwnRead } from '../../server/protocol/listCost';
+import type { Run, RunPage, RunRequest } from './run';
+
+export interface RequestColumns<R> {
+  readonly label: string;
+  readonly className: string;
+  /** Titles and alignment classes. */
+  readonly columns: readonly (readonly [title: string, className: string])[];
+  readonly requestsOf: (run: Run) => readonly R[];
+  readonly cellTexts: (request: R) => readonly string[];
+  /** The lengths of the columns whose width follows their texts, as CSS variables. */
+  readonly lengthsOf?: (requests: readonly R[]) => Readonly<Record<string, number>>;
+  readonly isQuiet?: (request: R) => boolean;
+  readonly hasFailed?: (request: R) => boolean;
+}
+
+const sampleOutcome = ({ error, operation }: RunRequest): string =>
+  `sample, not counted (${error?.message ?? operation})`;
+
+function outcome(request: RunRequest): string {
+  const { operation, error, chunks } = request;
+  const chunksText = chunks === undefined ? undefined : counted(chunks, 'chunk');
+  const note = retryText(request) ?? error?.message ?? chunksText;
+  return note === undefined ? operation : `${operation} (${note})`;
+}
+
+const operationText = (request: RunRequest): string =>
+  request.sample ? sampleOutcome(request) : outcome(request);
+
+/** Longer texts are cut off, and have a tooltip. */
+const MAX_OPERATION_LENGTH = 40;
+const MAX_KEY_LENGTH = 160;
+
+/** The Operation column has no length while every request is a plain page. */
+function lengthsOf(requests: readonly RunRequest[]): Record<string, number> {
+  let [operation, key] = [0, 0];
+  for (const request of requests) {
+    const text = operationText(request);
+    if (text !== 'list') operation = Math.max(operation, text.length);
+    key = Math.max(key, receiptKeyText(request.startKey).length);
+  }
+  return {
+    '--operation-length': Math.min(operation, MAX_OPERATION_LENGTH),
+    '--key-length': Math.min(key, MAX_KEY_LENGTH),
+  };
+}
+
+function cellTexts(request: RunRequest): readonly string[] {
+  return [
+    thousands(request.n),
+    operationText(request),
+    request.limit === 0 ? 'all' : thousands(request.limit),
+    thousands(request.keys),
+    request.sample ? '–' : thousands(request.matched),
+    bytesText(request.bytes),
+    request.ended ? duration(request.durationMs) : '…',
+    receiptKeyText(request.startKey),
+  ];
+}
+
+export const etcdColumns: RequestColumns<RunRequest> = {
+  label: 'Requests to etcd',
+  className: 'trips',
+  columns: [
+    ['#', 'number'],
+    ['Operation', 'text operation'],
+    ['Page size', 'number'],
+    ['Keys', 'number'],
+    ['Matched', 'number'],
+    ['Bytes', 'number'],
+    ['Time', 'number'],
+    ['Start key', 'text key'],
+  ],
+  requestsOf: ({ requests }) => requests,
+  cellTexts,
+  lengthsOf,
+  isQuiet: isOwnRead,
+  hasFailed: ({ error }) => error !== undefined,
+};
+
+function pageTexts({ n, limit, rows, bytes: size, durationMs, ended }: RunPage): readonly string[] {
+  const measured = [thousands(rows), bytesText(size), duration(durationMs)];
+  return [
+    thousands(n),
+    limit === 0 ? 'none' : thousands(limit),
+    ...(ended ? measured : measured.map(() => '…')),
+  ];
+}
+
+export const apiServerColumns: RequestColumns<RunPage> = {
+  label: 'Requests to the API server',
+  className: 'trips served',
+  columns: ['#', 'Limit', 'Rows', 'JSON size', 'Time'].map((title) => [title, 'number']),
+  requestsOf: ({ pages }) => pages,
+  cellTexts: pageTexts,
+};

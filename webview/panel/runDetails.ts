@@ -1,0 +1,49 @@
+/** The figures of a run that its sentence does not have. */
+import { ratioText } from '../../server/common/text/figures';
+import { bytesText, counted } from '../../server/common/text/numbers';
+import { isServed, type ServedTotal } from '../../server/protocol/served';
+import { isRunning, type Run } from './run';
+import { ownReadsText } from './totalsText';
+import { requestsWithFixedPages } from './whyRun';
+
+export type Detail = readonly [name: string, value: string];
+
+export function runDetails(run: Run): Detail[] {
+  const { total } = run;
+  if (isRunning(run) || !total) return [['Evaluated', isRunning(run) ? '…' : 'unknown']];
+  if (isServed(total)) return servedDetails(total);
+  const { servedBy } = total;
+  const evaluated: Detail = ['Evaluated', counted(total.evaluated, 'object')];
+  // A watch cache scans objects in memory, not in etcd.
+  const ofEtcd: Detail[] = [
+    [
+      'Keys read per object returned',
+      total.returned === 0 ? '' : ratioText(total.fetched / total.returned),
+    ],
+    ['Largest reply', bytesText(total.largestReplyBytes)],
+    ['With fixed pages', requestsWithFixedPages(run)],
+    ['Read as', total.streamed ? 'stream' : 'pages'],
+  ];
+  const details: Detail[] = [
+    evaluated,
+    ...(servedBy === 'watchcache' ? [] : ofEtcd),
+    ['Source', servedBy === 'mixed' ? 'watch cache and etcd' : ''],
+    ['Revision', total.resourceVersion ?? ''],
+    ['Our own reads', ownReadsText(run)],
+  ];
+  return details.filter(([, value]) => value !== '');
+}
+
+function servedDetails({ counts, resourceVersion }: ServedTotal): Detail[] {
+  const parts = [counts?.watchCache, counts?.etcd].filter((part) => part !== undefined);
+  const isKnown = parts.length > 0 && parts.every(({ evaluated }) => evaluated !== undefined);
+  const evaluated = parts.reduce((sum, part) => sum + (part.evaluated ?? 0), 0);
+  const from = [counts?.watchCache && 'watch cache', counts?.etcd && 'etcd'].filter(Boolean);
+  const details: Detail[] = [
+    ['Evaluated', isKnown ? counted(evaluated, 'object') : 'unknown'],
+    ['Served from', from.length > 0 ? from.join(' and ') : 'unknown'],
+    ['resourceVersion', resourceVersion ?? ''],
+    ['Sizes', 'of the JSON, not of the stored values'],
+  ];
+  return details.filter(([, value]) => value !== '');
+}

@@ -1,0 +1,126 @@
+/** How the events of a list, and its end, change the run. */
+import { addTotals } from '../../server/protocol/addTotals';
+import type { Failure } from '../../server/protocol/errors';
+import type { ListDone, ListEvent } from '../../server/protocol/model';
+import { skippedIn } from '../../server/protocol/listCost';
+import { isServed } from '../../server/protocol/served';
+import { isRunning, withTokens } from './run';
+import type { Run, RunPage, RunRequest, Snapshot } from './run';
+
+type Draft = { -readonly [K in keyof Run]: Run[K] };
+
+/**
+ * After a batch. Events of another list, or that come again or too late, change nothing. What grows is
+ * copied once a batch: a list that is followed may have made tens of thousands of requests.
+ */
+export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
+  if (!isRunning(run)) return run;
+  const draft: Draft = { ...run };
+  const requests: RunRequest[] = [];
+  const pages: RunPage[] = [];
+  for (const { listId, seq, body } of events) {
+    if (listId !== run.listId || seq < draft.nextSeq) continue;
+    draft.lost += seq - draft.nextSeq;
+    draft.nextSeq = seq + 1;
+    if (body.kind === 'request') {
+      const { request, details, done } = body;
+      requests.push({ ...request, ...details, n: request.n + run.requestOffset, ended: done });
+    } else if (body.kind === 'page') {
+      pages.push({ ...body.page, n: body.page.n + run.requestOffset, ended: body.done });
+    } else take(draft, body);
+  }
+  if (draft.nextSeq === run.nextSeq) return run;
+  if (requests.length > 0) {
+    return { ...draft, served: false, requests: withRequests(run.requests, requests) };
+  }
+  if (pages.length > 0) return { ...draft, served: true, pages: withRequests(run.pages, pages) };
+  return draft;
+}
+
+function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' | 'page' }>): void {
+  switch (body.kind) {
+    case 'rows':
+      draft.rowChunks = [...draft.rowChunks, body.rows];
+      draft.rowCount += body.rows.length;
+      return;
+    case 'totals':
+      draft.total = addTotals(draft.before, body.total, draft.query.limit);
+      draft.complete = addTotals(draft.completeBefore, body.total, draft.query.limit);
+      draft.tokens = withTokens(draft, [...(body.earlierPages ?? []), body.total]);
+      draft.resume = body.total.continue === '' ? null : (draft.tokens.at(-1) ?? null);
+      draft.snapshots = named(draft.snapshots, body.total.resourceVersion);
+      return;
+    case 'columns':
+      draft.columns = body.columns;
+      draft.kind = body.columns.kind ?? null;
+      return;
+    case 'notice':
+      draft.notices = [...draft.notices, body.text];
+  }
+}
+
+function withRequests<R extends { readonly n: number }>(
+  before: readonly R[],
+  changed: readonly R[],
+): R[] {
+  const requests = [...before];
+  for (const request of changed) {
+    // Numbers only grow: what is updated is near the end.
+    const at = requests.findLastIndex(({ n }) => n <= request.n);
+    if (requests[at]?.n === request.n) requests[at] = request;
+    else requests.push(request);
+  }
+  return requests;
+}
+
+/** The list was answered. */
+export function afterDone(run: Run, listId: string, done: ListDone): Run {
+  if (listId !== run.listId) return run;
+  return {
+    ...ended(run, done.failure),
+    served: isServed(done.total),
+    total: addTotals(run.before, done.total, run.query.limit),
+    ...(!done.failure && { complete: addTotals(run.completeBefore, done.total, run.query.limit) }),
+    tokens: withTokens(run, [done.total]),
+    unreadable: [...run.unreadable, ...done.unreadable],
+    skipped: run.skipped + skippedIn(done),
+    commands: done.commands,
+    otherRoots: done.otherRoots ?? [],
+    snapshots: named(run.snapshots, done.total.resourceVersion),
+  };
+}
+
+/** Fills in the revision of a snapshot that has none yet. */
+function named(snapshots: readonly Snapshot[], revision: string | null): readonly Snapshot[] {
+  if (revision === null || snapshots.every((each) => each.revision !== null)) return snapshots;
+  return snapshots.map((each) => (each.revision === null ? { ...each, revision } : each));
+}
+
+/** The list was refused, or its answer will never come. */
+export function afterRefusal(run: Run, listId: string, failure: Failure): Run {
+  if (listId !== run.listId || !isRunning(run)) return run;
+  return ended(run, failure);
+}
+
+/** The numbers of the requests that the run's last list sent after its last complete page. */
+function afterLastPage({ requests, requestOffset, complete, completeBefore }: Run): number[] {
+  const last = requestOffset + (complete?.requests ?? 0) - (completeBefore?.requests ?? 0);
+  return requests.map(({ n }) => n).filter((n) => n > last);
+}
+
+/** Ends the run, for whatever reason: no more replies will come. */
+function ended(run: Run, failure: Failure | undefined): Run {
+  const cancelled = failure?.code === 'cancelled';
+  // Show the reason only if the user did not press Stop.
+  const reason = cancelled && run.phase !== 'stopping' ? [failure.sentence] : [];
+  return {
+    ...run,
+    phase: cancelled ? 'stopped' : failure ? 'failed' : 'done',
+    interrupted: failure ? [...run.interrupted, ...afterLastPage(run)] : run.interrupted,
+    failure: cancelled ? null : (failure ?? null),
+    notices: reason.length > 0 ? [...run.notices, ...reason] : run.notices,
+    requests: run.requests.map((request) =>
+      request.ended ? request : { ...request, ended: true },
+    ),
+  };
+}

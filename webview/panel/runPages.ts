@@ -1,0 +1,60 @@
+/** The pages of a run, as the chart and Why? show them. */
+import type { PageRead } from '../../server/protocol/estimate';
+import { isOwnRead } from '../../server/protocol/listCost';
+import { requestsOf, type Run, type RunRequest } from './run';
+
+const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
+
+/** The requests that read the list's keys: no samples, counts or refused streams. */
+export const listReads = ({ requests }: Pick<Run, 'requests'>): RunRequest[] =>
+  requests.filter((request) => READS.has(request.operation) && !isOwnRead(request));
+
+export interface RunPages {
+  /** A list that is a single stream shows its chunks. */
+  readonly unit: 'request' | 'chunk';
+  readonly pages: readonly PageRead[];
+  readonly reads: readonly RunRequest[];
+}
+
+export function pagesOf(run: Pick<Run, 'requests'>): RunPages {
+  const reads = listReads(run);
+  const chunks = reads.length === 1 ? reads[0]?.chunkSizes : undefined;
+  if (chunks) {
+    const pages = chunks.map(({ keys, matched }) => ({ asked: 0, keys, matched }));
+    return { unit: 'chunk', pages, reads };
+  }
+  const pages = reads.map(({ limit, keys, matched }) => ({ asked: limit, keys, matched }));
+  return { unit: 'request', pages, reads };
+}
+
+/** For each read, the page of the client that it belongs to, from 1. Empty if that is unknown. */
+export function clientPagesOf(run: Run): number[] {
+  const limit = Number(run.query.limit);
+  if (!(limit > 0) || requestsMade(run) !== null) return [];
+  const interrupted = new Set(run.interrupted);
+  let rows = 0;
+  return listReads(run).map(({ n, matched }) => {
+    const page = Math.floor(rows / limit) + 1;
+    if (!interrupted.has(n)) rows += matched;
+    return page;
+  });
+}
+
+/** The number of requests that the run made, if the history kept only some of them. */
+export function requestsMade(run: Run): number | null {
+  const { past, total } = run;
+  return past && total && total.requests > requestsOf(run).length ? total.requests : null;
+}
+
+export const selectorsOf = ({ query }: Pick<Run, 'query'>): string[] =>
+  [
+    query.labelSelector.trim(),
+    query.fieldSelector.trim(),
+    query.contains ? `the text ${JSON.stringify(query.contains)}` : '',
+  ].filter((text) => text !== '');
+
+/** A bar for each finished request to an API server, as high as its duration. */
+export const timeBars = (run: Run): PageRead[] =>
+  run.pages
+    .filter((page) => page.ended)
+    .map(({ durationMs }) => ({ asked: 0, keys: durationMs, matched: durationMs }));

@@ -1,0 +1,78 @@
+/** What a reload keeps of a run: its query and figures, but no rows, keys or tokens. */
+import * as v from 'valibot';
+import { headAndTail } from '../../server/protocol/keptRequests';
+import { ownReadsIn } from '../../server/protocol/listCost';
+import { HistoryEntry } from '../../server/protocol/model';
+import { listOf, number, record, valueIfValid, type TypeOf } from '../../server/protocol/schema';
+import { canPin } from './pinnedRun';
+import { pastRun, progressOf, type Run } from './run';
+import { pagesOf } from './runPages';
+
+/** Maximum length of one run's JSON. VS Code writes the state at every edit. */
+export const MAX_SAVED_RUN_LENGTH = 200_000;
+/** A stream with more chunks comes back without its chart. */
+const MAX_CHUNKS = 2000;
+
+const Chunks = listOf(record({ keys: number, matched: number }), MAX_CHUNKS);
+
+export const SavedRun = v.pipe(
+  record({ entry: HistoryEntry, chunks: v.fallback(v.optional(Chunks), undefined) }),
+  v.check(({ entry }) => !Number.isNaN(new Date(entry.at).getTime())),
+  v.check((saved) => JSON.stringify(saved).length <= MAX_SAVED_RUN_LENGTH),
+);
+export type SavedRun = TypeOf<typeof SavedRun>;
+
+const NOT_KEPT = 'not kept';
+
+/** Whether a restored run began at a token. Its query cannot be used then. */
+export const lacksToken = ({ past, query }: Run): boolean =>
+  past && query.continueToken === NOT_KEPT;
+
+/** The texts of requests and totals that name no object. Keys, tokens and error messages do. */
+const KEPT_TEXTS: ReadonlySet<string> = new Set([
+  'operation',
+  'revision',
+  'resourceVersion',
+  'servedBy',
+  'code',
+  'whyUncounted',
+]);
+
+/** An empty text stays, since an empty token means that the list is complete. */
+function withoutNames<T>(figures: T): T {
+  const replace = (name: string, value: unknown): unknown =>
+    typeof value === 'string' && value !== '' && !KEPT_TEXTS.has(name) ? NOT_KEPT : value;
+  return JSON.parse(JSON.stringify(figures, replace)) as T;
+}
+
+/** Undefined for a run that has not ended, has failed or is too large. */
+export function savedRun(run: Run | null): SavedRun | undefined {
+  if (!canPin(run) || !run.total) return undefined;
+  const { at, connection, source, query, follow, total, kind, skipped } = run;
+  const entry: HistoryEntry = {
+    at,
+    connection,
+    query: { ...query, continueToken: query.continueToken && NOT_KEPT },
+    follow,
+    isContinued: run.before !== null,
+    requests: withoutNames(headAndTail(run.requests)),
+    pages: headAndTail(run.pages),
+    total: withoutNames(total),
+    bytes: progressOf(run).bytes + (ownReadsIn(total).samples?.bytes ?? 0),
+    ...(source && { source }),
+    ...(run.sentBy !== undefined && { sentBy: run.sentBy }),
+    ...(kind && { kind }),
+    ...(skipped > 0 && { skipped }),
+    ...(run.phase === 'stopped' && { failure: { code: 'cancelled', sentence: '' } }),
+  };
+  const { unit, pages } = pagesOf(run);
+  return valueIfValid(SavedRun, { entry, chunks: unit === 'chunk' ? pages : undefined });
+}
+
+export function restoredRun({ entry, chunks }: SavedRun): Run {
+  const run = pastRun(entry);
+  const requests = run.requests.map((request) =>
+    chunks && request.operation === 'listStream' ? { ...request, chunkSizes: chunks } : request,
+  );
+  return { ...run, requests, tokens: [] };
+}

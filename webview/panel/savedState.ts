@@ -1,0 +1,64 @@
+/** What survives reload and being hidden; kept by the page through VS Code's state. */
+import * as v from 'valibot';
+import { queryMembers } from '../../server/protocol/model';
+import {
+  flag,
+  oneOf,
+  record,
+  recordOr,
+  text,
+  valueIfValid,
+  type TypeOf,
+} from '../../server/protocol/schema';
+import { TokenOrigin } from '../../server/protocol/token';
+import type { VsCodeApi } from './host';
+import { canPin, figuresOf } from './pinnedRun';
+import { emptyQuery } from './query';
+import { restoredRun, SavedRun, savedRun } from './savedRun';
+import type { PanelState } from './panelState';
+
+const SavedState = record({
+  query: recordOr(queryMembers, emptyQuery),
+  tab: v.fallback(oneOf(['rows', 'roundTrips', 'token', 'explain']), 'rows'),
+  tokenText: text(),
+  tokenOrigin: v.exactOptional(TokenOrigin),
+  details: v.fallback(flag, false),
+  run: v.fallback(v.optional(SavedRun), undefined),
+  pinned: v.fallback(v.optional(SavedRun), undefined),
+});
+export type SavedState = TypeOf<typeof SavedState>;
+
+/** Undefined if nothing valid was saved, for example by another version. */
+export function readSaved(api: VsCodeApi): SavedState | undefined {
+  return valueIfValid(SavedState, api.getState());
+}
+
+/** Maximum pasted text to save, in UTF-8 bytes: VS Code writes the state at every edit. */
+export const maxSavedText = 100_000;
+
+export function savedState(state: PanelState): SavedState {
+  const { query, tab, token, detailsOpen: details } = state;
+  const origin = token.origin && { tokenOrigin: token.origin };
+  const runs = { run: savedRun(state.run), pinned: savedRun(state.pinned?.run ?? null) };
+  return { query, tab, tokenText: cut(token.text), ...origin, details, ...runs };
+}
+
+/** The parts of the state that `savedState` depends on. */
+export function savedParts(state: PanelState): readonly unknown[] {
+  const { query, tab, token, detailsOpen, run, pinned } = state;
+  return [query, tab, token.text, token.origin, detailsOpen, canPin(run) && run, pinned];
+}
+
+export function restoredRuns(saved?: SavedState): Pick<PanelState, 'run' | 'pinned'> {
+  const run = saved?.run ? restoredRun(saved.run) : null;
+  if (!saved?.pinned) return { run, pinned: null };
+  // `isPinned` knows the pinned run by its identity.
+  const isSame = run !== null && JSON.stringify(saved.pinned) === JSON.stringify(saved.run);
+  return { run, pinned: figuresOf(isSame ? run : restoredRun(saved.pinned)) };
+}
+
+function cut(text: string): string {
+  const start = text.slice(0, maxSavedText);
+  const { read } = new TextEncoder().encodeInto(start, new Uint8Array(maxSavedText));
+  return start.slice(0, read);
+}

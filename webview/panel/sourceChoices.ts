@@ -1,0 +1,68 @@
+/** Which sources the panel offers, and which one the query in the query bar is meant for. */
+import { cellText } from '../../server/common/text/escape';
+import type { HistoryEntry } from '../../server/protocol/model';
+import type { SourceChoice } from '../../server/protocol/panel';
+import { sameSource, type SourceId } from '../../server/protocol/sources';
+import type { ConnectionStatus } from '../../server/protocol/status';
+
+export const DEMO_CHOICE: SourceId = { kind: 'demo', id: 'demo' };
+
+export const isOpen = (source: SourceId, status: ConnectionStatus): boolean =>
+  status.state === 'connected' && sameSource(source, status.source);
+
+/** The first few of each kind, so that 50 contexts hide no snapshot, and always the open one. */
+export function firstChoices(
+  choices: readonly SourceChoice[],
+  maxOfKind: number,
+  status: ConnectionStatus,
+): readonly SourceChoice[] {
+  const seen = new Map<SourceId['kind'], number>();
+  return choices.filter(({ source }) => {
+    const count = (seen.get(source.kind) ?? 0) + 1;
+    seen.set(source.kind, count);
+    return count <= maxOfKind || isOpen(source, status);
+  });
+}
+
+/** The source that a pasted command names, or that a run of the history used. */
+export interface IntendedSource {
+  readonly source: SourceId;
+  readonly name: string;
+  readonly by: 'paste' | 'history';
+  /** A run of the history may only be looked at, so it says nothing until it is to run again. */
+  readonly isShown: boolean;
+}
+
+export function intendedByPaste(id: string, choices: readonly SourceChoice[]): IntendedSource {
+  const source: SourceId = { kind: 'context', id };
+  const name = choices.find((choice) => sameSource(choice.source, source))?.name ?? id;
+  return { source, name, by: 'paste', isShown: true };
+}
+
+/** An entry without a source is older than contexts and snapshots. */
+export function intendedByEntry(
+  { source, connection: name }: HistoryEntry,
+  choices: readonly SourceChoice[],
+): IntendedSource {
+  const etcd: SourceId = { kind: 'etcd', id: name };
+  const isDemo =
+    name === DEMO_CHOICE.id && !choices.some((choice) => sameSource(choice.source, etcd));
+  return { source: source ?? (isDemo ? DEMO_CHOICE : etcd), name, by: 'history', isShown: false };
+}
+
+/** Names the kind, since a context and an etcd may have the same name. */
+function sourceText({ kind }: SourceId, name: string): string {
+  return kind === 'demo' ? 'the demo cluster' : `the ${kind} "${cellText(name)}"`;
+}
+
+export function intendedText(
+  { source, name, by }: IntendedSource,
+  status: ConnectionStatus,
+): string {
+  const subject = by === 'paste' ? 'The pasted command is for' : 'This query last ran on';
+  const open =
+    status.state === 'connected'
+      ? `, but you are connected to ${sourceText(status.source, status.name)}`
+      : '';
+  return `${subject} ${sourceText(source, name)}${open}.`;
+}

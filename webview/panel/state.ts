@@ -1,0 +1,359 @@
+/** The page's whole state, and how each message changes it. Pure: no DOM, no clock. */
+import type { Failure } from '../../server/protocol/errors';
+import type { CheckResult, QueryProblem } from '../../server/protocol/check';
+import type { ErrorAdvice } from '../../server/protocol/errorAdvice';
+import type {
+  ColumnChoice,
+  HistoryEntry,
+  ListDone,
+  ListEvent,
+  ListQuery,
+  ResourceEntry,
+} from '../../server/protocol/model';
+import type { ConnectionStatus } from '../../server/protocol/status';
+import type { PanelStart, PanelTab, SourceChoice } from '../../server/protocol/panel';
+import { sameQuery } from '../../server/protocol/sameQuery';
+import type { WatchCacheInfo } from '../../server/protocol/watchCache';
+import { queryAfterEdit, queryAtStart, queryOnConnection } from './demoExample';
+import { canPin, figuresOf } from './pinnedRun';
+import { emptyQuery, sameSelection } from './query';
+import { continuedRun, freshRun, isRunning, pastRun, type Continuation, type Run } from './run';
+import { afterDone, afterEvents, afterRefusal } from './runEvents';
+import { restoredRuns, type SavedState } from './savedState';
+import { afterRecovery, afterServer } from './serverState';
+import { intendedByEntry, isOpen, type IntendedSource } from './sourceChoices';
+import { nothingExplained, reduceExplain, type ExplainMessage } from './explainState';
+import { emptyToken, isTokenMessage, reduceToken, type TokenMessage } from './tokenState';
+import type { PanelState } from './panelState';
+import { noWatch, type WatchState } from './watchState';
+
+export type Message =
+  | { readonly type: 'started'; readonly start: PanelStart }
+  | { readonly type: 'status'; readonly status: ConnectionStatus }
+  | { readonly type: 'connections'; readonly connections: readonly SourceChoice[] }
+  | { readonly type: 'intended'; readonly intended: IntendedSource | null }
+  | { readonly type: 'history'; readonly history: readonly HistoryEntry[] }
+  | { readonly type: 'trusted'; readonly trusted: boolean }
+  | { readonly type: 'resources'; readonly resources: readonly ResourceEntry[] }
+  | { readonly type: 'namespaces'; readonly namespaces: readonly string[] }
+  | { readonly type: 'edit'; readonly patch: Partial<ListQuery> }
+  | { readonly type: 'checked'; readonly query: ListQuery; readonly result: CheckResult }
+  | {
+      readonly type: 'unmatched';
+      readonly query: ListQuery;
+      readonly problems: readonly QueryProblem[];
+    }
+  | { readonly type: 'more'; readonly open: boolean }
+  | { readonly type: 'tab'; readonly tab: PanelTab }
+  | { readonly type: 'request'; readonly n: number }
+  | { readonly type: 'trail'; readonly trail: PanelState['trail'] }
+  | { readonly type: 'pin'; readonly isOn: boolean }
+  | { readonly type: 'details'; readonly open: boolean }
+  | ({ readonly type: 'run'; readonly at: number; readonly query: ListQuery } & Continuation)
+  | { readonly type: 'watchCaches'; readonly watchCaches: readonly WatchCacheInfo[] }
+  | {
+      readonly type: 'columnChoice';
+      readonly resource: string;
+      /** Null for none. */
+      readonly choice: ColumnChoice | null;
+    }
+  | { readonly type: 'counting'; readonly on: boolean }
+  | { readonly type: 'events'; readonly events: readonly ListEvent[] }
+  | { readonly type: 'stopping' }
+  | { readonly type: 'watch'; readonly patch: Partial<WatchState>; readonly run?: Run }
+  | { readonly type: 'done'; readonly listId: string; readonly done: ListDone }
+  | { readonly type: 'refused'; readonly listId: string; readonly failure: Failure }
+  | { readonly type: 'past'; readonly entry: HistoryEntry }
+  | { readonly type: 'server'; readonly recovered: boolean; readonly failure?: Failure }
+  | { readonly type: 'trouble'; readonly failure: Failure | null }
+  | { readonly type: 'pastedErrors'; readonly errors: readonly ErrorAdvice[] }
+  | TokenMessage
+  | ExplainMessage;
+
+export function initialState(saved?: SavedState): PanelState {
+  const query = { ...emptyQuery, ...saved?.query };
+  return {
+    ready: false,
+    trusted: true,
+    status: { state: 'disconnected' },
+    connections: [],
+    // After a reload nothing is connected, so offer the source of the restored run.
+    intended: saved?.run ? { ...intendedByEntry(saved.run.entry, []), isShown: true } : null,
+    history: [],
+    resources: [],
+    namespaces: [],
+    query,
+    example: 'due',
+    check: null,
+    unmatched: [],
+    moreOpen: false,
+    detailsOpen: saved?.details ?? false,
+    request: null,
+    tab: saved?.tab ?? 'rows',
+    ...restoredRuns(saved),
+    trail: [],
+    watch: noWatch,
+    token: emptyToken(saved),
+    explain: nothingExplained,
+    server: 'up',
+    serverFailure: null,
+    trouble: null,
+    pastedErrors: [],
+    counting: false,
+    watchCaches: [],
+    columnChoices: {},
+    connectionNumber: 0,
+  };
+}
+
+type RunMessage = Extract<
+  Message,
+  { type: 'run' | 'events' | 'stopping' | 'done' | 'refused' | 'past' | 'server' }
+>;
+type HostMessage = Extract<
+  Message,
+  {
+    type:
+      | 'columnChoice'
+      | 'counting'
+      | 'watch'
+      | 'watchCaches'
+      | 'started'
+      | 'status'
+      | 'connections'
+      | 'history'
+      | 'trusted'
+      | 'resources'
+      | 'namespaces';
+  }
+>;
+
+export function reduce(state: PanelState, message: Message): PanelState {
+  switch (message.type) {
+    case 'edit':
+      return edited(state, message.patch);
+    case 'checked':
+      return message.query === state.query ? { ...state, check: message.result } : state;
+    case 'unmatched':
+      return sameSelection(message.query, state.query)
+        ? { ...state, unmatched: message.problems }
+        : state;
+    case 'intended':
+      return { ...state, intended: unmet(message.intended, state.status) };
+    case 'more':
+      return { ...state, moreOpen: message.open };
+    case 'tab':
+      return { ...state, tab: message.tab };
+    case 'trail':
+      return { ...state, trail: message.trail };
+    case 'details':
+      return { ...state, detailsOpen: message.open };
+    case 'pin':
+      if (!message.isOn) return { ...state, pinned: null };
+      return canPin(state.run) ? { ...state, pinned: figuresOf(state.run) } : state;
+    case 'request':
+      return { ...state, tab: 'roundTrips', request: { n: message.n } };
+    case 'trouble':
+      return { ...state, trouble: message.failure };
+    case 'pastedErrors':
+      return { ...state, pastedErrors: message.errors, trouble: null };
+    default:
+      return reduceHost(state, message);
+  }
+}
+
+/** The messages for a tab's own part of the state. */
+type TabMessage = TokenMessage | ExplainMessage;
+
+function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMessage): PanelState {
+  switch (message.type) {
+    case 'started':
+      return afterStart(state, message.start);
+    case 'status':
+      return afterStatus(state, message.status);
+    case 'connections':
+      return { ...state, ...withConnection(state, { ...state, ...message }) };
+    case 'columnChoice':
+      return { ...state, columnChoices: withChoice(state.columnChoices, message) };
+    case 'counting':
+      return { ...state, counting: message.on };
+    case 'watch':
+      return {
+        ...state,
+        run: message.run ?? state.run,
+        watch: { ...state.watch, ...message.patch },
+      };
+    case 'watchCaches':
+      return { ...state, watchCaches: message.watchCaches };
+    case 'history':
+      return { ...state, history: message.history };
+    case 'trusted':
+      return { ...state, trusted: message.trusted };
+    case 'resources':
+      return { ...state, resources: message.resources };
+    case 'namespaces':
+      return { ...state, namespaces: message.namespaces };
+    default:
+      return reduceRun(state, message);
+  }
+}
+
+function withChoice(
+  choices: PanelState['columnChoices'],
+  { resource, choice }: Pick<Extract<Message, { type: 'columnChoice' }>, 'resource' | 'choice'>,
+): PanelState['columnChoices'] {
+  const others = Object.entries(choices).filter(([name]) => name !== resource);
+  return Object.fromEntries(choice === null ? others : [...others, [resource, choice]]);
+}
+
+const interrupted: Failure = {
+  code: 'cancelled',
+  sentence: 'The panel was reloaded, which stopped the list. Its requests are in History.',
+};
+
+function afterStart(state: PanelState, given: PanelStart): PanelState {
+  const { interrupted: isCut, keptQuery, ...start } = given;
+  const query = queryAtStart(state.query, keptQuery, start.status);
+  const trouble = isCut ? interrupted : null;
+  const intended = afterChoice(state.intended, start.status);
+  const connection = withConnection(state, start);
+  return { ...state, ...start, ...query, ...connection, intended, trouble, ready: true };
+}
+
+function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelState {
+  const { run } = state;
+  switch (message.type) {
+    case 'run':
+      return begun(state, message);
+    case 'past':
+      return {
+        ...edited(state, { ...emptyQuery, ...message.entry.query }),
+        run: pastRun(message.entry),
+        watch: noWatch,
+        intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
+        tab: 'roundTrips',
+      };
+    case 'server':
+      return afterServer(state, message.recovered, message.failure);
+    case 'events':
+      return run ? { ...state, run: afterEvents(run, message.events) } : state;
+    case 'stopping':
+      return isRunning(run) ? { ...state, run: { ...run, phase: 'stopping' } } : state;
+    case 'done':
+      return run ? { ...state, run: afterDone(run, message.listId, message.done) } : state;
+    case 'refused':
+      return run ? { ...state, run: afterRefusal(run, message.listId, message.failure) } : state;
+    default:
+      return isTokenMessage(message)
+        ? { ...state, token: reduceToken(state.token, message) }
+        : { ...state, explain: reduceExplain(state.explain, message) };
+  }
+}
+
+type Begin = Extract<Message, { type: 'run' }>;
+
+function begun(state: PanelState, message: Begin): PanelState {
+  return {
+    ...state,
+    // A failed count also starts a run, so the server may still be down.
+    server: state.server === 'gone' ? 'gone' : 'up',
+    trouble: null,
+    pastedErrors: [],
+    counting: false,
+    tab: message.cause === 'nextPage' ? state.tab : ofLists(state.tab),
+    run: started(state, message),
+    watch: message.cause === 'fresh' ? noWatch : state.watch,
+  };
+}
+
+function started({ run, status }: PanelState, message: Begin): Run {
+  if (message.cause === 'fresh' || !run) {
+    const { listId, query, follow, at } = message;
+    const fresh = { ...freshRun(listId, query, follow, nameOf(status)), at };
+    if (status.state !== 'connected') return fresh;
+    const { connectionNumber, source, cannot, damage, writeTime } = status;
+    const served = cannot.receipt !== undefined;
+    return { ...fresh, connectionNumber, source, served, damage, writeTime };
+  }
+  return continuedRun(run, message);
+}
+
+/** Starting a list leaves the Token tab, except by its own Next page. */
+const ofLists = (tab: PanelTab): PanelTab => (tab === 'token' ? 'rows' : tab);
+
+/** Keeps the last check until the next arrives, so that nothing flickers while typing. */
+function edited(state: PanelState, patch: Partial<ListQuery>): PanelState {
+  const start = dropsToken(state, patch) ? { continueToken: '' } : {};
+  // A query that a user edits is a list again.
+  const { query, example } = queryAfterEdit(state, { ...start, named: undefined, ...patch });
+  const unmatched = sameSelection(query, state.query) ? state.unmatched : [];
+  return { ...state, query, example, unmatched };
+}
+
+/** A token that was run belongs to that list: once its query is changed, the next list begins at its start. */
+function dropsToken({ query, run }: PanelState, patch: Partial<ListQuery>): boolean {
+  const names = Object.keys(patch) as (keyof ListQuery)[];
+  return (
+    run?.query.continueToken === query.continueToken &&
+    names.some((name) => patch[name] !== query[name])
+  );
+}
+
+function withConnection(
+  state: PanelState,
+  from: { readonly status: ConnectionStatus; readonly connections?: readonly SourceChoice[] },
+): Pick<PanelState, 'status' | 'connections'> {
+  const { status } = from;
+  const known = from.connections ?? state.connections;
+  const isKnown = known.some(({ source }) => isOpen(source, status));
+  if (status.state !== 'connected' || status.isDemo || isKnown)
+    return { status, connections: known };
+  const { source, name } = status;
+  return { status, connections: [...known, { source, name, detail: '' }] };
+}
+
+const unmet = (intended: IntendedSource | null, status: ConnectionStatus): IntendedSource | null =>
+  intended && isOpen(intended.source, status) ? null : intended;
+
+/** Choosing a connection settles where an earlier run repeats. A pasted command still names its own. */
+const afterChoice = (
+  intended: IntendedSource | null,
+  status: ConnectionStatus,
+): IntendedSource | null =>
+  intended?.by === 'history' && status.state === 'connected' ? null : unmet(intended, status);
+
+/** Applies a new status, and drops the suggestions that came from another cluster. */
+function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
+  const isConnected = status.state === 'connected';
+  const same =
+    isConnected &&
+    state.status.state === 'connected' &&
+    status.connectionNumber === state.status.connectionNumber;
+  const stored = same
+    ? {}
+    : {
+        connectionNumber: state.connectionNumber + 1,
+        ...queryOnConnection(state, status),
+        trail: [],
+        unmatched: [],
+        namespaces: [],
+        resources: state.resources.map((resource) => ({ ...resource, stored: false })),
+      };
+  return {
+    // Only a server that runs has a connection.
+    ...(isConnected && state.server === 'gone' ? afterRecovery(state) : state),
+    ...stored,
+    ...withConnection(state, { status }),
+    intended: same ? state.intended : afterChoice(state.intended, status),
+    trouble: same ? state.trouble : null,
+  };
+}
+
+/** Explain is about the query as it is written now: the cost of another one does not belong above it. */
+export function hidesRun({ tab, run, query, counting }: PanelState): boolean {
+  return tab === 'explain' && run !== null && !counting && !sameQuery(run.query, query);
+}
+
+export function nameOf(status: ConnectionStatus): string {
+  return status.state === 'disconnected' ? '' : status.name;
+}

@@ -1,0 +1,95 @@
+/** What a list cost, in the texts of the totals. */
+import { isKeyPrefix } from '../../server/common/text/keyPrefix';
+import { cellText } from '../../server/common/text/escape';
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import { rowCountText } from '../../server/common/text/rows';
+import { joined } from '../../server/common/text/sentences';
+import { duration } from '../../server/common/text/time';
+import { revisionText } from '../../server/protocol/costText';
+import { listCost, notCountedText } from '../../server/protocol/listCost';
+import { isServed } from '../../server/protocol/served';
+import { measuredText } from '../../server/protocol/servedText';
+import { isRunning, ownReadsOf, progressOf, type RunProgress, type Run } from './run';
+
+const phases: Readonly<Record<Run['phase'], string>> = {
+  running: 'running',
+  stopping: 'stopping',
+  stopped: 'stopped',
+  failed: '',
+  done: '',
+};
+
+export const countingText = 'Counting objects…';
+
+/** While a list runs its requests are the source; its totals once they are known. */
+export function countsOf(run: Run): RunProgress {
+  const { total } = run;
+  const progress = progressOf(run);
+  if (isRunning(run) || !total) return progress;
+  const read = isServed(total) ? { bytes: total.bytes } : { fetched: total.fetched };
+  return { ...progress, ...listCost(total), ...read, returned: total.returned };
+}
+
+/** What a run cost before it failed. */
+export function costText(run: Run): string {
+  return joined([measuredText(countsOf(run)), run.total ? revisionText(run.total) : '']);
+}
+
+/** Our size samples and refused streams, which the sentence leaves out; empty if none. */
+export const ownReadsText = (run: Run): string => notCountedText(ownReadsOf(run));
+
+/** `100 Pods`, `1 Pod`. Without a kind, `100 widgets`, `1 object`; of a prefix, keys. */
+export function objectsText(count: number, { columns, kind, query }: Run): string {
+  if (kind) return cellText(counted(count, kind.one, kind.many));
+  if (isKeyPrefix(query.resource)) return counted(count, 'key');
+  const [resource = ''] = (columns?.resource ?? query.resource).trim().split('.');
+  return count === 1 || resource === ''
+    ? counted(count, 'object')
+    : `${thousands(count)} ${resource}`;
+}
+
+const runningText = (seconds: number): string =>
+  seconds > 0 ? `running for ${thousands(seconds)} s` : '';
+
+/**
+ * `100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs.
+ * The list's own time is known only at its end. Until then, `runningSeconds` are shown.
+ */
+export function sentenceOf(run: Run, runningSeconds = 0): string {
+  const { requests, fetched, returned, bytes: size, durationMs } = countsOf(run);
+  const what = objectsText(returned, run);
+  const made = counted(requests, 'request');
+  const isCached = run.total?.servedBy === 'watchcache';
+  const read = isCached ? 'served from the watch cache' : `${counted(fetched, 'key')} read`;
+  return joined([
+    isRunning(run) ? `${what} so far · ${made}` : `${what} ${run.served ? 'in' : 'took'} ${made}`,
+    run.served ? '' : read,
+    bytesText(size),
+    isRunning(run) ? runningText(runningSeconds) : duration(durationMs),
+    run.phase === 'running' ? '' : phases[run.phase],
+  ]);
+}
+
+/** Empty if the run reached the end of its list. */
+function unfinishedText({ phase, total }: Run): string {
+  if (phase === 'stopped' || phase === 'failed') return phase;
+  return total?.continue ? 'more available' : '';
+}
+
+/** How many rows there are, and whether more follow. */
+export function rowsText(run: Run): string {
+  const count = run.past ? (run.total?.returned ?? 0) : run.rowCount;
+  const rows = counted(count, 'row');
+  if (isRunning(run)) return run.follow ? `${rows} · loading` : `${rows} so far`;
+  if (run.past)
+    return joined([
+      rows,
+      unfinishedText(run),
+      `from ${run.sentBy ?? 'history'} (${run.connection})`,
+    ]);
+  if (run.phase === 'stopped') return `${rows} · stopped`;
+  if (run.failure) return count === 0 ? 'No rows: the list failed' : `${rows} before the error`;
+  const { query, total } = run;
+  const remaining = total?.continue ? total.remainingItemCount : 0;
+  return rowCountText(count, remaining, query.continueToken !== '', run.damage !== undefined);
+}

@@ -1,0 +1,155 @@
+/** Draws pages as bars, with their sizes and matches below. */
+import type { RefObject, VNode } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { thousands } from '../../../server/common/text/numbers';
+import { MAX_PAGE_KEYS } from '../../../server/protocol/doublingPages';
+import type { PageRead } from '../../../server/protocol/estimate';
+import { BARS_HEIGHT, findCutPages, GAP, layoutChart, chartSizeOf } from '../chartLayout';
+import type { ChartBar, ChartLayout, Scale } from '../chartLayout';
+
+export interface Drawing {
+  readonly pages: readonly PageRead[];
+  /** The pages of a pinned run, drawn as outlines. */
+  readonly pinned?: readonly PageRead[];
+  readonly scale: Scale;
+  readonly width: number;
+  /** What the first row of labels counts. */
+  readonly sizeTitle: string;
+  /** False where matches are unknown. */
+  readonly hasMatches: boolean;
+  /** Pages that were not kept; they count among those without a label. */
+  readonly omitted?: number;
+  /** For each bar, the number of the client's page that it was read for. */
+  readonly clientPages?: readonly number[];
+  readonly titleOf?: (index: number, isCut: boolean) => string;
+  /** For bars that are not page sizes: the title of the second row, and both labels of a bar. */
+  readonly labels?: {
+    readonly title: string;
+    readonly of: (index: number) => readonly [string, string];
+  };
+}
+
+const ROW_HEIGHT = 16;
+const BASE = BARS_HEIGHT + 2;
+/** Room for the titles of the label rows. */
+const LEFT = 96;
+
+const label = (name: string, x: number, row: number, text: string): VNode => (
+  <text class={name} x={LEFT + x} y={BASE + row * ROW_HEIGHT - 3}>
+    {text}
+  </text>
+);
+
+function labelsOf({ index, x, width }: ChartBar, drawing: Drawing, isCut: boolean): VNode | null {
+  const { pages, hasMatches, labels } = drawing;
+  const page = pages[index];
+  if (!page) return null;
+  const [first, second] = labels?.of(index) ?? [
+    thousands(chartSizeOf(page)),
+    `${thousands(page.matched)}${isCut ? '+' : ''}`,
+  ];
+  return (
+    <>
+      {label('size', x + width / 2, 1, first)}
+      {hasMatches && label('matches', x + width / 2, 2, second)}
+      {!labels && index < pages.length - 1 && label('arrow', x + width + GAP / 2, 1, '→')}
+    </>
+  );
+}
+
+const rectangle = (name: string, { x, width }: ChartBar, height: number): VNode => (
+  <rect class={name} x={LEFT + x} y={BASE - height} width={width} height={height} />
+);
+
+/** A line at the cap, if pages grew up to it. */
+function capOf({ pages, scale }: Drawing, { extent }: ChartLayout): VNode | null {
+  const first = pages[0]?.asked ?? 0;
+  if (first >= MAX_PAGE_KEYS || !pages.some(({ asked }) => asked === MAX_PAGE_KEYS)) return null;
+  const y = BASE - scale.heightOf(MAX_PAGE_KEYS) - 0.5;
+  return (
+    <>
+      <line class="cap" x1={LEFT} x2={LEFT + extent} y1={y} y2={y} />
+      <text class="row-title" x={0} y={y + 9}>{`cap of ${thousands(MAX_PAGE_KEYS)}`}</text>
+    </>
+  );
+}
+
+/** A line before the first bar of each later page of the client. */
+function pageStarts({ clientPages = [] }: Drawing, { bars }: ChartLayout): VNode[] {
+  return bars.flatMap(({ index, x, width, isLabelled }, at) => {
+    const page = clientPages[index];
+    if (page === undefined || page === clientPages[bars[at - 1]?.index ?? index]) return [];
+    const left = LEFT + x - (isLabelled ? GAP / 2 : width / 6);
+    return (
+      <line class="page-start" x1={left} x2={left} y1={0} y2={BASE}>
+        <title>{`Page ${thousands(page)} of the client begins`}</title>
+      </line>
+    );
+  });
+}
+
+interface PageBarsProps {
+  readonly drawing: Drawing;
+  /** A text alternative to the chart. */
+  readonly summary: string;
+  readonly onSelect?: (index: number) => void;
+}
+
+export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
+  const { pages, scale, width, sizeTitle, hasMatches, omitted = 0, titleOf, pinned = [] } = drawing;
+  const unused = pinned.slice(pages.length).map(() => ({ asked: 0, keys: 0, matched: 0 }));
+  const layout = layoutChart([...pages, ...unused], width - LEFT, scale);
+  const { middle, extent } = layout;
+  const cuts = findCutPages(pages);
+  const barOf = (bar: ChartBar): VNode => {
+    const isCut = cuts[bar.index] === true;
+    return (
+      <g class="bar" data-index={bar.index} onClick={() => onSelect?.(bar.index)}>
+        {titleOf && <title>{titleOf(bar.index, isCut)}</title>}
+        {rectangle('reach', bar, BARS_HEIGHT)}
+        {bar.askedHeight > bar.keysHeight && rectangle('asked', bar, bar.askedHeight)}
+        {rectangle('fetched', bar, bar.keysHeight)}
+        {rectangle('matched', bar, bar.matchedHeight)}
+        {bar.isLabelled && labelsOf(bar, drawing, isCut)}
+      </g>
+    );
+  };
+  const height = BASE + (hasMatches ? 2 : 1) * ROW_HEIGHT + 1;
+  return (
+    <svg class="chart" role="img" aria-label={summary} width={width} height={height}>
+      {label('row-title', -LEFT, 1, sizeTitle)}
+      {hasMatches && label('row-title', -LEFT, 2, drawing.labels?.title ?? 'matched')}
+      {!scale.isLinear && (
+        <text class="row-title scale-note" x={0} y={BASE - 4}>
+          <title>Small bars are enlarged, so that they stay visible.</title>
+          not to scale
+        </text>
+      )}
+      {layout.bars.filter(({ index }) => index < pages.length).map(barOf)}
+      {layout.bars.map(
+        (bar) =>
+          bar.index < pinned.length &&
+          rectangle('outline', bar, scale.heightOf(pinned[bar.index]?.keys ?? 0)),
+      )}
+      {middle &&
+        unused.length === 0 &&
+        label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)}
+      <line class="base" x1={LEFT} x2={LEFT + extent} y1={BASE + 0.5} y2={BASE + 0.5} />
+      {pageStarts(drawing, layout)}
+      {capOf(drawing, layout)}
+    </svg>
+  );
+}
+
+/** The width of an element that stays in the page; 0 while it is hidden. */
+export function useWidth(element: RefObject<Element | null>): number {
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) =>
+      setWidth(Math.floor(entry?.contentRect.width ?? 0)),
+    );
+    if (element.current) observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
+  return width;
+}

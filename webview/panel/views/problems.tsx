@@ -1,0 +1,97 @@
+/** What is wrong with what was typed, under the input, with the offending characters marked. */
+import type { VNode } from 'preact';
+import type { QueryField, QueryFix, QueryProblem } from '../../../server/protocol/check';
+import { sameSelection } from '../query';
+import { shortExcerpt } from '../texts';
+import type { FieldProblem } from '../toolkit';
+import type { PanelState } from '../panelState';
+
+/** Fields that the query bar calls by another name. */
+const names: Readonly<Partial<Record<QueryField, string>>> = {
+  labelSelector: 'labels',
+  fieldSelector: 'fields',
+  resourceVersionMatch: 'version match',
+  continueToken: 'continue token',
+};
+
+/** A list that returned rows knows better than the labels that were read before it. */
+export function problemsOf(
+  { check, unmatched, run, watch, query }: PanelState,
+  fields: readonly QueryField[],
+): readonly QueryProblem[] {
+  const hasRows =
+    run !== null &&
+    (run.rowCount > 0 || Boolean(watch.rows?.length)) &&
+    sameSelection(run.query, query);
+  const all = [...(check?.problems ?? []), ...(hasRows ? [] : unmatched)];
+  return all.filter(({ field }) => fields.includes(field));
+}
+
+interface ProblemsProps {
+  readonly state: PanelState;
+  readonly fields: readonly QueryField[];
+  readonly onFix: (field: QueryField, fix: QueryFix) => void;
+}
+
+export function Problems({ state, fields, onFix }: ProblemsProps): VNode {
+  const problems = problemsOf(state, fields);
+  const [firstFix] = problems.flatMap(({ fixes = [] }) => fixes);
+  const line = ({ field, start, end, severity, message, fixes = [] }: QueryProblem): VNode => {
+    const [before, offending, after] = shortExcerpt(state.query[field], start, end);
+    return (
+      <li class={severity}>
+        <span class="severity" aria-hidden="true">
+          {severity === 'error' ? '✕' : '!'}
+        </span>
+        {fields.length > 1 && <span class="quiet">{names[field] ?? field}</span>}
+        {state.query[field] !== '' && (
+          <code>
+            {before}
+            {/* An error between two characters, or at the end, is shown as a caret. */}
+            <mark class={offending === '' ? 'place' : undefined}>{offending}</mark>
+            {after}
+          </code>
+        )}
+        <span class="message">{message}</span>
+        {fixes.map((fix) => (
+          <button
+            type="button"
+            class="fix"
+            aria-keyshortcuts={fix === firstFix ? 'Control+. Meta+.' : undefined}
+            onClick={() => onFix(field, fix)}
+          >
+            {fix.title}
+            {fix === firstFix && (
+              <kbd aria-hidden="true">{navigator.userAgent.includes('Mac') ? '⌘.' : 'Ctrl+.'}</kbd>
+            )}
+          </button>
+        ))}
+      </li>
+    );
+  };
+  return (
+    <ul class="problems" hidden={problems.length === 0}>
+      {problems.map(line)}
+    </ul>
+  );
+}
+
+/** People select by phase to find broken Pods, and miss those in CrashLoopBackOff. */
+export function PhaseHint({ state: { query } }: Pick<ProblemsProps, 'state'>): VNode | null {
+  const isPods = /^(?:po|pods?)(?:\.v1\.?)?$/i.test(query.resource.trim());
+  if (!isPods || !query.fieldSelector.includes('status.phase')) return null;
+  return (
+    <p class="quiet">
+      A crashing Pod counts as Running in <code>status.phase</code>. To find it, list without the
+      phase and type <code>!Running</code> into Filter.
+    </p>
+  );
+}
+
+export function problemOf(state: PanelState, field: QueryField): FieldProblem {
+  const found = problemsOf(state, [field]);
+  return {
+    text: found.map(({ message }) => message).join(' '),
+    refused: found.some(({ severity }) => severity === 'error'),
+  };
+}

@@ -1,0 +1,180 @@
+/** What the list cost, in one sentence, and its details; a failure takes their place. */
+import type { VNode } from 'preact';
+import { counted, thousands } from '../../../server/common/text/numbers';
+import { asSentence } from '../../../server/common/text/sentences';
+import { queryText } from '../../../server/protocol/queryText';
+import { isServed } from '../../../server/protocol/served';
+import { serverCountsText, uncountedText } from '../../../server/protocol/servedText';
+import type { Controller } from '../controller';
+import { canPin, isPinned, oldFiguresText } from '../pinnedRun';
+import { isElsewhere, isRunning, progressOf, type Run } from '../run';
+import { runDetails } from '../runDetails';
+import { useRunningSeconds } from '../runningSeconds';
+import { hidesRun } from '../state';
+import { ProgressRing } from '../toolkit';
+import { costText, countingText, sentenceOf } from '../totalsText';
+import { Back } from './back';
+import { Buttons, FailureView, settingActions } from './failure';
+import { Pinned } from './pinned';
+import { ScanBars } from './scanBars';
+import { focusById, type ViewProps } from './view';
+import type { PanelState } from '../panelState';
+
+export function TotalsView(view: ViewProps): VNode {
+  const { state, controller } = view;
+  const { run, counting, pinned } = state;
+  const old = oldFiguresText(run, pinned, Date.now());
+  // Name the query of this run, since the query bar may have changed.
+  const asked = run && `${queryText(run.query)} · ${run.connection}`;
+  return (
+    <section
+      class="totals"
+      aria-label="Totals"
+      hidden={(!run && !counting && !pinned) || hidesRun(state)}
+    >
+      {asked !== null && (
+        <p class="run-of quiet" title={asked}>
+          {asked}
+        </p>
+      )}
+      {run && !run.failure && <Figures {...view} run={run} />}
+      {run?.failure && <Back {...view} />}
+      {run?.failure && (
+        <FailureView
+          controller={controller}
+          run={run}
+          failure={run.failure}
+          cost={readNothing(run) ? '' : costText(run)}
+        />
+      )}
+      {counting && (
+        <p class="cost-line quiet">
+          {countingText}
+          <ProgressRing />
+        </p>
+      )}
+      <Pinned {...view} />
+      <div class="notes">
+        {old !== '' && <p class="warning">{old}</p>}
+        {run && notesOf(run, controller)}
+      </div>
+    </section>
+  );
+}
+
+function Sentence({ run }: { readonly run: Run }): VNode {
+  return <p class="sentence">{sentenceOf(run, useRunningSeconds(run))}</p>;
+}
+
+function Figures({ state, controller, run }: ViewProps & { readonly run: Run }): VNode {
+  const { store, outputs } = controller;
+  const { counting, tab, detailsOpen, pinned } = state;
+  const source = sourceText(run, state);
+  const explain = (): void => {
+    store.dispatch({ type: 'tab', tab: 'explain' });
+    // The button is hidden while Explain is open.
+    focusById('tab-explain');
+  };
+  return (
+    <>
+      <div class="summary">
+        <Back state={state} controller={controller} />
+        <Sentence run={run} />
+        {(isRunning(run) || counting) && <ProgressRing />}
+        <button type="button" class="menu-button why" hidden={tab === 'explain'} onClick={explain}>
+          Why?
+        </button>
+        <button
+          type="button"
+          class="menu-button"
+          aria-expanded={detailsOpen}
+          onClick={() => store.dispatch({ type: 'details', open: !store.state.detailsOpen })}
+        >
+          Details
+          <span class="chevron" aria-hidden="true" />
+        </button>
+        <button
+          type="button"
+          id="pin"
+          class="menu-button"
+          title="Keep the figures of this run, to compare the next ones with it"
+          hidden={!canPin(run)}
+          aria-pressed={isPinned(run, pinned)}
+          onClick={() => store.dispatch({ type: 'pin', isOn: !isPinned(run, pinned) })}
+        >
+          Pin
+        </button>
+        <button
+          type="button"
+          class="menu-button"
+          title="Append this list to a query file"
+          hidden={!canPin(run)}
+          onClick={() => void outputs.saveQuery()}
+        >
+          Save as query
+        </button>
+      </div>
+      {source !== '' && (
+        <p
+          class={isServed(run.total) && run.total.counts ? 'server-counts' : 'server-counts quiet'}
+        >
+          {source}
+        </p>
+      )}
+      <ScanBars run={run} />
+      {detailsOpen && (
+        <dl class="details">
+          {runDetails(run).map(([name, value]) => (
+            <div>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ))}
+        </dl>
+      )}
+    </>
+  );
+}
+
+/** What the API server counted, or what the figures of this source leave out. */
+function sourceText(run: Run, { status }: PanelState): string {
+  if (isRunning(run)) return '';
+  const { total } = run;
+  if (isServed(total)) return serverCountsText(total) || uncountedText(total);
+  const limit = status.state === 'connected' ? status.cannot.timeEtcd : undefined;
+  return limit === undefined || isElsewhere(run, status) ? '' : asSentence(limit);
+}
+
+function readNothing(run: Run): boolean {
+  const { bytes, fetched } = progressOf(run);
+  return bytes === 0 && fetched === 0;
+}
+
+function notesOf({ notices, lost, unreadable, skipped }: Run, controller: Controller): VNode {
+  const skippedText = `Skipped ${counted(skipped, 'unreadable object')}`;
+  const unnamed = skipped - unreadable.length;
+  return (
+    <>
+      {notices.flatMap((text) => [
+        <p>{text}</p>,
+        <Buttons actions={settingActions(controller, text)} />,
+      ])}
+      {lost > 0 && <p class="warning">Some rows may be missing. Run the list again.</p>}
+      {skipped > 0 && unreadable.length === 0 && <p class="warning">{skippedText}</p>}
+      {unreadable.length > 0 && (
+        <details class="warning">
+          <summary>{skippedText}</summary>
+          <ul>
+            {unreadable.map(({ key, reason }) => (
+              <li>
+                <code>{key}</code>
+                {` ${reason}`}
+              </li>
+            ))}
+            {unnamed > 0 && <li>{`and ${thousands(unnamed)} more`}</li>}
+          </ul>
+        </details>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+/** Explains a list through an API server, from what we measured and what the server counted. */
+import { bytesText, counted, thousands } from '../../server/common/text/numbers';
+import type { ServedTotal, ServerCounts } from '../../server/protocol/served';
+import { etcdReadText, otherListsText } from '../../server/protocol/servedText';
+import type { Run } from './run';
+import { selectorsOf } from './runPages';
+import { objectsText } from './totalsText';
+
+function sentText(run: Run, { requests, returned, bytes: size }: ServedTotal): string {
+  const limit = Number(run.query.limit);
+  const pages = `${counted(requests, 'page')}${limit > 0 ? ` of at most ${thousands(limit)}` : ''}`;
+  const how = requests === 1 ? 'one reply' : pages;
+  return `The API server sent ${objectsText(returned, run)} as ${bytesText(size)} of JSON, in ${how}.`;
+}
+
+/** `isExact`: the counters grew only by this list. */
+function cacheText(run: Run, counts: ServerCounts, isExact: boolean): string[] {
+  if (!counts.watchCache) return [];
+  const { evaluated, returned } = counts.watchCache;
+  if (evaluated === undefined) return ['It answered from its watch cache.'];
+  const selectors = selectorsOf(run).join(' and ');
+  const hasDropped = isExact && selectors !== '' && returned !== undefined && evaluated > returned;
+  const purpose = hasDropped ? ` to find those that match ${selectors}` : '';
+  return [
+    `It scanned ${objectsText(evaluated, run)} in its watch cache${purpose}.`,
+    counts.etcd ? '' : 'It read no objects from etcd.',
+  ];
+}
+
+function etcdText(run: Run, { etcd }: ServerCounts, isExact: boolean): string[] {
+  if (!etcd) return [];
+  const { requests, evaluated, returned } = etcd;
+  const selectors = selectorsOf(run).join(' and ');
+  const dropped = evaluated === undefined || returned === undefined ? 0 : evaluated - returned;
+  return [
+    `It ${etcdReadText(etcd)}.`,
+    isExact && selectors !== '' && dropped > 0
+      ? `etcd cannot filter by ${selectors}, so the API server checked ${objectsText(evaluated ?? 0, run)} and dropped ${thousands(dropped)}.`
+      : '',
+    (requests ?? 0) > 1 ? 'Its counters do not show the size of each request to etcd.' : '',
+  ];
+}
+
+/** More requests to etcd than pages sent: a selector left a page short. */
+function doublingText(run: Run, { etcd, otherLists }: ServerCounts, pages: number): string {
+  const hasRetried = otherLists === 0 && (etcd?.requests ?? 0) > pages;
+  return hasRetried && selectorsOf(run).length > 0
+    ? 'While too few objects match, Kubernetes asks etcd again for twice as many keys, up to 10,000.'
+    : '';
+}
+
+function countersText(run: Run, total: ServedTotal): string[] {
+  const { counts, whyUncounted, requests, returned } = total;
+  if (!counts) {
+    const unknown = "Without the server's counters, we cannot tell how many objects it scanned.";
+    return whyUncounted === undefined ? [] : [unknown];
+  }
+  const { otherLists } = counts;
+  const isExact = otherLists === 0;
+  const others = otherListsText(otherLists);
+  return [
+    isExact && counts.watchCache && counts.etcd
+      ? 'It served some pages from its watch cache, and the others from etcd.'
+      : '',
+    ...cacheText(run, counts, isExact),
+    ...etcdText(run, counts, isExact),
+    doublingText(run, counts, requests),
+    !counts.etcd && requests > 1 && (counts.watchCache?.evaluated ?? 0) > returned
+      ? 'An object counts again for each page that scans it.'
+      : '',
+    isExact ? '' : `These counts include ${others}, so this list alone may have cost less.`,
+  ];
+}
+
+/** Empty if the server sent nothing. */
+export function whyServed(run: Run, total: ServedTotal): string {
+  if (total.bytes === 0 || (run.failure && total.returned === 0)) return '';
+  const sentences = [sentText(run, total), ...countersText(run, total)];
+  return sentences.filter((text) => text !== '').join(' ');
+}
