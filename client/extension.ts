@@ -10,10 +10,10 @@ import {
   type ExtensionContext,
   type LogOutputChannel,
 } from 'vscode';
-import { after } from '../server/common/clock';
-import type { InitializationOptions } from '../server/protocol/lsp';
-import { settingsSection } from '../server/protocol/names';
-import type { Settings } from '../server/protocol/settings';
+import { after } from '#common/clock';
+import type { InitializationOptions } from '#protocol/lsp';
+import { settingsSection } from '#protocol/names';
+import type { Settings } from '#protocol/settings';
 import { registerMcpServer } from './assistant/mcpProvider';
 import { AuditPages } from './audit/auditPages';
 import { LargeReads } from './common/largeReads';

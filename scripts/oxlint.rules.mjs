@@ -77,17 +77,28 @@ const isIn = (path, folder) => `${path}/`.startsWith(`${folder}/`);
 const layerOf = (path) =>
   [TEXT, ...Object.keys(MAY_IMPORT)].find((folder) => isIn(path, folder)) ?? posix.dirname(path);
 
-function importError(path, specifier) {
+/** Where an import leads, from the project's root. Undefined for a package. */
+function targetOf(path, specifier) {
+  if (specifier.startsWith('.')) return posix.join(posix.dirname(path), specifier);
+  if (specifier.startsWith('#client/')) return specifier.slice(1);
+  return specifier.startsWith('#') ? `server/${specifier.slice(1)}` : undefined;
+}
+
+/** The folder that a relative import may not leave, such as `server/cli` or `server/engine/store`. */
+const homeOf = (path) =>
+  /^(?:server\/(?:(?:engine|selectors|explain|diagnosis)\/)?)?[^/]+/.exec(path)[0];
+
+function packageError(path, specifier) {
+  if (isIn(path, TEXT) && isBuiltin(specifier)) return `${TEXT} also runs without Node.js.`;
+  const owners = PACKAGE_OWNERS.find(([pattern]) => pattern.test(specifier))?.[1];
+  if (owners === undefined || owners.some((owner) => isIn(path, owner))) return undefined;
+  return `Only ${owners.join(', ')} may import ${specifier}.`;
+}
+
+function layerError(path, target) {
   const layer = layerOf(path);
-  if (!specifier.startsWith('.')) {
-    if (layer === TEXT && isBuiltin(specifier)) return `${layer} also runs without Node.js.`;
-    const owners = PACKAGE_OWNERS.find(([pattern]) => pattern.test(specifier))?.[1];
-    if (owners === undefined || owners.some((owner) => isIn(path, owner))) return undefined;
-    return `Only ${owners.join(', ')} may import ${specifier}.`;
-  }
   const allowed = layer === TEXT ? [] : MAY_IMPORT[layer];
   if (!allowed) return `No rule says what ${layer} may import: add it to scripts/oxlint.rules.mjs.`;
-  const target = posix.join(posix.dirname(path), specifier);
   const [from, ...above] = MAY_NOT_IMPORT.find(([folder]) => isIn(path, folder)) ?? [];
   const forbidden = above.find((folder) => isIn(target, folder));
   if (forbidden) return `${from} may not import ${forbidden}.`;
@@ -95,6 +106,21 @@ function importError(path, specifier) {
   if ([layer, common, ...allowed].some((folder) => isIn(target, folder))) return undefined;
   return `${layer} may not import ${target}.`;
 }
+
+function spellingError(path, target, specifier) {
+  const isNamed = specifier.startsWith('#');
+  const home = homeOf(path);
+  if (isIn(target, home)) return isNamed ? `Inside ${home}, use a relative path.` : undefined;
+  return isNamed ? undefined : `Import it by name: #${target.replace(/^server\//, '')}.`;
+}
+
+function importError(path, specifier) {
+  const target = targetOf(path, specifier);
+  if (target === undefined) return packageError(path, specifier);
+  return layerError(path, target) ?? spellingError(path, target, specifier);
+}
+
+const pathOf = (file) => relative(root, file).replaceAll('\\', '/');
 
 /** Calls `check` with the node and the text of each imported path. */
 function onImports(check) {
@@ -112,7 +138,7 @@ function onImports(check) {
 
 const imports = {
   create(context) {
-    const path = relative(root, context.filename).replaceAll('\\', '/');
+    const path = pathOf(context.filename);
     return onImports((node, specifier) => {
       const message = importError(path, specifier);
       if (message) context.report({ node, message });
@@ -124,12 +150,12 @@ const changedAt = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 
 /** Undefined for a package. */
 function importedFile(importer, specifier) {
-  if (!specifier.startsWith('.')) return undefined;
-  const path = resolve(dirname(importer), specifier);
-  return ['.ts', '.tsx', '/index.ts'].map((end) => resolve(path + end)).find(changedAt);
+  const target = targetOf(pathOf(importer), specifier);
+  if (target === undefined) return undefined;
+  return ['.ts', '.tsx', '/index.ts'].map((end) => resolve(root, target + end)).find(changedAt);
 }
 
-const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"`](\.[^'"`]*)/g;
+const OWN_IMPORT = /\b(?:from|import|require)[\s(]*['"`]([.#][^'"`]*)/g;
 
 const knownImports = new Map();
 
@@ -137,7 +163,7 @@ const knownImports = new Map();
 function importsOf(file) {
   const time = changedAt(file);
   if (knownImports.get(file)?.time !== time) {
-    const matches = [...readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT)];
+    const matches = [...readFileSync(file, 'utf8').matchAll(OWN_IMPORT)];
     const files = matches.flatMap(([, specifier]) => importedFile(file, specifier) ?? []);
     knownImports.set(file, { time, files });
   }

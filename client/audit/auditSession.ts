@@ -2,17 +2,17 @@
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
 import { window, type Uri } from 'vscode';
-import { auditTitle } from '../../server/common/auditNames';
-import { readPageFiles, savedPageHtml } from '../../server/common/savedPage';
+import { auditTitle } from '#common/auditNames';
+import { readPageFiles, savedPageHtml } from '#common/savedPage';
 import {
   AuditAction,
   TimeRange,
   type AuditPageReport,
   type AuditParams,
-} from '../../server/protocol/auditPage';
-import type { ListQuery } from '../../server/protocol/model';
-import { fits, record, type TypeOf } from '../../server/protocol/schema';
-import { SourceId } from '../../server/protocol/sources';
+} from '#protocol/auditPage';
+import type { ListQuery } from '#protocol/model';
+import { fits, record, type TypeOf } from '#protocol/schema';
+import { SourceId } from '#protocol/sources';
 import { chooseSource } from '../commands/choices';
 import { saveFile } from '../common/saveFile';
 import type { Connections } from '../connections/connections';
@@ -26,7 +26,7 @@ import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
 import type { StoredReading, StoredPage } from '../reports/storedPage';
 import { loggedRequest } from './loggedRequest';
-import type { RequestFilter } from '../../server/protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 /** Files and folders; null for the demo's sample log. */
 export type Logs = AuditParams['paths'];

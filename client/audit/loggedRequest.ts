@@ -1,7 +1,7 @@
 /** What a report knows about one of its requests, for the Explain tab. */
-import type { AuditPageReport } from '../../server/protocol/auditPage';
-import type { RequestInLog } from '../../server/protocol/queryToExplain';
-import type { SourceId } from '../../server/protocol/sources';
+import type { AuditPageReport } from '#protocol/auditPage';
+import type { RequestInLog } from '#protocol/queryToExplain';
+import type { SourceId } from '#protocol/sources';
 
 export function loggedRequest(
   { programs, findings, version }: AuditPageReport,

@@ -1,9 +1,9 @@
 /** Quick picks of the commands. */
 import { commands, QuickPickItemKind, ThemeIcon, window, workspace } from 'vscode';
 import type { QuickPickItem, Uri } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import * as names from '../../server/protocol/names';
-import type { SourceId } from '../../server/protocol/sources';
+import { plainText } from '#common/text/escape';
+import * as names from '#protocol/names';
+import type { SourceId } from '#protocol/sources';
 import { menuItems } from '../status/menu';
 import { copyForms, type CopyForm } from '../queries/copies';
 import { DEMO, sourceIcon, type KnownSource } from '../connections/knownSource';

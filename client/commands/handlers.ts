@@ -1,9 +1,9 @@
 /** Command handlers. Each delegates to one service. */
 import { env, window } from 'vscode';
-import { HistoryEntry } from '../../server/protocol/model';
-import * as names from '../../server/protocol/names';
-import { fits } from '../../server/protocol/schema';
-import { TokenOrigin } from '../../server/protocol/token';
+import { HistoryEntry } from '#protocol/model';
+import * as names from '#protocol/names';
+import { fits } from '#protocol/schema';
+import { TokenOrigin } from '#protocol/token';
 import { confirmed, showInformation } from '../common/notices';
 import { copyToClipboard, showDone } from '../common/statusMessage';
 import { checkWorkspace } from '../language/checkWorkspace';

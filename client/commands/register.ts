@@ -1,6 +1,6 @@
 /** The commands of `names.ts`, every one of them. */
 import { commands, window } from 'vscode';
-import type { Command } from '../../server/protocol/names';
+import type { Command } from '#protocol/names';
 import { showError, showWarning } from '../common/notices';
 import { failureOfRequest } from '../lsp/failure';
 

@@ -1,6 +1,6 @@
 /** Ticks off the steps of the walkthrough, however the user did them. */
 import { commands } from 'vscode';
-import type { LspRequest } from '../../server/protocol/lsp';
+import type { LspRequest } from '#protocol/lsp';
 import type { Subscription } from '../common/emitter';
 import type { Services } from './services';
 

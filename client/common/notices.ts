@@ -1,7 +1,7 @@
 /** Notifications and questions. Every one goes through here, so that none of its text is a link. */
 import { commands, ProgressLocation, ThemeIcon, window } from 'vscode';
 import type { CancellationToken, InputBoxOptions } from 'vscode';
-import { settingIn, settingsSection } from '../../server/protocol/names';
+import { settingIn, settingsSection } from '#protocol/names';
 
 const OPEN_SETTING = 'Open setting';
 

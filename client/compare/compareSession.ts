@@ -1,6 +1,6 @@
 /** Estimates a comparison for its page, and runs it once the user agrees. */
-import { plainText } from '../../server/common/text/escape';
-import { counted } from '../../server/common/text/numbers';
+import { plainText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
 import {
   CompareAction,
   wayTitles,
@@ -8,10 +8,10 @@ import {
   type CompareProgress,
   type CompareReport,
   type WaysForecast,
-} from '../../server/protocol/compare';
-import { FailureError } from '../../server/protocol/errors';
-import { queryText } from '../../server/protocol/queryText';
-import { fits } from '../../server/protocol/schema';
+} from '#protocol/compare';
+import { FailureError } from '#protocol/errors';
+import { queryText } from '#protocol/queryText';
+import { fits } from '#protocol/schema';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import { canRun, type EditorAccess } from '../queries/access';

@@ -1,7 +1,7 @@
 /** The pages that compare ways to read, one for each list. */
 import type { Uri } from 'vscode';
-import type { CompareParams, CompareReport } from '../../server/protocol/compare';
-import type { ListQuery } from '../../server/protocol/model';
+import type { CompareParams, CompareReport } from '#protocol/compare';
+import type { ListQuery } from '#protocol/model';
 import { refused } from '../lsp/failure';
 import { canRun } from '../queries/access';
 import { ReportPages } from '../reports/reportPages';

@@ -1,14 +1,10 @@
 /** Asks for a connection until it connects. What fails is corrected in the field that caused it. */
-import { splitList } from '../../server/common/splitList';
-import { asSentence } from '../../server/common/text/sentences';
-import type {
-  ConnectionField,
-  DiagnosedEndpoint,
-  ImportParams,
-} from '../../server/protocol/connections';
-import type { Failure, FailureCode, FailureError } from '../../server/protocol/errors';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import type { ConnectionSetting } from '../../server/protocol/settings';
+import { splitList } from '#common/splitList';
+import { asSentence } from '#common/text/sentences';
+import type { ConnectionField, DiagnosedEndpoint, ImportParams } from '#protocol/connections';
+import type { Failure, FailureCode, FailureError } from '#protocol/errors';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ConnectionSetting } from '#protocol/settings';
 import { cancelledFailure, failureOfRequest } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 

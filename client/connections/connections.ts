@@ -1,12 +1,12 @@
 /** Connects, disconnects and remembers; the language server holds the connection itself. */
 import type { CancellationToken } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { FailureError, type Failure } from '../../server/protocol/errors';
-import type { DiagnosedEndpoint } from '../../server/protocol/connections';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import type { ConnectionSetting, Settings } from '../../server/protocol/settings';
-import { fits } from '../../server/protocol/schema';
-import { sameSource, SourceId, type ConnectSnapshotParams } from '../../server/protocol/sources';
+import { plainText } from '#common/text/escape';
+import { FailureError, type Failure } from '#protocol/errors';
+import type { DiagnosedEndpoint } from '#protocol/connections';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ConnectionSetting, Settings } from '#protocol/settings';
+import { fits } from '#protocol/schema';
+import { sameSource, SourceId, type ConnectSnapshotParams } from '#protocol/sources';
 import { cancelledFailure, refused } from '../lsp/failure';
 import {
   ConnectionForm,

@@ -1,8 +1,8 @@
 /** Single fields of a connection: files with a picker, texts, and the choice among them. */
 import { homedir } from 'node:os';
 import { Uri, window, workspace, type QuickPickItem } from 'vscode';
-import type { ConnectionField } from '../../server/protocol/connections';
-import type { ConnectionSetting } from '../../server/protocol/settings';
+import type { ConnectionField } from '#protocol/connections';
+import type { ConnectionSetting } from '#protocol/settings';
 import { askPath, askText } from '../common/notices';
 import type { FileField, FormPrompts, FormTextField } from './connectionForm';
 

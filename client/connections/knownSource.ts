@@ -1,7 +1,7 @@
-import type { HistoryEntry } from '../../server/protocol/model';
-import type { SourceChoice } from '../../server/protocol/panel';
-import { fits } from '../../server/protocol/schema';
-import { sameSource, SourceId } from '../../server/protocol/sources';
+import type { HistoryEntry } from '#protocol/model';
+import type { SourceChoice } from '#protocol/panel';
+import { fits } from '#protocol/schema';
+import { sameSource, SourceId } from '#protocol/sources';
 
 /** A source as menus and the view offer it. Its texts are untrusted. */
 export type KnownSource = SourceChoice;

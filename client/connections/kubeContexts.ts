@@ -1,8 +1,8 @@
 /** The contexts of the kubeconfig. Finding them contacts no cluster and runs no login plugin. */
-import { ContextName } from '../../server/protocol/contexts';
-import { fits, listOf, record, text } from '../../server/protocol/schema';
-import type { Settings } from '../../server/protocol/settings';
-import type { SourceId } from '../../server/protocol/sources';
+import { ContextName } from '#protocol/contexts';
+import { fits, listOf, record, text } from '#protocol/schema';
+import type { Settings } from '#protocol/settings';
+import type { SourceId } from '#protocol/sources';
 import type { Subscription } from '../common/emitter';
 import type { Memory } from '../common/memory';
 import { failureOfRequest } from '../lsp/failure';

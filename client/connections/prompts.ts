@@ -1,8 +1,8 @@
 /** The questions of `Connections`, asked in VS Code. */
 import { isAbsolute } from 'node:path';
-import { plainText } from '../../server/common/text/escape';
-import type { ConnectionSetting } from '../../server/protocol/settings';
-import type { ConnectSnapshotParams } from '../../server/protocol/sources';
+import { plainText } from '#common/text/escape';
+import type { ConnectionSetting } from '#protocol/settings';
+import type { ConnectSnapshotParams } from '#protocol/sources';
 import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
 import { importPrompts } from './importPrompts';
 import { fieldPrompts } from './fieldPrompts';

@@ -1,7 +1,7 @@
 /** Passwords and passphrases: saved in VS Code if the user agrees, else for this session only. */
 import { createHash } from 'node:crypto';
 import type { SecretStorage } from 'vscode';
-import type { ConnectionSetting } from '../../server/protocol/settings';
+import type { ConnectionSetting } from '#protocol/settings';
 import type { Memory } from '../common/memory';
 
 export type SecretKind = 'password' | 'passphrase';

@@ -1,9 +1,9 @@
 /** Checks a connection for the diagnosis page. */
 import { commands as vscodeCommands } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { DiagnosisAction, type DoctorReport } from '../../server/protocol/connections';
-import { commands } from '../../server/protocol/names';
-import { fits } from '../../server/protocol/schema';
+import { plainText } from '#common/text/escape';
+import { DiagnosisAction, type DoctorReport } from '#protocol/connections';
+import { commands } from '#protocol/names';
+import { fits } from '#protocol/schema';
 import type { Connections } from '../connections/connections';
 import { ReportSession, type ReportTab } from '../reports/reportSession';
 

@@ -1,6 +1,6 @@
 /** The last lists that the programs in kubectl terminals sent. They are kept only in memory. */
 import { commands, EventEmitter, type TreeDataProvider, type TreeItem } from 'vscode';
-import { MAX_CLIENT_LISTS, type ClientRun } from '../../server/protocol/serve';
+import { MAX_CLIENT_LISTS, type ClientRun } from '#protocol/serve';
 import { hasClientListsContext } from '../commands/contextKeys';
 import { runItem } from './recentTree';
 

@@ -1,6 +1,6 @@
 /** The tree of connections. It never connects, and reads only an open source that is expanded. */
 import { EventEmitter, type TreeDataProvider, type TreeItem } from 'vscode';
-import { sameSource, type SourceId } from '../../server/protocol/sources';
+import { sameSource, type SourceId } from '#protocol/sources';
 import { disposeAll, type Subscription } from '../common/emitter';
 import type { Connections } from '../connections/connections';
 import type { KubeContexts } from '../connections/kubeContexts';

@@ -1,10 +1,10 @@
 /** The explorer in the activity bar: its views, and what their menus do. */
 import { env, window } from 'vscode';
-import { SelectedObjects } from '../../server/protocol/explorer';
-import { HistoryEntry, type ListQuery } from '../../server/protocol/model';
-import { commands, views } from '../../server/protocol/names';
-import { fits } from '../../server/protocol/schema';
-import type { SourceId } from '../../server/protocol/sources';
+import { SelectedObjects } from '#protocol/explorer';
+import { HistoryEntry, type ListQuery } from '#protocol/model';
+import { commands, views } from '#protocol/names';
+import { fits } from '#protocol/schema';
+import type { SourceId } from '#protocol/sources';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { DEMO, recordedSource } from '../connections/knownSource';

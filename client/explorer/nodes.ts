@@ -1,16 +1,12 @@
 /** What the explorer view shows, without a tie to VS Code. */
-import { withoutQuotes } from '../../server/common/text/keyPrefix';
-import { plainText } from '../../server/common/text/escape';
-import { bytesText, thousands, counted } from '../../server/common/text/numbers';
-import {
-  MAX_LEVEL_ENTRIES,
-  type KeyLevel,
-  type StoredResource,
-} from '../../server/protocol/explorer';
-import { defaultQuery, type ListQuery } from '../../server/protocol/model';
-import type { QueryToExplain } from '../../server/protocol/queryToExplain';
-import { sameSource, type SourceId } from '../../server/protocol/sources';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { withoutQuotes } from '#common/text/keyPrefix';
+import { plainText } from '#common/text/escape';
+import { bytesText, thousands, counted } from '#common/text/numbers';
+import { MAX_LEVEL_ENTRIES, type KeyLevel, type StoredResource } from '#protocol/explorer';
+import { defaultQuery, type ListQuery } from '#protocol/model';
+import type { QueryToExplain } from '#protocol/queryToExplain';
+import { sameSource, type SourceId } from '#protocol/sources';
+import type { ConnectionStatus } from '#protocol/status';
 import { DEMO, type KnownSource } from '../connections/knownSource';
 
 export interface ConnectionNode extends KnownSource {

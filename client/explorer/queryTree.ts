@@ -9,8 +9,8 @@ import {
   workspace,
 } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import type { FileQuery, QueryPlace } from '../../server/protocol/queryFiles';
+import { plainText } from '#common/text/escape';
+import type { FileQuery, QueryPlace } from '#protocol/queryFiles';
 import type { LspClient } from '../lsp/lspClient';
 import { MAX_QUERY_FILES } from '../queries/saveQuery';
 

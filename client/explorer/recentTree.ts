@@ -1,11 +1,11 @@
 /** The last runs of the workspace. */
 import { EventEmitter, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import type { TreeDataProvider } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import type { HistoryEntry } from '../../server/protocol/model';
-import { commands } from '../../server/protocol/names';
+import { plainText } from '#common/text/escape';
+import type { HistoryEntry } from '#protocol/model';
+import { commands } from '#protocol/names';
 import type { Memory } from '../common/memory';
-import { selectionText } from '../../server/protocol/queryText';
+import { selectionText } from '#protocol/queryText';
 import { History, historyKey } from '../panel/history';
 import { runEnding, runText, runTooltip } from './runText';
 

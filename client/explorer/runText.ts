@@ -1,13 +1,13 @@
 /** The texts of a run in the Recent view. */
-import { plainText } from '../../server/common/text/escape';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { timeOfDay } from '../../server/common/text/time';
-import { rowsCostText } from '../../server/protocol/costText';
-import { notCountedText } from '../../server/protocol/listCost';
-import type { HistoryEntry, ListTotal } from '../../server/protocol/model';
-import { selectionText } from '../../server/protocol/queryText';
-import { isServed } from '../../server/protocol/served';
-import { serverCountsText } from '../../server/protocol/servedText';
+import { plainText } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { timeOfDay } from '#common/text/time';
+import { rowsCostText } from '#protocol/costText';
+import { notCountedText } from '#protocol/listCost';
+import type { HistoryEntry, ListTotal } from '#protocol/model';
+import { selectionText } from '#protocol/queryText';
+import { isServed } from '#protocol/served';
+import { serverCountsText } from '#protocol/servedText';
 
 export function runEnding({ failure }: HistoryEntry): 'done' | 'stopped' | 'failed' {
   if (failure === undefined) return 'done';

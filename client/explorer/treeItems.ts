@@ -1,8 +1,8 @@
 /** How each row of the Connections view looks, and what a click on it does. */
 import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
-import { isKeyPrefix } from '../../server/common/text/keyPrefix';
-import { cellText, plainText } from '../../server/common/text/escape';
-import { commands, settingIn } from '../../server/protocol/names';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { cellText, plainText } from '#common/text/escape';
+import { commands, settingIn } from '#protocol/names';
 import { sourceIcon, sourceKey } from '../connections/knownSource';
 import { storedTexts } from './nodes';
 import type { ConnectionNode, ConnectNode, MessageNode, MoreNode, StoredNode } from './nodes';

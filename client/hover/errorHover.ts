@@ -1,11 +1,11 @@
 import { Hover, MarkdownString, type TextDocument } from 'vscode';
-import { traceIdOf } from '../../server/engine/kube/logLines/traceLine';
-import { adviceParts, ADVICE_PAGES, type ErrorAdvice } from '../../server/protocol/errorAdvice';
+import { traceIdOf } from '#engine/kube/logLines/traceLine';
+import { adviceParts, ADVICE_PAGES, type ErrorAdvice } from '#protocol/errorAdvice';
 import {
   explainLoggedError,
   explainPaste,
   paragraphsOf,
-} from '../../server/diagnosis/errorLines/explainErrors';
+} from '#diagnosis/errorLines/explainErrors';
 import { lineOrTrace } from './lineOrTrace';
 
 /** `Log` is the language of the Output view. */

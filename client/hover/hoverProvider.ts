@@ -7,7 +7,7 @@ import type {
   Position,
   TextDocument,
 } from 'vscode';
-import { hoverCommands, serverLanguages } from '../../server/protocol/names';
+import { hoverCommands, serverLanguages } from '#protocol/names';
 import { failureOfRequest } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import { candidateAt, type HoverCandidate } from './candidate';

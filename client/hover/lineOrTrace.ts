@@ -1,5 +1,5 @@
 import type { TextDocument } from 'vscode';
-import { traceIdOf } from '../../server/engine/kube/logLines/traceLine';
+import { traceIdOf } from '#engine/kube/logLines/traceLine';
 
 const MAX_TRACE_LINES = 100;
 

@@ -1,9 +1,9 @@
 import { commands, workspace } from 'vscode';
-import { coverageText } from '../../server/common/text/coverageText';
-import { cellText } from '../../server/common/text/escape';
-import { counted } from '../../server/common/text/numbers';
-import { asSentence } from '../../server/common/text/sentences';
-import type { CheckedWorkspace } from '../../server/protocol/check';
+import { coverageText } from '#common/text/coverageText';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import type { CheckedWorkspace } from '#protocol/check';
 import { showInformation } from '../common/notices';
 import type { LspClient } from '../lsp/lspClient';
 

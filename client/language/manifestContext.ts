@@ -1,6 +1,6 @@
 /** Tells `when` clauses whether the active editor shows a manifest. */
 import { commands, window, workspace, type TextDocument } from 'vscode';
-import { manifestLanguages } from '../../server/protocol/names';
+import { manifestLanguages } from '#protocol/names';
 import { isManifestContext } from '../commands/contextKeys';
 import { disposeAll, type Subscription } from '../common/emitter';
 

@@ -1,5 +1,5 @@
 /** Decides without parsing whether a document may contain selectors. */
-import { manifestLanguages, queryLanguage, scriptLanguages } from '../../server/protocol/names';
+import { manifestLanguages, queryLanguage, scriptLanguages } from '#protocol/names';
 
 export interface DocumentPreview {
   readonly languageId: string;

@@ -1,6 +1,6 @@
 /** Starts the language server at the first document in which it would find selectors. */
 import { workspace, type TextDocument, type TextDocumentChangeEvent } from 'vscode';
-import { scriptLanguages } from '../../server/protocol/names';
+import { scriptLanguages } from '#protocol/names';
 import { type Subscription, disposeAll } from '../common/emitter';
 import type { LspClient } from '../lsp/lspClient';
 import { mayHoldSelectors } from './mayHoldSelectors';

@@ -8,9 +8,9 @@ import {
   State,
   TransportKind,
 } from 'vscode-languageclient/node';
-import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '../../server/protocol/contexts';
-import type { InitializationOptions, LspNotification } from '../../server/protocol/lsp';
-import { hoverCommands, serverLanguages, settingsSection } from '../../server/protocol/names';
+import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '#protocol/contexts';
+import type { InitializationOptions, LspNotification } from '#protocol/lsp';
+import { hoverCommands, serverLanguages, settingsSection } from '#protocol/names';
 import { LoginNotifications } from './loginNotices';
 import type { ServerHooks, ServerLife } from './serverLife';
 import { withRuleLink } from '../language/ruleLink';

@@ -1,7 +1,7 @@
 /** The language server as the rest of the extension host sees it: started at the first request. */
 import type { CancellationToken } from 'vscode';
-import type { after as systemAfter } from '../../server/common/clock';
-import { FailureError, type Failure, serverEnded } from '../../server/protocol/errors';
+import type { after as systemAfter } from '#common/clock';
+import { FailureError, type Failure, serverEnded } from '#protocol/errors';
 import type {
   ClientNotification,
   ClientNotifications,
@@ -9,7 +9,7 @@ import type {
   LspNotifications,
   LspRequest,
   LspRequests,
-} from '../../server/protocol/lsp';
+} from '#protocol/lsp';
 import { Emitter } from '../common/emitter';
 import { failureOfRequest } from './failure';
 import type { RestartPolicy } from './restartPolicy';

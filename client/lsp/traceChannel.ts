@@ -1,6 +1,6 @@
 /** The log as the language client's trace of messages sees it. */
 import { EventEmitter, LogLevel, type LogOutputChannel, type ViewColumn } from 'vscode';
-import type { Settings } from '../../server/protocol/settings';
+import type { Settings } from '#protocol/settings';
 import { redact } from './redact';
 
 /**

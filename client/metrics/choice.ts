@@ -1,5 +1,5 @@
 import { commands, env, Uri, window, type QuickPickItem } from 'vscode';
-import * as names from '../../server/protocol/names';
+import * as names from '#protocol/names';
 import { chosenName, ofDocument, type ChosenText } from './sources';
 
 export interface ChosenTexts {

@@ -1,5 +1,5 @@
 /** Finds an API server's list metrics in a text, without parsing the other lines. */
-import { MAX_HOVER_LINE_LENGTH, MAX_HOVER_LINES } from '../../server/protocol/names';
+import { MAX_HOVER_LINE_LENGTH, MAX_HOVER_LINES } from '#protocol/names';
 
 export interface FamilyLine {
   readonly text: string;

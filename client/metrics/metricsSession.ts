@@ -1,16 +1,12 @@
 /** Reads an API server's metrics for the metrics page, and runs the page's actions. */
 import { commands as vscodeCommands, type CancellationToken } from 'vscode';
-import { csvText } from '../../server/common/text/csv';
-import { cellText, plainText } from '../../server/common/text/escape';
-import {
-  MetricsAction,
-  type MetricsPageReport,
-  type ScrapeSource,
-} from '../../server/protocol/metrics';
-import { commands } from '../../server/protocol/names';
-import type { Table } from '../../server/protocol/report';
-import { fits } from '../../server/protocol/schema';
-import type { SourceId } from '../../server/protocol/sources';
+import { csvText } from '#common/text/csv';
+import { cellText, plainText } from '#common/text/escape';
+import { MetricsAction, type MetricsPageReport, type ScrapeSource } from '#protocol/metrics';
+import { commands } from '#protocol/names';
+import type { Table } from '#protocol/report';
+import { fits } from '#protocol/schema';
+import type { SourceId } from '#protocol/sources';
 import { copyToClipboard } from '../common/statusMessage';
 import type { Connections } from '../connections/connections';
 import { listOfNode } from '../explorer/nodes';

@@ -1,9 +1,9 @@
 /** Where a text of metrics comes from, as the language server takes it. */
 import { randomUUID } from 'node:crypto';
 import { workspace, type CancellationToken, type TextDocument, type Uri } from 'vscode';
-import { decodeText } from '../../server/common/decodedText';
-import type { ScrapeSource } from '../../server/protocol/metrics';
-import { MAX_PART_LENGTH } from '../../server/protocol/names';
+import { decodeText } from '#common/decodedText';
+import type { ScrapeSource } from '#protocol/metrics';
+import { MAX_PART_LENGTH } from '#protocol/names';
 import type { LspCaller } from '../lsp/lspClient';
 
 export type ChosenText =

@@ -9,11 +9,11 @@ import {
   Uri,
   window,
 } from 'vscode';
-import { groupBy } from '../../server/common/groupBy';
-import { cellText } from '../../server/common/text/escape';
-import { counted, thousands } from '../../server/common/text/numbers';
-import { asSentence } from '../../server/common/text/sentences';
-import type { CheckedCluster, StoredProblem } from '../../server/protocol/check';
+import { groupBy } from '#common/groupBy';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import type { CheckedCluster, StoredProblem } from '#protocol/check';
 import { confirmed, showInformation, showWarning } from '../common/notices';
 import { withRuleLink } from '../language/ruleLink';
 import type { LspCaller } from '../lsp/lspClient';

@@ -2,8 +2,8 @@
 import { CancellationTokenSource, commands as vscodeCommands, EventEmitter } from 'vscode';
 import { ThemeIcon, TreeItem, TreeItemCollapsibleState, window } from 'vscode';
 import type { TreeDataProvider, TreeView } from 'vscode';
-import { cellText, plainText } from '../../server/common/text/escape';
-import { asSentence } from '../../server/common/text/sentences';
+import { cellText, plainText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -11,15 +11,11 @@ import {
   mayReplay,
   replayQuestion,
   unsearchedText,
-} from '../../server/protocol/history';
-import type { Change, History } from '../../server/protocol/history';
-import { MAX_SHOWN_CHANGES } from '../../server/protocol/historyParams';
-import type {
-  HistoryParams,
-  HistorySubject,
-  RecoverySubject,
-} from '../../server/protocol/historyParams';
-import { commands, views } from '../../server/protocol/names';
+} from '#protocol/history';
+import type { Change, History } from '#protocol/history';
+import { MAX_SHOWN_CHANGES } from '#protocol/historyParams';
+import type { HistoryParams, HistorySubject, RecoverySubject } from '#protocol/historyParams';
+import { commands, views } from '#protocol/names';
 import { hasHistoryContext } from '../commands/contextKeys';
 import { confirmed } from '../common/notices';
 import { refused } from '../lsp/failure';

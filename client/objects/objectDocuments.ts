@@ -12,19 +12,14 @@ import {
 } from 'vscode';
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
 import type { TextDocumentShowOptions } from 'vscode';
-import type { Change } from '../../server/protocol/history';
-import type { HistorySubject } from '../../server/protocol/historyParams';
-import { linkTitles, type LinkName } from '../../server/protocol/links';
-import type { ListQuery, OpenedObject, OpenObjectParams } from '../../server/protocol/model';
-import { commands } from '../../server/protocol/names';
-import { fits } from '../../server/protocol/schema';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import {
-  addressIn,
-  ObjectAddress,
-  objectScheme,
-  objectUri,
-} from '../../server/protocol/storedObject';
+import type { Change } from '#protocol/history';
+import type { HistorySubject } from '#protocol/historyParams';
+import { linkTitles, type LinkName } from '#protocol/links';
+import type { ListQuery, OpenedObject, OpenObjectParams } from '#protocol/model';
+import { commands } from '#protocol/names';
+import { fits } from '#protocol/schema';
+import type { ConnectionStatus } from '#protocol/status';
+import { addressIn, ObjectAddress, objectScheme, objectUri } from '#protocol/storedObject';
 import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';

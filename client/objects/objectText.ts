@@ -1,5 +1,5 @@
-import { truncate } from '../../server/common/text/escape';
-import type { OpenedObject } from '../../server/protocol/model';
+import { truncate } from '#common/text/escape';
+import type { OpenedObject } from '#protocol/model';
 
 const MAX_TITLE_LENGTH = 120;
 const EXTENSION = /\.(?:yaml|json|txt)$/;

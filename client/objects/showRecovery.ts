@@ -1,8 +1,8 @@
 /** Opens the manifests for recovery in an unsaved editor. */
 import { window, workspace } from 'vscode';
-import { replayQuestion } from '../../server/protocol/history';
-import { RecoverySubject } from '../../server/protocol/historyParams';
-import { fits } from '../../server/protocol/schema';
+import { replayQuestion } from '#protocol/history';
+import { RecoverySubject } from '#protocol/historyParams';
+import { fits } from '#protocol/schema';
 import { confirmed } from '../common/notices';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';

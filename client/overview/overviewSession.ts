@@ -1,8 +1,8 @@
 /** Reads a source for its overview page, and opens the pages behind the answers. */
 import { commands as vscodeCommands, env } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import type { MetricsRead } from '../../server/protocol/metrics';
-import { commands, DEFAULT_OVERVIEW_SECONDS } from '../../server/protocol/names';
+import { plainText } from '#common/text/escape';
+import type { MetricsRead } from '#protocol/metrics';
+import { commands, DEFAULT_OVERVIEW_SECONDS } from '#protocol/names';
 import {
   allAdvice,
   OverviewAction,
@@ -10,10 +10,10 @@ import {
   type Overview,
   type OverviewPageReport,
   type OverviewProgress,
-} from '../../server/protocol/overview';
-import { fits } from '../../server/protocol/schema';
-import type { SourceId } from '../../server/protocol/sources';
-import type { UsageReport } from '../../server/protocol/usage';
+} from '#protocol/overview';
+import { fits } from '#protocol/schema';
+import type { SourceId } from '#protocol/sources';
+import type { UsageReport } from '#protocol/usage';
 import type { Connections } from '../connections/connections';
 import type { LspClient } from '../lsp/lspClient';
 import type { Metrics } from '../metrics/metrics';

@@ -1,23 +1,18 @@
 /** Answers the page's requests over the language server and VS Code, and tells it what changes. */
 import type { CancellationToken } from 'vscode';
 import 'vscode-jsonrpc/node';
-import { ADVICE_PAGES } from '../../server/protocol/errorAdvice';
-import type { Failure } from '../../server/protocol/errors';
-import type { HistoryEntry, ListDone, ListParams, ListQuery } from '../../server/protocol/model';
-import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
-import { commands, type Command } from '../../server/protocol/names';
-import type { PanelNotifications, PanelRequests } from '../../server/protocol/panel';
-import {
-  isMessage,
-  PanelServer,
-  type Message,
-  type PanelHandlers,
-} from '../../server/protocol/panelRpc';
-import { MAX_PASTE_LENGTH } from '../../server/protocol/queryFiles';
-import type { QueryToExplain } from '../../server/protocol/queryToExplain';
-import type { TokenToInspect } from '../../server/protocol/token';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import { explainPaste, paragraphsOf } from '../../server/diagnosis/errorLines/explainErrors';
+import { ADVICE_PAGES } from '#protocol/errorAdvice';
+import type { Failure } from '#protocol/errors';
+import type { HistoryEntry, ListDone, ListParams, ListQuery } from '#protocol/model';
+import type { LspRequest, LspRequests } from '#protocol/lsp';
+import { commands, type Command } from '#protocol/names';
+import type { PanelNotifications, PanelRequests } from '#protocol/panel';
+import { isMessage, PanelServer, type Message, type PanelHandlers } from '#protocol/panelRpc';
+import { MAX_PASTE_LENGTH } from '#protocol/queryFiles';
+import type { QueryToExplain } from '#protocol/queryToExplain';
+import type { TokenToInspect } from '#protocol/token';
+import { sameQuery } from '#protocol/sameQuery';
+import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import type { Connections } from '../connections/connections';
 import type { Memory } from '../common/memory';
 import { disposeAll, type Subscription } from '../common/emitter';

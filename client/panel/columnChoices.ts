@@ -1,6 +1,6 @@
 /** Which columns a user chose for each resource, and how wide. Kept for all workspaces. */
-import { ColumnChoice } from '../../server/protocol/model';
-import { fits } from '../../server/protocol/schema';
+import { ColumnChoice } from '#protocol/model';
+import { fits } from '#protocol/schema';
 import type { Memory } from '../common/memory';
 
 const columnsKey = 'etcdList.columns';

@@ -1,7 +1,7 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
-import { headAndTail } from '../../server/protocol/keptRequests';
-import { HistoryEntry } from '../../server/protocol/model';
-import { fits } from '../../server/protocol/schema';
+import { headAndTail } from '#protocol/keptRequests';
+import { HistoryEntry } from '#protocol/model';
+import { fits } from '#protocol/schema';
 import type { Memory } from '../common/memory';
 
 export const maxRuns = 50;

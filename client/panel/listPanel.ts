@@ -1,10 +1,10 @@
 /** The one panel of a window. */
 import { commands, ViewColumn, window } from 'vscode';
 import type { Disposable, TextEditor, Uri, WebviewPanel, WebviewPanelSerializer } from 'vscode';
-import type { HistoryEntry } from '../../server/protocol/model';
-import { panelViewType } from '../../server/protocol/names';
-import type { QueryToExplain } from '../../server/protocol/queryToExplain';
-import type { TokenToInspect } from '../../server/protocol/token';
+import type { HistoryEntry } from '#protocol/model';
+import { panelViewType } from '#protocol/names';
+import type { QueryToExplain } from '#protocol/queryToExplain';
+import type { TokenToInspect } from '#protocol/token';
 import type { Bridge, BridgeSetup, GivenQuery } from './bridge';
 import { loadPage, nextEvent } from './loadPage';
 import { packMessage } from './packMessage';

@@ -7,11 +7,11 @@ import type {
   ListEvent,
   ListParams,
   RequestEntry,
-} from '../../server/protocol/model';
-import { addTotals } from '../../server/protocol/addTotals';
-import { maxRequests } from '../../server/protocol/keptRequests';
-import { skippedIn } from '../../server/protocol/listCost';
-import type { ServedPage } from '../../server/protocol/served';
+} from '#protocol/model';
+import { addTotals } from '#protocol/addTotals';
+import { maxRequests } from '#protocol/keptRequests';
+import { skippedIn } from '#protocol/listCost';
+import type { ServedPage } from '#protocol/served';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 

@@ -1,6 +1,6 @@
 /** VS Code services for the panel: clipboard, files and dialogs. */
 import { commands, env, type LogOutputChannel } from 'vscode';
-import type { ExportFormat } from '../../server/protocol/panel';
+import type { ExportFormat } from '#protocol/panel';
 import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';
 import { showDone } from '../common/statusMessage';

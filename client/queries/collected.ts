@@ -1,6 +1,6 @@
 /** Collects the events of a list for the results document. */
-import { counted } from '../../server/common/text/numbers';
-import { joined } from '../../server/common/text/sentences';
+import { counted } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
 import type {
   ListDone,
   ListEvent,
@@ -8,8 +8,8 @@ import type {
   RequestEntry,
   ListRow,
   ListQuery,
-} from '../../server/protocol/model';
-import { isOwnRead } from '../../server/protocol/listCost';
+} from '#protocol/model';
+import { isOwnRead } from '#protocol/listCost';
 import type { Result } from './resultText';
 
 /** A list may send a notice for every page. */

@@ -1,5 +1,5 @@
 /** Puts the token of an earlier query's run in the place of `{{name.continue}}`. */
-import type { ListQuery } from '../../server/protocol/model';
+import type { ListQuery } from '#protocol/model';
 import { refused } from '../lsp/failure';
 import type { LastRun } from './lastRuns';
 import { queryNameOf, type Runnable } from './place';

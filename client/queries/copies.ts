@@ -1,8 +1,8 @@
 /** A query of a file as the command of another tool. */
-import { programWord } from '../../server/common/shellWord';
-import { terminalShell } from '../../server/common/userShell';
-import type { ListQuery, QueryCommands } from '../../server/protocol/model';
-import type { FileRequest } from '../../server/protocol/queryFiles';
+import { programWord } from '#common/shellWord';
+import { terminalShell } from '#common/userShell';
+import type { ListQuery, QueryCommands } from '#protocol/model';
+import type { FileRequest } from '#protocol/queryFiles';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 

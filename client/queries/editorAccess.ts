@@ -1,6 +1,6 @@
 /** Implements `EditorAccess` with VS Code's own notices and commands. */
 import { commands } from 'vscode';
-import { commands as names } from '../../server/protocol/names';
+import { commands as names } from '#protocol/names';
 import { showInformation } from '../common/notices';
 import type { StatusStore } from '../status/statusStore';
 import type { EditorAccess } from './access';

@@ -1,7 +1,7 @@
 /** What the last run of each query cost, as long as the window is open. */
-import type { Failure } from '../../server/protocol/errors';
-import type { ListTotal } from '../../server/protocol/model';
-import type { FileRequest } from '../../server/protocol/queryFiles';
+import type { Failure } from '#protocol/errors';
+import type { ListTotal } from '#protocol/model';
+import type { FileRequest } from '#protocol/queryFiles';
 import { Emitter } from '../common/emitter';
 
 export interface LastRun {

@@ -1,8 +1,8 @@
 /** Runs one list of a query file through the language server, as the panel's Run does. */
 import { randomUUID } from 'node:crypto';
 import type { CancellationToken } from 'vscode';
-import { checkThenList, CONNECTION_CHANGED } from '../../server/protocol/checkThenList';
-import type { ListDone, ListEvent, ListParams, ListQuery } from '../../server/protocol/model';
+import { checkThenList, CONNECTION_CHANGED } from '#protocol/checkThenList';
+import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import { cancelledFailure, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 

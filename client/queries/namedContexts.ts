@@ -1,6 +1,6 @@
 /** Keeps a query with `--context` from running on any other source. */
-import { plainText } from '../../server/common/text/escape';
-import { OTHER_KUBECONFIG, type FileRequest } from '../../server/protocol/queryFiles';
+import { plainText } from '#common/text/escape';
+import { OTHER_KUBECONFIG, type FileRequest } from '#protocol/queryFiles';
 import type { Connections } from '../connections/connections';
 import { refused } from '../lsp/failure';
 

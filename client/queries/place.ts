@@ -1,7 +1,7 @@
 /** Which query a command is about. */
-import { QueryPlace } from '../../server/protocol/queryFiles';
-import type { FileQueries, FileQuery, FileRequest } from '../../server/protocol/queryFiles';
-import { fits } from '../../server/protocol/schema';
+import { QueryPlace } from '#protocol/queryFiles';
+import type { FileQueries, FileQuery, FileRequest } from '#protocol/queryFiles';
+import { fits } from '#protocol/schema';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 

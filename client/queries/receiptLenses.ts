@@ -1,8 +1,8 @@
 /** A lens with the cost of each query's last run. */
 import { CodeLens, EventEmitter, languages, Range } from 'vscode';
 import type { CodeLensProvider, Disposable, TextDocument } from 'vscode';
-import { queryDocuments } from '../../server/protocol/names';
-import type { FileQueries } from '../../server/protocol/queryFiles';
+import { queryDocuments } from '#protocol/names';
+import type { FileQueries } from '#protocol/queryFiles';
 import type { LspCaller } from '../lsp/lspClient';
 import type { LastRuns } from './lastRuns';
 import { receiptText } from './receiptText';

@@ -1,12 +1,12 @@
 /** What a run cost, in one line. */
-import { plainText } from '../../server/common/text/escape';
-import { counted, thousands } from '../../server/common/text/numbers';
-import { joined } from '../../server/common/text/sentences';
-import { duration, timeText } from '../../server/common/text/time';
-import { rowsCostText } from '../../server/protocol/costText';
-import type { ListTotal } from '../../server/protocol/model';
-import { listCost } from '../../server/protocol/listCost';
-import { isServed } from '../../server/protocol/served';
+import { plainText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
+import { duration, timeText } from '#common/text/time';
+import { rowsCostText } from '#protocol/costText';
+import type { ListTotal } from '#protocol/model';
+import { listCost } from '#protocol/listCost';
+import { isServed } from '#protocol/served';
 import type { LastRun } from './lastRuns';
 
 /** `now` tells whether the day has to be named; both in milliseconds since 1970. */

@@ -1,7 +1,7 @@
 /** Read-only documents for results and metrics. */
 import { EventEmitter, Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextDocumentContentProvider } from 'vscode';
-import { pages } from '../../server/protocol/names';
+import { pages } from '#protocol/names';
 
 /** What the documents of one kind have in common. */
 export interface ResultKind {

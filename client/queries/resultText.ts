@@ -1,14 +1,14 @@
 /** Rows and receipt of lists as one plain text. */
-import { cellText, truncate } from '../../server/common/text/escape';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { labelsText, rowCountText } from '../../server/common/text/rows';
-import { joined } from '../../server/common/text/sentences';
-import { alignTable } from '../../server/common/text/table';
-import { age } from '../../server/common/text/time';
-import { receiptLines, servedLines, type ListFacts } from '../../server/protocol/costText';
-import type { ListTotal, ListRow, UnreadableEntry } from '../../server/protocol/model';
-import { isServed } from '../../server/protocol/served';
-import { uncountedText } from '../../server/protocol/servedText';
+import { cellText, truncate } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { labelsText, rowCountText } from '#common/text/rows';
+import { joined } from '#common/text/sentences';
+import { alignTable } from '#common/text/table';
+import { age } from '#common/text/time';
+import { receiptLines, servedLines, type ListFacts } from '#protocol/costText';
+import type { ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
+import { isServed } from '#protocol/served';
+import { uncountedText } from '#protocol/servedText';
 
 /** Maximum number of rows in one results document. */
 export const MAX_ROWS = 10_000;

@@ -1,8 +1,8 @@
 /** Why the last run of a query failed, marked at it until its file changes. */
 import { Diagnostic, DiagnosticSeverity, languages, Range, Uri, workspace } from 'vscode';
 import type { DiagnosticCollection } from 'vscode';
-import type { Failure } from '../../server/protocol/errors';
-import type { TextRange } from '../../server/protocol/model';
+import type { Failure } from '#protocol/errors';
+import type { TextRange } from '#protocol/model';
 import type { ChosenQuery, EditorQueryFile } from './place';
 
 const source = 'etcd LIST';

@@ -1,7 +1,7 @@
 /** Runs queries of files: in the panel, with results beside, all in order. */
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
-import type { FileRequest } from '../../server/protocol/queryFiles';
-import { queryText } from '../../server/protocol/queryText';
+import type { FileRequest } from '#protocol/queryFiles';
+import { queryText } from '#protocol/queryText';
 import type { Shown } from '../common/notices';
 import type { GivenQuery } from '../panel/bridge';
 import { canRun, type EditorAccess } from './access';

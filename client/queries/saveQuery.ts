@@ -1,7 +1,7 @@
 /** Starts a query file, and appends the panel's list to one. */
 import { Selection, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextEditor, Uri } from 'vscode';
-import { queryLanguage } from '../../server/protocol/names';
+import { queryLanguage } from '#protocol/names';
 import { chooseQueryFile } from '../commands/choices';
 import { refused } from '../lsp/failure';
 

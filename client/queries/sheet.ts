@@ -1,7 +1,7 @@
 /** Runs the queries of one file and writes their results as they arrive. */
-import { joined } from '../../server/common/text/sentences';
-import type { ListDone } from '../../server/protocol/model';
-import { queryText } from '../../server/protocol/queryText';
+import { joined } from '#common/text/sentences';
+import type { ListDone } from '#protocol/model';
+import { queryText } from '#protocol/queryText';
 import type { Shown } from '../common/notices';
 import { failureOfRequest } from '../lsp/failure';
 import { Collected } from './collected';

@@ -1,9 +1,9 @@
 /** Lets VS Code bring back each kind of report page after a reload. */
 import type { Disposable } from 'vscode';
-import { LogPaths } from '../../server/protocol/auditPage';
-import { CompareParams } from '../../server/protocol/compare';
-import { text } from '../../server/protocol/schema';
-import { SourceId } from '../../server/protocol/sources';
+import { LogPaths } from '#protocol/auditPage';
+import { CompareParams } from '#protocol/compare';
+import { text } from '#protocol/schema';
+import { SourceId } from '#protocol/sources';
 import type { Services } from '../commands/services';
 import type { WaysComparison } from '../compare/comparison';
 import { subjectFormat } from '../metrics/subjectFormat';

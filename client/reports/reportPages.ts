@@ -1,8 +1,8 @@
 /** Opens and tracks the editor tabs of one kind of report. */
 import { createHash } from 'node:crypto';
 import { ViewColumn, window, type Disposable, type Uri, type WebviewPanel } from 'vscode';
-import type { ReportKind } from '../../server/protocol/names';
-import type { StoreMessage } from '../../server/protocol/report';
+import type { ReportKind } from '#protocol/names';
+import type { StoreMessage } from '#protocol/report';
 import { loadPage, nextEvent } from '../panel/loadPage';
 import type { ReportSession, ReportTab } from './reportSession';
 import { limitSize, readStoredPage, type SubjectFormat } from './storedPage';

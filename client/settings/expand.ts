@@ -1,8 +1,8 @@
 /** Expands variables and relative paths in connection settings. */
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
-import { plainText } from '../../server/common/text/escape';
-import type { ConnectionSetting } from '../../server/protocol/settings';
+import { plainText } from '#common/text/escape';
+import type { ConnectionSetting } from '#protocol/settings';
 import { refused } from '../lsp/failure';
 
 export interface Surroundings {

@@ -1,13 +1,13 @@
 import { ConfigurationTarget, workspace, type LogOutputChannel } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { settingsSection } from '../../server/protocol/names';
+import { plainText } from '#common/text/escape';
+import { settingsSection } from '#protocol/names';
 import { showWarning } from '../common/notices';
 import {
   checkSettings,
   type ConnectionSetting,
   type FeatureGate,
   type Settings,
-} from '../../server/protocol/settings';
+} from '#protocol/settings';
 import { refused } from '../lsp/failure';
 
 const showLog = 'Show log';

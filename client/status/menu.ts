@@ -1,6 +1,6 @@
 /** What the status bar item's menu offers. */
-import type { Command } from '../../server/protocol/names';
-import * as names from '../../server/protocol/names';
+import type { Command } from '#protocol/names';
+import * as names from '#protocol/names';
 import { isServer, type StatusFacts } from './statusText';
 
 export interface MenuItem {

@@ -1,5 +1,5 @@
 import { languages, MarkdownString, StatusBarAlignment, TabInputWebview, window } from 'vscode';
-import * as names from '../../server/protocol/names';
+import * as names from '#protocol/names';
 import { disposeAll } from '../common/emitter';
 import { isManifest } from '../language/manifestContext';
 import type { StatusStore } from './statusStore';

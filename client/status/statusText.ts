@@ -1,14 +1,14 @@
 /** What the status bar item says. */
-import { truncate } from '../../server/common/text/escape';
-import { asSentence, upperFirst } from '../../server/common/text/sentences';
-import { timeOfDay } from '../../server/common/text/time';
+import { truncate } from '#common/text/escape';
+import { asSentence, upperFirst } from '#common/text/sentences';
+import { timeOfDay } from '#common/text/time';
 import type {
   ConnectionStatus,
   Outage,
   OutageCause,
   ProbeCause,
   RangeStreamAnswer,
-} from '../../server/protocol/status';
+} from '#protocol/status';
 
 export interface StatusFacts {
   readonly status: ConnectionStatus;

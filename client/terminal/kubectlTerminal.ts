@@ -1,9 +1,9 @@
 /** A terminal whose kubectl, Helm and k9s read the open connection through the language server. */
 import { randomUUID } from 'node:crypto';
 import { CancellationTokenSource, window, type Terminal } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { FailureError } from '../../server/protocol/errors';
-import type { ServeParams } from '../../server/protocol/serve';
+import { plainText } from '#common/text/escape';
+import { FailureError } from '#protocol/errors';
+import type { ServeParams } from '#protocol/serve';
 import { disposeAll } from '../common/emitter';
 import { showInformation } from '../common/notices';
 import { failureOfRequest, refused } from '../lsp/failure';

@@ -1,9 +1,9 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { env, window, type ExtensionContext } from 'vscode';
-import { etcdListWord, keepSlashes } from '../../server/common/shellWord';
-import { terminalShell, type Shell } from '../../server/common/userShell';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { etcdListWord, keepSlashes } from '#common/shellWord';
+import { terminalShell, type Shell } from '#common/userShell';
+import type { ConnectionStatus } from '#protocol/status';
 import type { LspCaller, LspClient } from '../lsp/lspClient';
 import { makeShim } from './shim';
 

@@ -1,7 +1,7 @@
 /** The pages "What fills etcd", one for each source. */
 import type { Uri } from 'vscode';
-import type { SourceId } from '../../server/protocol/sources';
-import type { UsageReport } from '../../server/protocol/usage';
+import type { SourceId } from '#protocol/sources';
+import type { UsageReport } from '#protocol/usage';
 import { ReportPages } from '../reports/reportPages';
 import { UsageSession, type UsageSetup } from './usageSession';
 

@@ -1,11 +1,11 @@
 /** Measures a source for the usage page, and runs the page's actions. */
 import { randomUUID } from 'node:crypto';
 import { CancellationTokenSource, commands as vscodeCommands, env } from 'vscode';
-import { plainText } from '../../server/common/text/escape';
-import { bytesText, counted } from '../../server/common/text/numbers';
-import { commands } from '../../server/protocol/names';
-import { fits } from '../../server/protocol/schema';
-import type { SourceId } from '../../server/protocol/sources';
+import { plainText } from '#common/text/escape';
+import { bytesText, counted } from '#common/text/numbers';
+import { commands } from '#protocol/names';
+import { fits } from '#protocol/schema';
+import type { SourceId } from '#protocol/sources';
 import {
   CopyAction,
   isInside,
@@ -16,7 +16,7 @@ import {
   type RowList,
   type UsageProgress,
   type UsageReport,
-} from '../../server/protocol/usage';
+} from '#protocol/usage';
 import { confirmed } from '../common/notices';
 import type { Connections } from '../connections/connections';
 import { failureOfRequest, refused } from '../lsp/failure';

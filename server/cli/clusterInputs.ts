@@ -1,16 +1,16 @@
 /** Reads what the user gave `explain` or `audit` about the cluster: flags, files and a source. */
-import { cellText } from '../common/text/escape';
-import type { EtcdReader } from '../engine/etcd/interfaces';
-import { rootBytes } from '../engine/kube/resources/resources';
-import { ScrapeError } from '../engine/scrape/errors';
-import { whyUnreadable } from '../engine/notices/unreadableFile';
-import type { ServerFacts } from '../explain/facts/serverFacts';
-import type { Evidence } from '../explain/facts/evidence';
-import { gatherFacts } from '../explain/facts/gatherFacts';
-import type { FactOrigin } from '../explain/facts/origin';
-import type { MemberVersion } from '../engine/sources/describe/describeMembers';
-import type { Source } from '../engine/sources/source';
-import type { Fact, ServerDescription } from '../engine/store/cache/versions/serverDescription';
+import { cellText } from '#common/text/escape';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { rootBytes } from '#engine/kube/resources/resources';
+import { ScrapeError } from '#engine/scrape/errors';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { Evidence } from '#explain/facts/evidence';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import type { FactOrigin } from '#explain/facts/origin';
+import type { MemberVersion } from '#engine/sources/describe/describeMembers';
+import type { Source } from '#engine/sources/source';
+import type { Fact, ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { newestGates, parseGates } from './args/gates';
 import type { ClusterPlan, ServerPlan } from './args/serverFlags';
 import { warn, type Context } from './context';
@@ -89,8 +89,8 @@ export class ClusterInputs {
   private async readScrape(): Promise<Evidence[]> {
     const file = this.plan.server.metricsFile;
     if (file === undefined) return [];
-    const { readScrape } = await import('../engine/scrape/readScrape');
-    const { describeScrape } = await import('../engine/sources/describe/describeScrape');
+    const { readScrape } = await import('#engine/scrape/readScrape');
+    const { describeScrape } = await import('#engine/sources/describe/describeScrape');
     const { clock, signal } = this.context;
     const options = { clock, signal, runStep: interruptibleSteps(signal) };
     try {
@@ -108,7 +108,7 @@ export class ClusterInputs {
   private async readManifest(): Promise<Evidence[]> {
     const { importedManifest } = this.plan.connection;
     if (importedManifest === undefined) return [];
-    const { describeManifest } = await import('../engine/sources/describe/describeManifest');
+    const { describeManifest } = await import('#engine/sources/describe/describeManifest');
     const { file, text } = importedManifest;
     const described = await interruptibleSteps(this.context.signal)(() => describeManifest(text));
     return [{ ...described, origin: this.origin('manifest', file) }];
@@ -121,7 +121,7 @@ export class ClusterInputs {
     if (source.etcd === undefined || origin.kind === 'snapshot') {
       return [{ ...(await source.describeServer(signal)), origin }];
     }
-    const { describeMembers } = await import('../engine/sources/describe/describeMembers');
+    const { describeMembers } = await import('#engine/sources/describe/describeMembers');
     const members = await this.readMemberVersions(source.etcd.reader);
     const rangeStream = await checkRangeStream(source.etcd.reader, source.root, signal);
     const hasAnswered = members.some(({ version }) => version !== '');
@@ -164,7 +164,7 @@ export async function checkRangeStream(
   root: string,
   signal: AbortSignal,
 ): Promise<Fact> {
-  const { probeRangeStream } = await import('../engine/etcd/probe');
+  const { probeRangeStream } = await import('#engine/etcd/probe');
   const probe = await probeRangeStream(etcd, rootBytes(root), { signal });
   signal.throwIfAborted();
   if (probe.answer === 'supported')

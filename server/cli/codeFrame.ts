@@ -1,8 +1,8 @@
 /** Shows where an error is in a text: the line, with carets below. */
-import { maskMessage, maskSecrets } from '../common/maskSecrets';
-import { cellText } from '../common/text/escape';
-import { textWidth } from '../common/text/width';
-import type { Span } from '../common/sourceText/span';
+import { maskMessage, maskSecrets } from '#common/maskSecrets';
+import { cellText } from '#common/text/escape';
+import { textWidth } from '#common/text/width';
+import type { Span } from '#common/sourceText/span';
 
 /** Characters to show before the error. Up to twice as many are shown from its start. */
 const CONTEXT_LENGTH = 60;

@@ -1,5 +1,5 @@
-import { bytesText } from '../common/text/numbers';
-import type { EtcdReader } from '../engine/etcd/interfaces';
+import { bytesText } from '#common/text/numbers';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { Context } from './context';
 import { usageError } from './exit';
 

@@ -1,16 +1,16 @@
 /** The connection to etcd that the flags describe. */
 import { isUtf8 } from 'node:buffer';
-import { decodeText, encodingOf, toPlainUtf8 } from '../common/decodedText';
-import { silentLog, type Log } from '../common/log';
-import { MAX_FILE_BYTES } from '../common/smallFile';
-import { cellText } from '../common/text/escape';
-import { ConnectionConfigError } from '../engine/etcd/configError';
-import type { ConnectionConfig } from '../engine/etcd/connect';
-import { parseEndpoints } from '../engine/etcd/endpoints';
-import { MAX_TIMER_MS } from '../engine/etcd/limits';
+import { decodeText, encodingOf, toPlainUtf8 } from '#common/decodedText';
+import { silentLog, type Log } from '#common/log';
+import { MAX_FILE_BYTES } from '#common/smallFile';
+import { cellText } from '#common/text/escape';
+import { ConnectionConfigError } from '#engine/etcd/configError';
+import type { ConnectionConfig } from '#engine/etcd/connect';
+import { parseEndpoints } from '#engine/etcd/endpoints';
+import { MAX_TIMER_MS } from '#engine/etcd/limits';
 import { warn, type Context } from './context';
 import { usageError } from './exit';
-import { whyUnreadable } from '../engine/notices/unreadableFile';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
 import type { ConnectionPlan } from './args/connection';
 
 type Tls = NonNullable<ConnectionConfig['tls']>;

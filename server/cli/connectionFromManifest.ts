@@ -1,14 +1,14 @@
 /** `--from-manifest`: reads the file and completes the connection of a command with it. */
-import { decodeText } from '../common/decodedText';
-import { MAX_FILE_BYTES } from '../common/smallFile';
-import { cellText } from '../common/text/escape';
-import { connectionFromPath, fileExists } from '../engine/sources/import/fromPath';
-import { ImportError, type ImportedConnection } from '../engine/sources/import/importedConnection';
+import { decodeText } from '#common/decodedText';
+import { MAX_FILE_BYTES } from '#common/smallFile';
+import { cellText } from '#common/text/escape';
+import { connectionFromPath, fileExists } from '#engine/sources/import/fromPath';
+import { ImportError, type ImportedConnection } from '#engine/sources/import/importedConnection';
 import { connectionPlan, type ConnectionFlags, type ConnectionPlan } from './args/connection';
 import { note, type Context } from './context';
 import { StoppedError, usageError } from './exit';
 import { interruptibleSteps } from './interruptible';
-import { whyUnreadable } from '../engine/notices/unreadableFile';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
 
 /** Throws `CliError`. */
 export async function connectionFromManifest(

@@ -1,7 +1,7 @@
 /** The environment of a command: input, output and the signal that stops it. */
 import type { Readable } from 'node:stream';
-import type { Clock } from '../common/clock';
-import { cellText } from '../common/text/escape';
+import type { Clock } from '#common/clock';
+import { cellText } from '#common/text/escape';
 import { StoppedError, type CliError } from './exit';
 import type { MessageOutput, RowOutput } from './outputStreams';
 import type { SecretQuestion } from './prompt';

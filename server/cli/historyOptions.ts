@@ -1,6 +1,6 @@
-import { bytesText } from '../common/text/numbers';
-import { replayQuestion } from '../protocol/history';
-import type { HistoryOptions } from '../engine/sources/history/search';
+import { bytesText } from '#common/text/numbers';
+import { replayQuestion } from '#protocol/history';
+import type { HistoryOptions } from '#engine/sources/history/search';
 import { throttledStatus, type Context } from './context';
 
 /** Shows a search's progress, and asks before a long replay. The caller clears the status line. */

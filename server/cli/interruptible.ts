@@ -1,7 +1,7 @@
 /** Lets Ctrl-C end long synchronous work, during which Node.js calls no signal handler. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import type { RunStep } from '../common/turns';
+import type { RunStep } from '#common/turns';
 import { StoppedError } from './exit';
 
 /** Work on a shorter text ends soon enough by itself, and the watchdog costs a millisecond. */

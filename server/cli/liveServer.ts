@@ -1,7 +1,7 @@
 /** What `overview` and `metrics` print while they watch an API server, and after Ctrl-C. */
-import { lowerFirst } from '../common/text/sentences';
-import type { ServerHealth } from '../engine/scrape/serverHealth';
-import { readinessText } from '../diagnosis/metrics/liveFindings';
+import { lowerFirst } from '#common/text/sentences';
+import type { ServerHealth } from '#engine/scrape/serverHealth';
+import { readinessText } from '#diagnosis/metrics/liveFindings';
 import { closedByReader, warn, type Context } from './context';
 
 /** Returns a listener that warns once, long before the report. */

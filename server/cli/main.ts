@@ -1,11 +1,11 @@
 /** The process: streams, signals and the exit code. */
-import '../common/quiet';
+import '#common/quiet';
 import { isatty } from 'node:tty';
-import { systemClock } from '../common/clock';
-import { productVersion } from '../common/productVersion';
-import { withoutBatchQuotes } from '../common/shellWord';
-import { readSmallFile } from '../common/smallFile';
-import { surviveClosedTerminal } from '../common/surviveClosedTerminal';
+import { systemClock } from '#common/clock';
+import { productVersion } from '#common/productVersion';
+import { withoutBatchQuotes } from '#common/shellWord';
+import { readSmallFile } from '#common/smallFile';
+import { surviveClosedTerminal } from '#common/surviveClosedTerminal';
 import { runApp } from './app';
 import type { Context } from './context';
 import { ExitCode, StoppedError } from './exit';

@@ -1,6 +1,6 @@
-import { isMasked } from '../engine/kube/print/printable';
-import { isSecret, mayBeSecret } from '../engine/kube/print/secrets';
-import type { ListTarget } from '../engine/lists/targets/target';
+import { isMasked } from '#engine/kube/print/printable';
+import { isSecret, mayBeSecret } from '#engine/kube/print/secrets';
+import type { ListTarget } from '#engine/lists/targets/target';
 import { note, type Context } from './context';
 import type { PrintedItem, RowWriter } from './output/rows';
 

@@ -1,8 +1,8 @@
 /** Prints the notices of a list, and says when the storage root is empty. */
-import type { ListNotice } from '../engine/lists/notices';
-import { findEmptyRoot } from '../engine/lists/targets/storedKeys';
-import { noticeText, type NoticeAdvice } from '../engine/notices/noticeText';
-import type { Source } from '../engine/sources/source';
+import type { ListNotice } from '#engine/lists/notices';
+import { findEmptyRoot } from '#engine/lists/targets/storedKeys';
+import { noticeText, type NoticeAdvice } from '#engine/notices/noticeText';
+import type { Source } from '#engine/sources/source';
 import { note, warn, type Context } from './context';
 import { emptyRootAdvice } from './describeError';
 

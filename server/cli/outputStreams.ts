@@ -5,9 +5,9 @@
 import { writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { Writable as NodeWritable } from 'node:stream';
-import { systemClock } from '../common/clock';
-import { Turns } from '../common/turns';
-import { withoutWebTokens } from '../common/webTokens';
+import { systemClock } from '#common/clock';
+import { Turns } from '#common/turns';
+import { withoutWebTokens } from '#common/webTokens';
 import { StoppedError } from './exit';
 
 /** The part of a Node stream that is used. */

@@ -1,9 +1,9 @@
 /** `--metrics`: writes the metrics of a command's lists to a file. */
 import { constants, fstatSync, type BigIntStats } from 'node:fs';
 import { open, readFile, stat, type FileHandle } from 'node:fs/promises';
-import { withoutWebTokens } from '../common/webTokens';
-import { isOwnMetrics } from '../engine/ownMetrics/isOwnMetrics';
-import type { StoreMetrics } from '../engine/ownMetrics/storeMetrics';
+import { withoutWebTokens } from '#common/webTokens';
+import { isOwnMetrics } from '#engine/ownMetrics/isOwnMetrics';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { failure, usageError } from './exit';
 import { shownName } from './readText';
 import { replaceFile } from './replaceFile';

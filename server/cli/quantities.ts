@@ -1,6 +1,6 @@
 /** Parses numbers, sizes and durations. */
-import { parseByteSize } from '../common/byteSize';
-import { cellText } from '../common/text/escape';
+import { parseByteSize } from '#common/byteSize';
+import { cellText } from '#common/text/escape';
 import { usageError } from './exit';
 
 const MAX_INT64 = 9223372036854775807n;

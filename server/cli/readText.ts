@@ -1,11 +1,11 @@
 /** Reads the text of a file or of standard input. */
 import { addAbortSignal } from 'node:stream';
-import { decodedText, decodeText, encodingOf, whyNotText } from '../common/decodedText';
-import { readAtMost, readPieces, readSmallFile } from '../common/smallFile';
-import { cellText } from '../common/text/escape';
-import { unpackGzip } from '../common/unpackGzip';
+import { decodedText, decodeText, encodingOf, whyNotText } from '#common/decodedText';
+import { readAtMost, readPieces, readSmallFile } from '#common/smallFile';
+import { cellText } from '#common/text/escape';
+import { unpackGzip } from '#common/unpackGzip';
 import type { Context } from './context';
-import { whyUnreadable } from '../engine/notices/unreadableFile';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
 import { usageError } from './exit';
 
 export const MAX_TEXT_BYTES = 64 * 1024 * 1024;

@@ -1,15 +1,15 @@
 /** The receipt as text: a line for each request. */
-import { sum } from '../common/sum';
-import { FOLLOWS } from '../common/text/laterPages';
-import { bytesText, counted, thousands } from '../common/text/numbers';
-import { elideMiddle } from '../common/text/shorten';
-import { alignRow } from '../common/text/table';
-import { duration } from '../common/text/time';
-import { textWidth } from '../common/text/width';
-import { keyText } from '../engine/kube/print/keyText';
-import { retryText } from '../protocol/costText';
-import type { RequestRecord } from '../engine/store/interfaces';
-import type { CommandTotal } from '../engine/lists/totals';
+import { sum } from '#common/sum';
+import { FOLLOWS } from '#common/text/laterPages';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { elideMiddle } from '#common/text/shorten';
+import { alignRow } from '#common/text/table';
+import { duration } from '#common/text/time';
+import { textWidth } from '#common/text/width';
+import { keyText } from '#engine/kube/print/keyText';
+import { retryText } from '#protocol/costText';
+import type { RequestRecord } from '#engine/store/interfaces';
+import type { CommandTotal } from '#engine/lists/totals';
 import type { Style } from './style';
 
 /** Widths are fixed, since lines are printed one by one. */

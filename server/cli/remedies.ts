@@ -1,6 +1,6 @@
 /** The flags that help against each error. */
-import { bytesText } from '../common/text/numbers';
-import type { Remedies } from '../engine/notices/remedies';
+import { bytesText } from '#common/text/numbers';
+import type { Remedies } from '#engine/notices/remedies';
 import { DEFAULT_ENDPOINT } from './args/connection';
 
 export const FLAG_REMEDIES: Remedies = {

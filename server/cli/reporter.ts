@@ -1,12 +1,12 @@
 /** Prints the receipt of a list to standard error while it runs. */
-import { receiptLines } from '../protocol/costText';
-import type { RequestRecord } from '../engine/store/interfaces';
-import { totalToJson } from '../engine/store/receiptForm';
+import { receiptLines } from '#protocol/costText';
+import type { RequestRecord } from '#engine/store/interfaces';
+import { totalToJson } from '#engine/store/receiptForm';
 import type { ReceiptForm } from './args/plan';
 import { closedByReader, throttledStatus, type Context } from './context';
 import { requestJson, totalJson } from './receiptJson';
 import { receiptHeader, roundTripLine, runningText, remainingLine } from './receiptText';
-import type { CommandTotal, Totals } from '../engine/lists/totals';
+import type { CommandTotal, Totals } from '#engine/lists/totals';
 
 export class Reporter {
   private hasHeader = false;

@@ -1,15 +1,15 @@
 /** Gives a request from flags the advice that `lint` gives a query of a file. */
-import { shellWord } from '../common/shellWord';
-import { hasWebToken } from '../common/webTokens';
-import type { Diagnostic } from '../selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../selectors/language/rules';
-import { firstSentence, shownMessage } from '../selectors/language/firstSentence';
-import { checkListOptions } from '../selectors/language/query/checkListOptions';
-import { repairToken, tokenAdvice } from '../selectors/language/query/repairToken';
-import { checkSelectorText } from '../selectors/language/selectors/checkSelector';
-import { builtInSelectableFields } from '../selectors/language/selectors/selectableFields';
-import { applyEdits, verbatimText } from '../common/sourceText/mappedText';
-import type { ListRequest } from '../engine/lists/request';
+import { shellWord } from '#common/shellWord';
+import { hasWebToken } from '#common/webTokens';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import { firstSentence, shownMessage } from '#selectors/language/firstSentence';
+import { checkListOptions } from '#selectors/language/query/checkListOptions';
+import { repairToken, tokenAdvice } from '#selectors/language/query/repairToken';
+import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
+import { builtInSelectableFields } from '#selectors/language/selectors/selectableFields';
+import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
+import type { ListRequest } from '#engine/lists/request';
 
 type SelectorName = 'labelSelector' | 'fieldSelector';
 type AdvisedRequest = Pick<ListRequest, SelectorName | 'resource' | 'continueToken'>;

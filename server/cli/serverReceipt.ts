@@ -1,14 +1,14 @@
 /** Prints the cost of a list through an API server, which has counters instead of a receipt. */
-import { servedLines } from '../protocol/costText';
+import { servedLines } from '#protocol/costText';
 import {
   toServerCounts,
   type ServerCost,
   type UnknownCost,
-} from '../engine/sources/apiServer/serverCost';
-import type { ListOutcome } from '../engine/lists/run';
-import type { CommandError } from '../engine/lists/totals';
-import type { ServedPage, ServedTotal } from '../protocol/served';
-import type { ServerCounters } from '../engine/sources/source';
+} from '#engine/sources/apiServer/serverCost';
+import type { ListOutcome } from '#engine/lists/run';
+import type { CommandError } from '#engine/lists/totals';
+import type { ServedPage, ServedTotal } from '#protocol/served';
+import type { ServerCounters } from '#engine/sources/source';
 import type { ReceiptForm } from './args/plan';
 import { warn, type Context } from './context';
 import { remainingLine } from './receiptText';

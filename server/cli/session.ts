@@ -1,15 +1,15 @@
 /** Opens the source of a command: etcd, a snapshot or a kubeconfig context. */
-import { decodeText, whyNotText } from '../common/decodedText';
-import { silentLog } from '../common/log';
-import { cellText } from '../common/text/escape';
-import { bytesText } from '../common/text/numbers';
-import { EncryptionConfigError } from '../engine/kube/encryption/configFile';
-import { Encryption } from '../engine/kube/encryption/encryption';
-import type { ListEngine } from '../engine/lists/prepare';
-import { createStoreMetrics, type StoreMetrics } from '../engine/ownMetrics/storeMetrics';
-import { openSource, type ContextAddress, type SourceAddress } from '../engine/sources/openSource';
-import type { EtcdAccess, Source } from '../engine/sources/source';
-import type { FeatureGates } from '../engine/store/interfaces';
+import { decodeText, whyNotText } from '#common/decodedText';
+import { silentLog } from '#common/log';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { EncryptionConfigError } from '#engine/kube/encryption/configFile';
+import { Encryption } from '#engine/kube/encryption/encryption';
+import type { ListEngine } from '#engine/lists/prepare';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { openSource, type ContextAddress, type SourceAddress } from '#engine/sources/openSource';
+import type { EtcdAccess, Source } from '#engine/sources/source';
+import type { FeatureGates } from '#engine/store/interfaces';
 import { contextLabel } from './args/contextFlags';
 import { connectionConfig, readFlagFile } from './connectionConfig';
 import { warn, type Context } from './context';

@@ -1,5 +1,5 @@
 /** Commands that the user can paste. */
-import { keepSlashes, shellWord, untrustedShellWord } from '../common/shellWord';
+import { keepSlashes, shellWord, untrustedShellWord } from '#common/shellWord';
 
 export interface Invocation {
   /** The command before the arguments: `etcd-list`, or `node start.mjs` in a checkout. */

@@ -1,8 +1,8 @@
 /** How commands say that a snapshot is damaged, or has no checksum. */
-import { describeDamage, NO_CHECKSUM } from '../engine/notices/snapshotDamage';
-import type { SnapshotHealth } from '../protocol/snapshotHealth';
-import { SnapshotFileError } from '../engine/sources/snapshot/errors';
-import type { Source } from '../engine/sources/source';
+import { describeDamage, NO_CHECKSUM } from '#engine/notices/snapshotDamage';
+import type { SnapshotHealth } from '#protocol/snapshotHealth';
+import { SnapshotFileError } from '#engine/sources/snapshot/errors';
+import type { Source } from '#engine/sources/source';
 import type { ConnectionPlan } from './args/connection';
 import { note, warn, type Context } from './context';
 import { CliError, failure } from './exit';

@@ -1,5 +1,5 @@
 /** Why a file cannot be written, in plain words. */
-import { cellText } from '../common/text/escape';
+import { cellText } from '#common/text/escape';
 
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'there is no such folder'],

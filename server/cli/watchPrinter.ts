@@ -1,18 +1,18 @@
 /** `get --watch`: prints a list, and then its changes. */
-import { latin1 } from '../common/bytes';
-import { duration } from '../common/text/time';
+import { latin1 } from '#common/bytes';
+import { duration } from '#common/text/time';
 import {
   followList,
   type FollowHandlers,
   type FollowState,
   type WatchCost,
-} from '../engine/lists/followList';
-import type { ListNotice } from '../engine/lists/notices';
-import type { ListEngine, PreparedList } from '../engine/lists/prepare';
-import { watchCostText } from '../protocol/costText';
-import { catchUpText, replayCostText } from '../protocol/history';
-import type { Source } from '../engine/sources/source';
-import { parseRequestedVersion } from '../engine/store/resourceVersion';
+} from '#engine/lists/followList';
+import type { ListNotice } from '#engine/lists/notices';
+import type { ListEngine, PreparedList } from '#engine/lists/prepare';
+import { watchCostText } from '#protocol/costText';
+import { catchUpText, replayCostText } from '#protocol/history';
+import type { Source } from '#engine/sources/source';
+import { parseRequestedVersion } from '#engine/store/resourceVersion';
 import type { GetPlan } from './args/plan';
 import { closedByReader, note, warn, type Context } from './context';
 import { describeError } from './describeError';

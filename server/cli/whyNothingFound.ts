@@ -1,15 +1,15 @@
 /** Says why the label selector of `get` matches nothing, from a sample of the stored labels. */
-import { verbatimText } from '../common/sourceText/mappedText';
-import { checkSelectorText } from '../selectors/language/selectors/checkSelector';
-import type { SelectorInfo } from '../selectors/language/model';
-import { whyNoMatch } from '../selectors/language/stored/whyNoMatch';
-import type { ListRequest } from '../engine/lists/request';
-import type { ListTarget } from '../engine/lists/targets/target';
-import { indexedResource, type IndexRequest } from '../engine/sources/sample/indexRequest';
-import { readServedIndex } from '../engine/sources/sample/servedIndex';
-import { readStoredIndex } from '../engine/sources/sample/storedIndex';
-import type { Source } from '../engine/sources/source';
-import type { LabelIndex } from '../engine/labelIndex/labelIndex';
+import { verbatimText } from '#common/sourceText/mappedText';
+import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
+import type { SelectorInfo } from '#selectors/language/model';
+import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
+import type { ListRequest } from '#engine/lists/request';
+import type { ListTarget } from '#engine/lists/targets/target';
+import { indexedResource, type IndexRequest } from '#engine/sources/sample/indexRequest';
+import { readServedIndex } from '#engine/sources/sample/servedIndex';
+import { readStoredIndex } from '#engine/sources/sample/storedIndex';
+import type { Source } from '#engine/sources/source';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 
 /** Listing more keys for a fair sample would cost etcd more than a hint is worth. */
 const SAMPLE = { objects: 1000, exactUpTo: 1000, listedKeys: 10_000 };

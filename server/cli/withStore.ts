@@ -1,10 +1,10 @@
 /** Runs `get` on its source, or on a watch cache that is filled for it and stopped afterwards. */
-import type { CacheEstimate, CacheStatus, WatchCache } from '../engine/store/cache/interfaces';
-import { createWatchCache } from '../engine/store/cache/watchCache';
-import { bytesText, counted, thousands } from '../common/text/numbers';
-import { duration } from '../common/text/time';
-import { createCacheMetrics } from '../engine/ownMetrics/cacheMetrics';
-import type { OpenList, Source } from '../engine/sources/source';
+import type { CacheEstimate, CacheStatus, WatchCache } from '#engine/store/cache/interfaces';
+import { createWatchCache } from '#engine/store/cache/watchCache';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { createCacheMetrics } from '#engine/ownMetrics/cacheMetrics';
+import type { OpenList, Source } from '#engine/sources/source';
 import type { GetPlan } from './args/plan';
 import { note, throttledStatus, type Context } from './context';
 import { usageError } from './exit';

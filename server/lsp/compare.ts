@@ -1,24 +1,19 @@
-import type { Clock } from '../common/clock';
-import { asSentence } from '../common/text/sentences';
-import { compareWays, type CompareHooks } from '../explain/compare/compare';
-import { forecastOf } from '../explain/compare/forecast';
-import { describeComparison } from '../explain/compare/describeComparison';
-import { describeForecast } from '../explain/compare/describeForecast';
-import { ComparisonFailedError, wayNames } from '../explain/compare/model';
-import { comparisonFailure, type ComparedSubject } from '../explain/compare/words';
-import { probeRangeStream } from '../engine/etcd/probe';
-import { prepareList, storeConfig, type PreparedList } from '../engine/lists/prepare';
-import { createStoreMetrics } from '../engine/ownMetrics/storeMetrics';
-import type {
-  CompareParams,
-  CompareProgress,
-  WaysCompared,
-  WaysForecast,
-} from '../protocol/compare';
-import type { Failure } from '../protocol/errors';
-import { sampleKeys } from '../explain/answer/measure';
-import { createStore } from '../engine/store/list';
-import { isUnfiltered } from '../engine/store/predicate';
+import type { Clock } from '#common/clock';
+import { asSentence } from '#common/text/sentences';
+import { compareWays, type CompareHooks } from '#explain/compare/compare';
+import { forecastOf } from '#explain/compare/forecast';
+import { describeComparison } from '#explain/compare/describeComparison';
+import { describeForecast } from '#explain/compare/describeForecast';
+import { ComparisonFailedError, wayNames } from '#explain/compare/model';
+import { comparisonFailure, type ComparedSubject } from '#explain/compare/words';
+import { probeRangeStream } from '#engine/etcd/probe';
+import { prepareList, storeConfig, type PreparedList } from '#engine/lists/prepare';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { CompareParams, CompareProgress, WaysCompared, WaysForecast } from '#protocol/compare';
+import type { Failure } from '#protocol/errors';
+import { sampleKeys } from '#explain/answer/measure';
+import { createStore } from '#engine/store/list';
+import { isUnfiltered } from '#engine/store/predicate';
 import { engineGates } from './engineGates';
 import { failureOf, badRequest } from './failures';
 import { onConnection } from './connections/onConnection';

@@ -1,17 +1,17 @@
 /** Gathers the facts about the API server from the settings and the connection. Sends nothing. */
-import { cellText } from '../common/text/escape';
-import type { VersionSource } from '../protocol/explain';
-import type { InitializationOptions } from '../protocol/lsp';
-import type { RequestInLog } from '../protocol/queryToExplain';
-import { defaultSettings } from '../protocol/settings';
-import { sameSource } from '../protocol/sources';
-import type { ServerFacts } from '../explain/facts/serverFacts';
-import type { Evidence } from '../explain/facts/evidence';
-import { gatherFacts } from '../explain/facts/gatherFacts';
-import type { FactOrigin } from '../explain/facts/origin';
-import { describeMembers } from '../engine/sources/describe/describeMembers';
-import { gatesInVersion } from '../engine/store/cache/versions/gates';
-import type { Fact, ServerDescription } from '../engine/store/cache/versions/serverDescription';
+import { cellText } from '#common/text/escape';
+import type { VersionSource } from '#protocol/explain';
+import type { InitializationOptions } from '#protocol/lsp';
+import type { RequestInLog } from '#protocol/queryToExplain';
+import { defaultSettings } from '#protocol/settings';
+import { sameSource } from '#protocol/sources';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { Evidence } from '#explain/facts/evidence';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import type { FactOrigin } from '#explain/facts/origin';
+import { describeMembers } from '#engine/sources/describe/describeMembers';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import type { Fact, ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { OpenStatus } from './connections/openConnection';
 

@@ -7,7 +7,7 @@ import {
   type FileSystemWatcher,
   type InitializeParams,
 } from 'vscode-languageserver/node';
-import { localPath } from '../common/localPath';
+import { localPath } from '#common/localPath';
 
 type Declared = Partial<InitializeParams>;
 

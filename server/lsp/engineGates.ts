@@ -1,7 +1,7 @@
-import type { CacheGates } from '../engine/store/cache/firstSource';
-import { defaultGates } from '../engine/store/cache/versions/gates';
-import { NEWEST_VERSION } from '../engine/store/cache/versions/version';
-import type { FeatureGates } from '../engine/store/interfaces';
+import type { CacheGates } from '#engine/store/cache/firstSource';
+import { defaultGates } from '#engine/store/cache/versions/gates';
+import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
+import type { FeatureGates } from '#engine/store/interfaces';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { ServerSettings } from './settings';
 

@@ -1,27 +1,27 @@
 /** Explains a list for the panel. The cost is estimated from given numbers, or from a sample on request. */
-import { isKeyPrefix } from '../common/text/keyPrefix';
-import type { ListEstimate } from '../protocol/estimate';
-import { explainRequestOf, type ExplainRequest } from '../explain/ways/explainRequest';
-import { estimateOf } from '../explain/answer/estimate';
-import { parseStoredKeys } from '../explain/answer/parseStoredKeys';
-import { withoutPages, type Estimate, type StoredKeys } from '../explain/cost/estimateModel';
-import { pageSizeChart } from '../explain/answer/pageSizeChart';
-import { storedText } from '../explain/answer/estimateText';
-import { etcdVerdict } from '../explain/answer/etcdVerdict';
-import { explain } from '../explain/answer/explain';
-import { measureSource } from '../explain/answer/measureSource';
-import { likelyPath, type Explanation } from '../explain/ways/model';
-import { whyNoResource, whyNotServed } from '../explain/answer/notAList';
-import { asSentence } from '../common/text/sentences';
-import { requestedResourceOf, type ServedResource } from '../explain/ways/parseRequest';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { ListEstimate } from '#protocol/estimate';
+import { explainRequestOf, type ExplainRequest } from '#explain/ways/explainRequest';
+import { estimateOf } from '#explain/answer/estimate';
+import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
+import { withoutPages, type Estimate, type StoredKeys } from '#explain/cost/estimateModel';
+import { pageSizeChart } from '#explain/answer/pageSizeChart';
+import { storedText } from '#explain/answer/estimateText';
+import { etcdVerdict } from '#explain/answer/etcdVerdict';
+import { explain } from '#explain/answer/explain';
+import { measureSource } from '#explain/answer/measureSource';
+import { likelyPath, type Explanation } from '#explain/ways/model';
+import { whyNoResource, whyNotServed } from '#explain/answer/notAList';
+import { asSentence } from '#common/text/sentences';
+import { requestedResourceOf, type ServedResource } from '#explain/ways/parseRequest';
 import {
   mostLikelyText,
   servedWords,
   notesOnSteps,
   chainsOf,
-} from '../explain/answer/explanationText';
-import { RequestError } from '../engine/lists/errors';
-import type { ExplainedList, ExplainParams } from '../protocol/explain';
+} from '#explain/answer/explanationText';
+import { RequestError } from '#engine/lists/errors';
+import type { ExplainedList, ExplainParams } from '#protocol/explain';
 import { badRequest } from './failures';
 import { listedTarget } from './knownTargets';
 import { withFileContext } from './language/fileContext';

@@ -1,10 +1,10 @@
 /** Requests of the explorer view: what is stored, how many keys and how large. */
-import { parseRawPrefix } from '../common/rawPrefix';
-import { readKeyLevel } from '../engine/sources/keyLevel';
-import { prefixEnd, utf8, nextKey } from '../common/bytes';
-import { cellText } from '../common/text/escape';
-import { countNamespaces } from '../engine/sources/usage/namespaces';
-import { sampleSize } from '../engine/sources/usage/sampleSize';
+import { parseRawPrefix } from '#common/rawPrefix';
+import { readKeyLevel } from '#engine/sources/keyLevel';
+import { prefixEnd, utf8, nextKey } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { countNamespaces } from '#engine/sources/usage/namespaces';
+import { sampleSize } from '#engine/sources/usage/sampleSize';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import { onConnection } from './connections/onConnection';
 import type { Router } from './router';

@@ -1,11 +1,11 @@
 /** Turns errors into the code and sentence that the client gets. */
 import { LSPErrorCodes, ErrorCodes, ResponseError } from 'vscode-languageserver/node';
-import { ClusterError, LoginCancelledError } from '../engine/sources/apiServer/client/errors';
-import { EtcdError, type EtcdErrorCode } from '../engine/etcd/errors';
-import { describeFailure } from '../engine/notices/describeFailure';
-import type { Remedies } from '../engine/notices/remedies';
-import { FailureError, type Failure, type FailureCode } from '../protocol/errors';
-import { SnapshotFileError } from '../engine/sources/snapshot/errors';
+import { ClusterError, LoginCancelledError } from '#engine/sources/apiServer/client/errors';
+import { EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
+import { describeFailure } from '#engine/notices/describeFailure';
+import type { Remedies } from '#engine/notices/remedies';
+import { FailureError, type Failure, type FailureCode } from '#protocol/errors';
+import { SnapshotFileError } from '#engine/sources/snapshot/errors';
 import { SETTING_REMEDIES } from './remedies';
 
 /** The parameters of a request are not what the protocol says. */

@@ -1,6 +1,6 @@
 /** Tells a hung etcd from a slow one. Sends something only while a call waits in silence. */
-import type { EtcdError } from '../engine/etcd/errors';
-import type { PingOptions } from '../engine/etcd/interfaces';
+import type { EtcdError } from '#engine/etcd/errors';
+import type { PingOptions } from '#engine/etcd/interfaces';
 
 export interface HangDetectorParts {
   /** Resolves to undefined if the endpoint answered in any way, or else to the failure. */

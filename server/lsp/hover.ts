@@ -1,6 +1,6 @@
 /** Hovers: continue tokens first, then selectors and queries. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { HoverText, TextPosition } from '../protocol/model';
+import type { HoverText, TextPosition } from '#protocol/model';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { Router } from './router';
 import { withPlainPunctuation } from './standalone';

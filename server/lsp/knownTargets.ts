@@ -1,26 +1,22 @@
 /** Resolves resource names from what the connection already knows, without asking etcd. */
-import { isKeyPrefix } from '../common/text/keyPrefix';
-import { qualifiedName } from '../common/groupResource';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { qualifiedName } from '#common/groupResource';
 import {
   customResource,
   DEFAULT_ROOT,
   findResource,
   type Resource,
-} from '../engine/kube/resources/resources';
-import type { CustomDefinition } from '../engine/lists/targets/customDefinition';
-import {
-  mayMatch,
-  matchDefinitions,
-  definitionName,
-} from '../engine/lists/targets/matchDefinitions';
-import { nearestResources } from '../engine/lists/targets/resolveResource';
+} from '#engine/kube/resources/resources';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { mayMatch, matchDefinitions, definitionName } from '#engine/lists/targets/matchDefinitions';
+import { nearestResources } from '#engine/lists/targets/resolveResource';
 import {
   builtInTarget,
   customTarget,
   prefixTarget,
   discoveredTarget,
   type ListTarget,
-} from '../engine/lists/targets/target';
+} from '#engine/lists/targets/target';
 import type { OpenConnection } from './connections/openConnection';
 
 export type KnownTarget =

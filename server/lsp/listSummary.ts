@@ -1,22 +1,22 @@
 /** The short answer of the Explain tab. */
-import { bytesText, thousands } from '../common/text/numbers';
-import { activeFilters } from '../engine/lists/request';
-import type { ExplainParams, ListSummary, WayFigures } from '../protocol/explain';
-import { estimateCost } from '../explain/cost/estimateCost';
-import type { ServedTotal } from '../protocol/served';
-import type { Format, RequestCost } from '../explain/cost/model';
-import { findBasis } from '../explain/answer/basis';
-import type { StoredKeys } from '../explain/cost/estimateModel';
-import { keysText, storedText } from '../explain/answer/estimateText';
-import { etcdVerdict } from '../explain/answer/etcdVerdict';
-import type { ExplainRequest } from '../explain/ways/explainRequest';
-import type { ServerFacts } from '../explain/facts/serverFacts';
-import { etcdFigures, numberText, sizeText } from '../explain/answer/figureText';
-import { contradictionOf } from '../explain/ways/contradiction';
-import type { Explanation } from '../explain/ways/model';
-import { parseStoredKeys } from '../explain/answer/parseStoredKeys';
-import { runContradiction, runHeading, servedBasis } from '../explain/answer/servedRun';
-import { summarize, type EstimateBasis, type MissingInput } from '../explain/answer/summary';
+import { bytesText, thousands } from '#common/text/numbers';
+import { activeFilters } from '#engine/lists/request';
+import type { ExplainParams, ListSummary, WayFigures } from '#protocol/explain';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { ServedTotal } from '#protocol/served';
+import type { Format, RequestCost } from '#explain/cost/model';
+import { findBasis } from '#explain/answer/basis';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { keysText, storedText } from '#explain/answer/estimateText';
+import { etcdVerdict } from '#explain/answer/etcdVerdict';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { etcdFigures, numberText, sizeText } from '#explain/answer/figureText';
+import { contradictionOf } from '#explain/ways/contradiction';
+import type { Explanation } from '#explain/ways/model';
+import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
+import { runContradiction, runHeading, servedBasis } from '#explain/answer/servedRun';
+import { summarize, type EstimateBasis, type MissingInput } from '#explain/answer/summary';
 
 interface Explained {
   readonly explanation: Explanation;

@@ -1,8 +1,8 @@
-import '../common/quiet';
+import '#common/quiet';
 import { join } from 'node:path';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
-import { productVersion } from '../common/productVersion';
-import { surviveClosedTerminal } from '../common/surviveClosedTerminal';
+import { productVersion } from '#common/productVersion';
+import { surviveClosedTerminal } from '#common/surviveClosedTerminal';
 import { demoStarter } from './connections/demoProcess';
 import { startEarly, workerStarter } from './language/workerThread';
 

@@ -1,11 +1,11 @@
 /** The overview of the open connection, read as `etcd-list overview` does. */
-import type { Clock } from '../common/clock';
-import { upperFirst } from '../common/text/sentences';
-import type { Overview, OverviewProgress, OverviewRead } from '../protocol/overview';
-import { overviewReport } from '../diagnosis/overview/overviewReport';
-import { sampleLoad } from '../diagnosis/overview/sampleLoad';
-import { sampleLogStream } from '../engine/sources/demo/sampleAuditLog';
-import { readOverview, type OverviewReading } from '../engine/sources/readOverview';
+import type { Clock } from '#common/clock';
+import { upperFirst } from '#common/text/sentences';
+import type { Overview, OverviewProgress, OverviewRead } from '#protocol/overview';
+import { overviewReport } from '#diagnosis/overview/overviewReport';
+import { sampleLoad } from '#diagnosis/overview/sampleLoad';
+import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
+import { readOverview, type OverviewReading } from '#engine/sources/readOverview';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import { onConnection } from './connections/onConnection';
 import { cancelled } from './failures';

@@ -1,6 +1,6 @@
 /** `GET /metrics` on the loopback, while a setting names a port and the workspace is trusted. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { StoreMetrics } from '../engine/ownMetrics/storeMetrics';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 
 const HOST = '127.0.0.1';
 /** Against DNS rebinding: other hosts are refused. */

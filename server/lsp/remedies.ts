@@ -1,9 +1,9 @@
 /** The settings and controls that help against each error. */
-import { mebibytes } from '../common/text/numbers';
-import { plainMessage } from '../engine/notices/failureText';
-import type { Remedies } from '../engine/notices/remedies';
-import type { ConnectionSetting } from '../protocol/settings';
-import type { SourceId } from '../protocol/sources';
+import { mebibytes } from '#common/text/numbers';
+import { plainMessage } from '#engine/notices/failureText';
+import type { Remedies } from '#engine/notices/remedies';
+import type { ConnectionSetting } from '#protocol/settings';
+import type { SourceId } from '#protocol/sources';
 
 export type TlsSetting = NonNullable<ConnectionSetting['tls']>;
 

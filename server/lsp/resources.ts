@@ -1,8 +1,8 @@
 /** Requests for the resources and namespaces that the user can list. */
-import { qualifiedName } from '../common/groupResource';
-import { BUILT_IN, type Resource } from '../engine/kube/resources/resources';
-import type { ResourceEntry } from '../protocol/model';
-import { MAX_DEFINITIONS } from '../engine/lists/targets/definitions';
+import { qualifiedName } from '#common/groupResource';
+import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
+import type { ResourceEntry } from '#protocol/model';
+import { MAX_DEFINITIONS } from '#engine/lists/targets/definitions';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { OpenConnection } from './connections/openConnection';
 import type { Router } from './router';

@@ -1,7 +1,7 @@
 /** Registers typed request handlers, validates parameters and turns failures into responses. */
 import type { CancellationToken } from 'vscode-languageserver/node';
-import { requestParams, type LspRequest, type LspRequests } from '../protocol/lsp';
-import { check } from '../protocol/schema';
+import { requestParams, type LspRequest, type LspRequests } from '#protocol/lsp';
+import { check } from '#protocol/schema';
 import { failureOf, InvalidParamsError, isEtcdFailure, responseError } from './failures';
 
 export interface RequestCall {

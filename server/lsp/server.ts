@@ -8,9 +8,9 @@ import {
   type ShowMessageParams,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { after, systemClock } from '../common/clock';
-import type { Log } from '../common/log';
-import { readSmallFile } from '../common/smallFile';
+import { after, systemClock } from '#common/clock';
+import type { Log } from '#common/log';
+import { readSmallFile } from '#common/smallFile';
 import { registerAudit } from './audit/registerAudit';
 import { registerCheck } from './lists/check';
 import { registerCompare } from './compare';
@@ -56,11 +56,11 @@ import { statusLogger } from './connections/statusLog';
 import { registerToken } from './tokens/token';
 import { registerUsage } from './usage';
 import { WatchCacheManager, registerWatchCaches } from './watchCaches/watchCacheManager';
-import { createStoreMetrics, type StoreMetrics } from '../engine/ownMetrics/storeMetrics';
-import type { LspNotification, LspNotifications } from '../protocol/lsp';
-import { Taken } from '../protocol/model';
-import { fits } from '../protocol/schema';
-import { etcdOpener } from '../engine/sources/openSource';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { LspNotification, LspNotifications } from '#protocol/lsp';
+import { Taken } from '#protocol/model';
+import { fits } from '#protocol/schema';
+import { etcdOpener } from '#engine/sources/openSource';
 import type { Notify } from './services';
 
 export interface ServerParts {

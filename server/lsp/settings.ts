@@ -1,9 +1,9 @@
 /** The settings that the extension sends. Invalid values fall back to their defaults. */
-import { nearest } from '../common/nearest';
-import { plainMessage } from '../engine/notices/failureText';
-import { DIAGNOSTICS } from '../selectors/language/rules';
-import type { InitializationOptions } from '../protocol/lsp';
-import { checkSettings, defaultSettings, type Settings } from '../protocol/settings';
+import { nearest } from '#common/nearest';
+import { plainMessage } from '#engine/notices/failureText';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import type { InitializationOptions } from '#protocol/lsp';
+import { checkSettings, defaultSettings, type Settings } from '#protocol/settings';
 
 type Current = Omit<InitializationOptions, 'trusted'>;
 

@@ -1,11 +1,11 @@
 /** What fills the connected etcd, measured as `etcd-list usage` does. */
-import { asSentence } from '../common/text/sentences';
-import type { ServerUsage } from '../engine/scrape/serverUsage';
-import { plainMessage } from '../engine/notices/failureText';
-import type { EtcdUsage } from '../protocol/etcdUsage';
-import type { UsageReport } from '../protocol/usage';
-import { etcdReport, hasOtherRoots, readCostText } from '../diagnosis/usage/etcdReport';
-import { serverReport } from '../diagnosis/usage/serverReport';
+import { asSentence } from '#common/text/sentences';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import { plainMessage } from '#engine/notices/failureText';
+import type { EtcdUsage } from '#protocol/etcdUsage';
+import type { UsageReport } from '#protocol/usage';
+import { etcdReport, hasOtherRoots, readCostText } from '#diagnosis/usage/etcdReport';
+import { serverReport } from '#diagnosis/usage/serverReport';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import { onConnection } from './connections/onConnection';
 import type { Router } from './router';

@@ -1,4 +1,4 @@
-import { addReceipts } from '../common/text/addReceipts';
+import { addReceipts } from '#common/text/addReceipts';
 import type { ListTotal } from './model';
 import { etcdReadsOf, isServed, type ServedTotal, type ServerCounts } from './served';
 

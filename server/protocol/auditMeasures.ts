@@ -1,7 +1,7 @@
 /** What the timelines of an audit report show, and what its programs are ranked by. */
-import { workText } from '../common/text/figures';
-import { thousands } from '../common/text/numbers';
-import { upperFirst } from '../common/text/sentences';
+import { workText } from '#common/text/figures';
+import { thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
 import type { AuditCounts, AuditEpisode, AuditFinding, AuditProgram, AuditReport } from './audit';
 
 export type AuditMeasure = keyof AuditCounts;

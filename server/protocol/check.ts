@@ -1,5 +1,5 @@
 /** What the language server finds in a query while it is typed. */
-import type { Coverage } from '../common/text/coverageText';
+import type { Coverage } from '#common/text/coverageText';
 import { queryMembers } from './model';
 import { flag, oneOf, record, text, whole, type TypeOf } from './schema';
 

@@ -1,5 +1,5 @@
 /** Compares an estimate with what the list cost. */
-import type { Figure } from '../common/text/estimatedFigure';
+import type { Figure } from '#common/text/estimatedFigure';
 import type { CostRow } from './estimate';
 import { COST_FIGURES, toleranceOf, type CostColumn } from './estimateNames';
 import { listCost } from './listCost';

@@ -1,6 +1,6 @@
 /** Requests to the API server of a kubeconfig context. */
 import * as v from 'valibot';
-import { hasControls } from '../common/text/escape';
+import { hasControls } from '#common/text/escape';
 import { record, text, whole } from './schema';
 
 /** An empty name would make kubectl use its current context, which may be any cluster. */

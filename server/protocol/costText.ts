@@ -1,9 +1,9 @@
 /** What a list cost, in the words of the terminal, the panel and a query file's result. */
-import { ratioText } from '../common/text/figures';
-import { bytesText, counted, thousands } from '../common/text/numbers';
-import { describeOwnReads } from '../common/text/ownReads';
-import { joined } from '../common/text/sentences';
-import { duration } from '../common/text/time';
+import { ratioText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { describeOwnReads } from '#common/text/ownReads';
+import { joined } from '#common/text/sentences';
+import { duration } from '#common/text/time';
 import { listCost } from './listCost';
 import type { ListTotal, RequestEntry, TotalEntry } from './model';
 import { isServed, type ServedTotal } from './served';

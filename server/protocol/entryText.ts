@@ -1,6 +1,6 @@
 /** The parts of a timeline's entry that the terminal and the page write alike. */
-import { counted } from '../common/text/numbers';
-import { utcClock, utcDay } from '../common/text/utcTime';
+import { counted } from '#common/text/numbers';
+import { utcClock, utcDay } from '#common/text/utcTime';
 import type { AuditEpisode, AuditReport } from './audit';
 
 const MAX_OTHER_TIMES = 3;

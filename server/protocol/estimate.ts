@@ -1,5 +1,5 @@
 /** The estimated cost of a list, as the terminal and the panel get it. */
-import type { Figure } from '../common/text/estimatedFigure';
+import type { Figure } from '#common/text/estimatedFigure';
 
 export type ServingWay =
   | 'watchCache'

@@ -1,5 +1,5 @@
 /** What the terminal and the panel call the parts of an estimate. */
-import { bytesText, counted, thousands } from '../common/text/numbers';
+import { bytesText, counted, thousands } from '#common/text/numbers';
 import type { CostRow, PageSeries, ServingWay } from './estimate';
 
 export const WAY_NAMES: Readonly<Record<ServingWay, string>> = {

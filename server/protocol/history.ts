@@ -1,6 +1,6 @@
 /** The revisions that etcd still has of some objects, and their wording. */
-import { cellText } from '../common/text/escape';
-import { bytesText, counted, thousands } from '../common/text/numbers';
+import { cellText } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
 
 export const DEFAULT_CHANGES = 20;
 /** Revisions that a live etcd replays for a watch or for `history`, unless the user agrees to more. */

@@ -1,5 +1,5 @@
 /** Separates what a list cost from our own reads: size samples, and streams that etcd refused. */
-import { describeOwnReads, type OwnReads } from '../common/text/ownReads';
+import { describeOwnReads, type OwnReads } from '#common/text/ownReads';
 import type { ListDone, ListTotal, RequestEntry } from './model';
 import { isServed } from './served';
 

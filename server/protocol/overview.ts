@@ -1,6 +1,6 @@
 /** The answers of `metrics` and `usage` about one cluster. */
 import * as v from 'valibot';
-import { plainText } from '../common/text/escape';
+import { plainText } from '#common/text/escape';
 import type { EtcdUsage } from './etcdUsage';
 import type { MetricsRead } from './metrics';
 import type { Advice, Cell, Finding, HealthCheck, Report, Status } from './report';

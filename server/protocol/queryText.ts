@@ -1,4 +1,4 @@
-import { plainText } from '../common/text/escape';
+import { plainText } from '#common/text/escape';
 import { queryFilters, type ListQuery } from './model';
 
 /** A query on one line: `pods in web -l app=nginx limit 500`. */

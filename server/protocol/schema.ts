@@ -1,6 +1,6 @@
 /** Schema helpers. One schema gives a message its type, validation and error text. */
 import * as v from 'valibot';
-import { thousands } from '../common/text/numbers';
+import { thousands } from '#common/text/numbers';
 
 /** Default maximum string length, in UTF-16 units. */
 const MAX_STRING_LENGTH = 1024 * 1024;

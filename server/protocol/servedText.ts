@@ -1,6 +1,6 @@
 /** The cost of a list through an API server, in sentences. */
-import { bytesText, counted } from '../common/text/numbers';
-import { duration } from '../common/text/time';
+import { bytesText, counted } from '#common/text/numbers';
+import { duration } from '#common/text/time';
 import type { ServedTotal, ServerCounts } from './served';
 
 /** `1 request · 230.0 kB · 45 ms`. */

@@ -1,6 +1,6 @@
 /** The settings below `etcdList`, each with its schema and default. `npm run docs` writes them to `package.json`. */
 import * as v from 'valibot';
-import { hasControls, plainText } from '../common/text/escape';
+import { hasControls, plainText } from '#common/text/escape';
 import { ContextName } from './contexts';
 import { FEATURE_GATES, KUBERNETES_VERSIONS, NEWEST_VERSION, type FeatureGate } from './kubernetes';
 import {

@@ -1,6 +1,6 @@
 /** Requests and answers about continue tokens. */
 import * as v from 'valibot';
-import type { TokenVerdict } from '../common/text/tokenVerdict';
+import type { TokenVerdict } from '#common/text/tokenVerdict';
 import { flag, MAX_NAME_LENGTH, record, text, whole, type TypeOf } from './schema';
 
 /** What a token says and whether the API server would take it. */

@@ -1,5 +1,5 @@
 /** When to confirm a read of a whole list, and the text of the prompt. */
-import { counted, mebibytes, roughBytes, thousands } from '../common/text/numbers';
+import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
 import type { ListQuery, Measure } from './model';
 
 /** Reads up to this size need no confirmation. */

@@ -1,11 +1,11 @@
 /** Tells the user what a recovery printed, changed and left out, and whether to create it. */
-import { qualifiedName } from '../common/groupResource';
-import { cellText } from '../common/text/escape';
-import { counted, thousands } from '../common/text/numbers';
-import { asSentence } from '../common/text/sentences';
-import { wrapText } from '../common/text/wrapText';
-import { BUILT_IN } from '../engine/kube/resources/resources';
-import { mayReplay, unsearchedText, type Unsearched } from '../protocol/history';
+import { qualifiedName } from '#common/groupResource';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { wrapText } from '#common/text/wrapText';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { mayReplay, unsearchedText, type Unsearched } from '#protocol/history';
 import type { EarlierDeletion, Gap, ObjectName } from './found';
 import type { Change, PlanEntry, Reason } from './manifests/model';
 import type { Recovery } from './recover';

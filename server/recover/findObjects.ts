@@ -1,14 +1,14 @@
 /** Finds the objects of a recovery, each in the state that it had before its deletion began. */
-import { pathSegmentNameErrors } from '../engine/kube/selectors';
-import { RequestError } from '../engine/lists/errors';
-import type { PrepareOptions } from '../engine/lists/prepare';
-import { TargetError } from '../engine/lists/targets/errors';
-import type { ListTarget } from '../engine/lists/targets/target';
-import { NoHistoryError } from '../engine/sources/history/errors';
-import type { RawKey } from '../engine/sources/history/keyPlaces';
-import type { HistoryOptions } from '../engine/sources/history/search';
-import type { Source } from '../engine/sources/source';
-import { sourceAtRevision } from '../engine/sources/sourceAtRevision';
+import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
+import { RequestError } from '#engine/lists/errors';
+import type { PrepareOptions } from '#engine/lists/prepare';
+import { TargetError } from '#engine/lists/targets/errors';
+import type { ListTarget } from '#engine/lists/targets/target';
+import { NoHistoryError } from '#engine/sources/history/errors';
+import type { RawKey } from '#engine/sources/history/keyPlaces';
+import type { HistoryOptions } from '#engine/sources/history/search';
+import type { Source } from '#engine/sources/source';
+import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import type { FoundObject, FoundObjects, RecoveryQuery } from './found';
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, VOLUMES } from './states/claims';

@@ -1,7 +1,7 @@
 /** Decides which of the found objects are printed, in which form and in which order. */
-import { annotationsOf } from '../engine/kube/convert/edit';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { textAt, valueAt } from '../engine/lists/targets/jsonFields';
+import { annotationsOf } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import type { FoundObject, FoundObjects, ObjectName } from './found';
 import { objectAt, objectsAt, podVolumes } from './manifests/fields';
 import { makeSafe } from './manifests/makeSafe';

@@ -1,8 +1,8 @@
 /** Finds deleted objects, and prints them as manifests that are safe to create again. */
-import type { Clock } from '../common/clock';
-import { mapInTurns } from '../common/turns';
-import { yamlText } from '../engine/kube/print/yaml';
-import type { Source } from '../engine/sources/source';
+import type { Clock } from '#common/clock';
+import { mapInTurns } from '#common/turns';
+import { yamlText } from '#engine/kube/print/yaml';
+import type { Source } from '#engine/sources/source';
 import { findObjects, type FindOptions } from './findObjects';
 import type { FoundObjects, RecoveryQuery } from './found';
 import type { RecoveryPlan } from './manifests/model';

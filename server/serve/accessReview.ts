@@ -1,10 +1,10 @@
 /** Answers `kubectl auth can-i`, and k9s, which asks before each list. Nothing is written. */
-import { detectEncoding } from '../engine/kube/decode/encoding';
-import { openEnvelope } from '../engine/kube/decode/envelope';
-import { parseJsonObject } from '../engine/kube/decode/jsonText';
-import type { JsonObject, JsonValue } from '../engine/kube/decode/jsonValue';
-import { WireReader, WireType } from '../engine/kube/decode/wire';
-import { textAt, valueAt } from '../engine/lists/targets/jsonFields';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import { openEnvelope } from '#engine/kube/decode/envelope';
+import { parseJsonObject } from '#engine/kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { WireReader, WireType } from '#engine/kube/decode/wire';
+import { textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { isDiscoveryPath, READ_VERBS } from './discovery';
 
 const TYPE = { kind: 'SelfSubjectAccessReview', apiVersion: 'authorization.k8s.io/v1' };

@@ -1,9 +1,9 @@
 /** Reads a request's path, query and `Accept` header as the API server does. */
-import { goQuote } from '../common/goText';
-import { goParseInt, isTrueParameter } from '../engine/kube/goNumbers';
-import { pathSegmentNameErrors } from '../engine/kube/selectors';
-import { parseFilters, plainRequest, type ListRequest } from '../engine/lists/request';
-import { requestProblems } from '../engine/store/requestOptions';
+import { goQuote } from '#common/goText';
+import { goParseInt, isTrueParameter } from '#engine/kube/goNumbers';
+import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
+import { parseFilters, plainRequest, type ListRequest } from '#engine/lists/request';
+import { requestProblems } from '#engine/store/requestOptions';
 import { invalidOptions, StatusError } from './status';
 
 export interface ResourcePath {

@@ -1,22 +1,22 @@
 /** Finds the resources of the stored cluster, each in the versions that we can print it in. */
-import { concatBytes, prefixEnd, utf8 } from '../common/bytes';
-import { qualifiedName } from '../common/groupResource';
-import { canConvert } from '../engine/kube/convert/convert';
-import { DecodeError, TransformError } from '../engine/kube/decode/errors';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { decodeObject } from '../engine/kube/decode/object';
-import { readByKey } from '../engine/kube/encryption/encryption';
-import { metadataFields } from '../engine/kube/fields/selectableFields';
-import { toPrintable } from '../engine/kube/print/printable';
-import { rootBytes, type Resource } from '../engine/kube/resources/resources';
+import { concatBytes, prefixEnd, utf8 } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import { canConvert } from '#engine/kube/convert/convert';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { decodeObject } from '#engine/kube/decode/object';
+import { readByKey } from '#engine/kube/encryption/encryption';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { toPrintable } from '#engine/kube/print/printable';
+import { rootBytes, type Resource } from '#engine/kube/resources/resources';
 import {
   DEFINITIONS_PREFIX,
   servedVersions,
   type CustomDefinition,
-} from '../engine/lists/targets/customDefinition';
-import { readNamesBelow, type StorageRead } from '../engine/lists/targets/definitions';
-import { textAt, valueAt } from '../engine/lists/targets/jsonFields';
-import { API_SERVICES } from '../engine/lists/targets/storedKeys';
+} from '#engine/lists/targets/customDefinition';
+import { readNamesBelow, type StorageRead } from '#engine/lists/targets/definitions';
+import { textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { API_SERVICES } from '#engine/lists/targets/storedKeys';
 
 export interface ApiResource extends Pick<
   Resource,

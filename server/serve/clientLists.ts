@@ -1,7 +1,7 @@
 /** Joins the pages that a client asks for into one list, by their continue tokens. */
-import type { PreparedList } from '../engine/lists/prepare';
-import { Totals } from '../engine/lists/totals';
-import type { Receipt } from '../engine/store/interfaces';
+import type { PreparedList } from '#engine/lists/prepare';
+import { Totals } from '#engine/lists/totals';
+import type { Receipt } from '#engine/store/interfaces';
 import type { ClientList } from './model';
 
 /** Many clients never ask for the next page. */

@@ -1,18 +1,18 @@
 /** Version, health and discovery. Clients that ask for aggregated discovery accept this older form. */
-import { compareUtf8 } from '../common/goText';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { BUILT_IN } from '../engine/kube/resources/resources';
-import { compareApiVersions } from '../engine/kube/resources/versionPriority';
+import { compareUtf8 } from '#common/goText';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { compareApiVersions } from '#engine/kube/resources/versionPriority';
 import {
   definitionNames,
   readDefinition,
   readDefinitions,
   type StorageRead,
-} from '../engine/lists/targets/definitions';
-import { hasVersion } from '../engine/lists/targets/matchDefinitions';
-import { MAX_DEFINITIONS_MIB } from '../engine/lists/targets/resolveResource';
-import { NEWEST_VERSION } from '../protocol/kubernetes';
-import type { Source } from '../engine/sources/source';
+} from '#engine/lists/targets/definitions';
+import { hasVersion } from '#engine/lists/targets/matchDefinitions';
+import { MAX_DEFINITIONS_MIB } from '#engine/lists/targets/resolveResource';
+import { NEWEST_VERSION } from '#protocol/kubernetes';
+import type { Source } from '#engine/sources/source';
 import {
   builtInResources,
   customResource,

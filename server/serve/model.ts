@@ -1,9 +1,9 @@
 /** What the front ends pass to the read-only Kubernetes API, and what they get back. */
-import type { ListEngine, PreparedList } from '../engine/lists/prepare';
-import type { Totals } from '../engine/lists/totals';
-import type { Remedies } from '../engine/notices/remedies';
-import type { Source } from '../engine/sources/source';
-import type { RequestRecord, StreamMode, TotalRecord } from '../engine/store/interfaces';
+import type { ListEngine, PreparedList } from '#engine/lists/prepare';
+import type { Totals } from '#engine/lists/totals';
+import type { Remedies } from '#engine/notices/remedies';
+import type { Source } from '#engine/sources/source';
+import type { RequestRecord, StreamMode, TotalRecord } from '#engine/store/interfaces';
 
 export interface ServeOptions {
   /** Any source but a context. The caller closes it. */

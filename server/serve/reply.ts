@@ -1,9 +1,9 @@
 /** One HTTP reply. It waits for a slow client, and never ends half a list as if it were whole. */
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { cellText } from '../common/text/escape';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { compactJson } from '../engine/kube/print/json';
+import { cellText } from '#common/text/escape';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { compactJson } from '#engine/kube/print/json';
 import { MAX_HELD_BYTES, MAX_STALL_MS, MAX_WARNINGS } from './limits';
 import type { StatusError } from './status';
 

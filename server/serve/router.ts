@@ -2,11 +2,11 @@
 import type { IncomingMessage } from 'node:http';
 import { unescape } from 'node:querystring';
 import pLimit from 'p-limit';
-import { DecodeError } from '../engine/kube/decode/errors';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import type { ListNotice } from '../engine/lists/notices';
-import { noticeText } from '../engine/notices/noticeText';
-import type { EtcdSource } from '../engine/sources/etcdSource';
+import { DecodeError } from '#engine/kube/decode/errors';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { ListNotice } from '#engine/lists/notices';
+import { noticeText } from '#engine/notices/noticeText';
+import type { EtcdSource } from '#engine/sources/etcdSource';
 import { reviewAccess } from './accessReview';
 import { chooseForm, parseQuery, parseResourcePath, type ResourcePath } from './apiRequest';
 import type { ApiResource } from './apiResources';

@@ -1,8 +1,8 @@
 /** What a user of kubectl must know about a snapshot, since kubectl takes it for a running cluster. */
-import { concatBytes, prefixEnd, utf8 } from '../common/bytes';
-import { rootBytes } from '../engine/kube/resources/resources';
-import { describeWriteTime } from '../engine/notices/snapshotDamage';
-import { findWriteTime } from '../engine/sources/snapshot/writeTime';
+import { concatBytes, prefixEnd, utf8 } from '#common/bytes';
+import { rootBytes } from '#engine/kube/resources/resources';
+import { describeWriteTime } from '#engine/notices/snapshotDamage';
+import { findWriteTime } from '#engine/sources/snapshot/writeTime';
 import type { ServeOptions } from './model';
 
 const NO_EVENTS =

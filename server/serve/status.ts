@@ -1,11 +1,11 @@
 /** Errors as the API server's `Status`. Upstream: `apimachinery/pkg/api/errors`. */
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { RequestError } from '../engine/lists/errors';
-import { describeFailure } from '../engine/notices/describeFailure';
-import type { Remedies } from '../engine/notices/remedies';
-import { isStoreError, type StatusCause } from '../engine/store/errors';
-import { ListFailedError } from '../engine/store/interfaces';
-import type { RequestProblem } from '../engine/store/requestOptions';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { RequestError } from '#engine/lists/errors';
+import { describeFailure } from '#engine/notices/describeFailure';
+import type { Remedies } from '#engine/notices/remedies';
+import { isStoreError, type StatusCause } from '#engine/store/errors';
+import { ListFailedError } from '#engine/store/interfaces';
+import type { RequestProblem } from '#engine/store/requestOptions';
 
 const REASONS: Readonly<Record<number, string>> = {
   400: 'BadRequest',

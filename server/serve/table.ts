@@ -1,13 +1,13 @@
 /** The API's `Table` form, which kubectl prints. Upstream: `pkg/printers/internalversion/printers.go`. */
-import type { GroupResource } from '../common/groupResource';
-import { cellNames, cellReader, findColumns } from '../engine/kube/columns/builtInColumns';
-import { customTable } from '../engine/kube/columns/customColumns';
-import { columns, parseLayout } from '../engine/kube/columns/resourceColumns';
-import type { ServedTable } from '../engine/kube/columns/tableColumns';
-import { sinceAt, UNKNOWN_VALUE } from '../engine/kube/columns/values';
-import type { JsonObject } from '../engine/kube/decode/jsonValue';
-import { listAt, textAt } from '../engine/lists/targets/jsonFields';
-import type { ListTarget } from '../engine/lists/targets/target';
+import type { GroupResource } from '#common/groupResource';
+import { cellNames, cellReader, findColumns } from '#engine/kube/columns/builtInColumns';
+import { customTable } from '#engine/kube/columns/customColumns';
+import { columns, parseLayout } from '#engine/kube/columns/resourceColumns';
+import type { ServedTable } from '#engine/kube/columns/tableColumns';
+import { sinceAt, UNKNOWN_VALUE } from '#engine/kube/columns/values';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { listAt, textAt } from '#engine/lists/targets/jsonFields';
+import type { ListTarget } from '#engine/lists/targets/target';
 
 /** Upstream has no printer for these, so they show their time of creation instead of an age. */
 const WITHOUT_PRINTER = ['clusterroles', 'csistoragecapacities', 'limitranges', 'roles'];

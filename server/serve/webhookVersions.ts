@@ -1,13 +1,13 @@
 /** Custom resources with a conversion webhook. We cannot call it, so objects keep their versions. */
-import { customTable } from '../engine/kube/columns/customColumns';
-import type { ServedTable } from '../engine/kube/columns/tableColumns';
-import { UNKNOWN_VALUE } from '../engine/kube/columns/values';
-import { listForTarget, type ListConnection, type PreparedList } from '../engine/lists/prepare';
-import { parseFilters, type ListRequest } from '../engine/lists/request';
-import type { CustomDefinition } from '../engine/lists/targets/customDefinition';
-import { decryptedTarget } from '../engine/lists/targets/decryptedTarget';
-import { listAt } from '../engine/lists/targets/jsonFields';
-import { customTarget, type ListTarget } from '../engine/lists/targets/target';
+import { customTable } from '#engine/kube/columns/customColumns';
+import type { ServedTable } from '#engine/kube/columns/tableColumns';
+import { UNKNOWN_VALUE } from '#engine/kube/columns/values';
+import { listForTarget, type ListConnection, type PreparedList } from '#engine/lists/prepare';
+import { parseFilters, type ListRequest } from '#engine/lists/request';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { decryptedTarget } from '#engine/lists/targets/decryptedTarget';
+import { listAt } from '#engine/lists/targets/jsonFields';
+import { customTarget, type ListTarget } from '#engine/lists/targets/target';
 
 interface VersionOptions {
   readonly definition: CustomDefinition;

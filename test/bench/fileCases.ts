@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { version } from '../../package.json';
-import { bytesText, thousands } from '../../server/common/text/numbers';
+import { bytesText, thousands } from '#common/text/numbers';
 import { getModules, pinnedModules } from '../corpus/modules.mjs';
 import { programs } from '../support/programs';
 import { fromJson, wholeText } from './answers';

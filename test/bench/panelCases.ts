@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { runnerImport } from 'vite';
-import { counted, thousands } from '../../server/common/text/numbers';
+import { counted, thousands } from '#common/text/numbers';
 import { programs } from '../support/programs';
 import type { Answer, Case } from './measure';
 import { etcdList } from './peers';

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { bytesText, thousands } from '../../server/common/text/numbers';
+import { bytesText, thousands } from '#common/text/numbers';
 import { startApiServer, type ApiServer } from '../cluster/apiServer';
 import { makeCertificates, type Certificates } from '../support/certificates';
 import { startEtcd, type RunningEtcd } from '../support/etcdServer';

@@ -1,6 +1,6 @@
 /** How late the panel shows a change, while it is sorted and scrolled and many rows change. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { thousands } from '../../server/common/text/numbers';
+import { thousands } from '#common/text/numbers';
 import { startEtcd } from '../support/etcdServer';
 import type { EtcdWriter } from '../support/etcdWriter';
 import { storedPods } from '../support/storedPods';

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { SavedAudit } from '../../server/protocol/auditPage';
-import { sampleAuditLog } from '../../server/engine/sources/demo/sampleAuditLog';
+import type { SavedAudit } from '#protocol/auditPage';
+import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
 import { cli } from './process';
 
 const folder = mkdtempSync(join(tmpdir(), 'acme-'));

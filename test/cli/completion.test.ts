@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { shellWord } from '../../server/common/shellWord';
+import { shellWord } from '#common/shellWord';
 import { findProgram } from '../support/findProgram';
 import { programs } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';

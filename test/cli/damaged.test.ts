@@ -1,7 +1,7 @@
 /** Objects that the API server cannot decode, and objects stored under the wrong key. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { concatBytes, utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { concatBytes, utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { encodeEnvelope, encodeObjectMeta } from '../support/encode';
 import { messageField } from '../unit/engine/kube/decode/wire';
 import { runCommand } from './inProcess';

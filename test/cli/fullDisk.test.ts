@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { shellWord } from '../../server/common/shellWord';
+import { shellWord } from '#common/shellWord';
 import { cli } from './process';
 
 const dir = mkdtempSync(join(tmpdir(), 'etcd-list-full-'));

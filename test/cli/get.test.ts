@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import { utf8 } from '../../server/common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import { utf8 } from '#common/bytes';
 import { runCommand } from './inProcess';
 import { expectCalm, expectGolden, masked, receiptOf } from './process';
 

@@ -1,6 +1,6 @@
 /** The terminal closes while a list runs. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { waitFor } from '../support/waitFor';
 import { cli, expectCalm, receiptOf } from './process';
 

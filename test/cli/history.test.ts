@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { History } from '../../server/protocol/history';
+import type { History } from '#protocol/history';
 import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 import { seeded } from '../support/seeded';

@@ -1,14 +1,14 @@
 /** Runs command lines inside the test's own process, where each takes milliseconds. */
-import '../../server/common/quiet';
+import '#common/quiet';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll } from 'vitest';
-import { runApp } from '../../server/cli/app';
-import { messageOutput, rowOutput, type Writable } from '../../server/cli/outputStreams';
-import { askSecret } from '../../server/cli/prompt';
-import { makeStyle } from '../../server/cli/style';
-import { productVersion } from '../../server/common/productVersion';
-import { systemClock } from '../../server/common/clock';
-import { readSmallFile } from '../../server/common/smallFile';
+import { runApp } from '#cli/app';
+import { messageOutput, rowOutput, type Writable } from '#cli/outputStreams';
+import { askSecret } from '#cli/prompt';
+import { makeStyle } from '#cli/style';
+import { productVersion } from '#common/productVersion';
+import { systemClock } from '#common/clock';
+import { readSmallFile } from '#common/smallFile';
 import { longDialTimeout } from '../support/longDialTimeout';
 import type { CliResult, RunOptions } from './process';
 

@@ -1,6 +1,6 @@
 /** Runs against kine releases that each lack different etcd reads. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
+import { utf8 } from '#common/bytes';
 import { kineMissing, startKine } from '../support/kineServer';
 import { startOldKine } from '../support/oldKine';
 import { runCommand } from './inProcess';

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { shellWord } from '../../server/common/shellWord';
+import { shellWord } from '#common/shellWord';
 import { sarifFaults } from '../support/sarif';
 import { runCommand, useFolder } from './inProcess';
 import { cli, expectCalm, expectGolden, type CliResult } from './process';

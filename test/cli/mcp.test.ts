@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { connectMcp, type McpSession } from '../support/mcpClient';
 import { notReadOnly } from '../support/readOnly';

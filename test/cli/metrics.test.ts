@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { runCommand, useFolder } from './inProcess';
 import { cli, expectCalm, expectGolden, receiptOf, type CliResult } from './process';
 

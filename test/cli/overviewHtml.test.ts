@@ -1,6 +1,6 @@
 /** `overview -o html`, as a process: the page's files come from the build. */
 import { expect, it } from 'vitest';
-import type { Overview } from '../../server/protocol/overview';
+import type { Overview } from '#protocol/overview';
 import { cli } from './process';
 
 it('writes one page with its policy and the answer', async () => {

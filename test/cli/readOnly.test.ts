@@ -1,8 +1,8 @@
 /** Every command sends only reads, to every version of etcd. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { etcdMissing, startEtcd, type EtcdOptions, type EtcdVersion } from '../support/etcdServer';
 import { RawEtcd } from '../support/rawEtcd';
 import { notReadOnly } from '../support/readOnly';

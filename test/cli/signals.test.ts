@@ -4,11 +4,11 @@ import { closeSync, mkdtempSync, openSync, readdirSync, readlinkSync, rmSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { shellWord } from '../../server/common/shellWord';
-import type { CallRecord } from '../../server/engine/sources/demo/calls';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { WireRangeRequest } from '../../server/engine/etcd/rpc/messages';
+import { utf8 } from '#common/bytes';
+import { shellWord } from '#common/shellWord';
+import type { CallRecord } from '#engine/sources/demo/calls';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';
 import { cli, expectCalm, receiptOf, type CliResult } from './process';

@@ -1,9 +1,9 @@
 /** `get --serve-from=watch-cache`. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import { utf8 } from '../../server/common/bytes';
-import type { WireRangeRequest } from '../../server/engine/etcd/rpc/messages';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import { utf8 } from '#common/bytes';
+import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { etcdBinary, startEtcd } from '../support/etcdServer';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { runCommand } from './inProcess';

@@ -1,8 +1,8 @@
 /** Editor features give the same results on a kubeconfig context as on its etcd. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { LspRequest, LspRequests } from '../../server/protocol/lsp';
-import type { ListQuery } from '../../server/protocol/model';
-import type { ServedTotal } from '../../server/protocol/served';
+import type { LspRequest, LspRequests } from '#protocol/lsp';
+import type { ListQuery } from '#protocol/model';
+import type { ServedTotal } from '#protocol/served';
 import { derivePages } from '../../webview/panel/derivedPages';
 import {
   listOnAnySource,

@@ -1,6 +1,6 @@
 /** Where two values differ. */
-import { isObject } from '../../server/engine/kube/decode/jsonText';
-import type { JsonValue } from '../../server/engine/kube/decode/jsonValue';
+import { isObject } from '#engine/kube/decode/jsonText';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** One line for each path, such as `spec.replicas: 2, not 3`. Upstream's value comes last. */
 export function differences(ours: JsonValue, theirs: JsonValue, path = ''): string[] {

@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { isObject, parseJsonValue } from '../../server/engine/kube/decode/jsonText';
-import { redirectsClient } from '../../server/serve/kubeconfig';
+import { isObject, parseJsonValue } from '#engine/kube/decode/jsonText';
+import { redirectsClient } from '#serve/kubeconfig';
 import type { Cluster } from './setup';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 export interface KubectlRan {
   readonly code: number | null;

@@ -4,7 +4,7 @@ import { differences } from './differences';
 import { etcdList } from './etcdList';
 import { itemsOf, kubectlOutput, parseObject, readYaml } from './kubectl';
 import type { Cluster } from './setup';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 export interface Printed {
   /** Lines of `-o name`. */

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { DUMP_PATH, RequestCounter } from '../../server/engine/scrape/requestsInFlight';
+import { DUMP_PATH, RequestCounter } from '#engine/scrape/requestsInFlight';
 import { EtcdWriter } from '../support/etcdWriter';
 import { waitFor } from '../support/waitFor';
 import { clusterUnderTest } from './cluster';

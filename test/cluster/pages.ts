@@ -1,5 +1,5 @@
 /** Exchanges continue tokens between the API server and `etcd-list`. */
-import { isObject } from '../../server/engine/kube/decode/jsonText';
+import { isObject } from '#engine/kube/decode/jsonText';
 import type { ApiClient } from './apiServer';
 import { qualified, resourcePath, type ServedResource } from './discovery';
 import { etcdList } from './etcdList';

@@ -1,11 +1,11 @@
 /** Checks that the API server accepts the objects that `etcd-list` printed. */
-import { indentedJson } from '../../server/engine/kube/print/json';
+import { indentedJson } from '#engine/kube/print/json';
 import type { ApiClient } from './apiServer';
 import { differences } from './differences';
 import { resourcePath, type ServedResource } from './discovery';
 import { parseObject } from './kubectl';
 import type { Compared } from './lists';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 /** Objects to try per resource. */
 const MAX_TRIED = 3;

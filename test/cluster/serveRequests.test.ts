@@ -1,7 +1,7 @@
 /** The same HTTP requests to the API server, and to `serve` on its etcd. */
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import type { ApiClient } from './apiServer';
 import { clusterUnderTest } from './cluster';
 import { differences } from './differences';

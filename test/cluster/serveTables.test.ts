@@ -1,16 +1,16 @@
 /** The discovery and the tables of `serve`, beside those of the API server. */
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { systemClock } from '../../server/common/clock';
-import type { ServedColumn } from '../../server/engine/kube/columns/tableColumns';
-import { decodeObject } from '../../server/engine/kube/decode/object';
-import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
-import { compactJson } from '../../server/engine/kube/print/json';
-import type { ApiResource } from '../../server/serve/apiResources';
-import { Discovery } from '../../server/serve/discovery';
-import { tableFor } from '../../server/serve/table';
-import { openSource } from '../../server/engine/sources/openSource';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import type { ServedColumn } from '#engine/kube/columns/tableColumns';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { compactJson } from '#engine/kube/print/json';
+import type { ApiResource } from '#serve/apiResources';
+import { Discovery } from '#serve/discovery';
+import { tableFor } from '#serve/table';
+import { openSource } from '#engine/sources/openSource';
 import { clusterUnderTest } from './cluster';
 import { qualified, resourcePath, type ServedResource } from './discovery';
 import { changedColumns } from './tables';

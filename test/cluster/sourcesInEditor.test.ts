@@ -1,9 +1,9 @@
 /** The requests of `sources.test.ts`, through the language server. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { parseArgs } from '../../server/cli/args/parse';
-import type { Failure } from '../../server/protocol/failure';
-import type { ListColumns, ListParams, ListQuery, ListRow } from '../../server/protocol/model';
+import { parseArgs } from '#cli/args/parse';
+import type { Failure } from '#protocol/failure';
+import type { ListColumns, ListParams, ListQuery, ListRow } from '#protocol/model';
 import { query, refusalOf, rowsOf, startClient, type Client } from '../lsp/client';
 import { clusterUnderTest } from './cluster';
 import { compactAndSave } from './snapshot';

@@ -1,11 +1,11 @@
 /** Starts the server of `etcd-list serve` beside the cluster's API server. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FLAG_REMEDIES } from '../../server/cli/remedies';
-import { systemClock } from '../../server/common/clock';
-import { writeKubeconfig } from '../../server/serve/kubeconfig';
-import { startServer } from '../../server/serve/startServer';
-import { openSource } from '../../server/engine/sources/openSource';
+import { FLAG_REMEDIES } from '#cli/remedies';
+import { systemClock } from '#common/clock';
+import { writeKubeconfig } from '#serve/kubeconfig';
+import { startServer } from '#serve/startServer';
+import { openSource } from '#engine/sources/openSource';
 import { ApiClient } from './apiServer';
 import type { Cluster } from './setup';
 

@@ -1,11 +1,11 @@
 /** Compares the API server's table cells, which kubectl prints, with those of `-o wide`. */
-import { utf8 } from '../../server/common/bytes';
-import { decodeObject } from '../../server/engine/kube/decode/object';
-import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
-import { builtInColumns } from '../../server/engine/kube/columns/builtInColumns';
-import type { TableColumns } from '../../server/engine/kube/columns/tableColumns';
-import { parseDefinition } from '../../server/engine/lists/targets/customDefinition';
-import { customTarget } from '../../server/engine/lists/targets/target';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { builtInColumns } from '#engine/kube/columns/builtInColumns';
+import type { TableColumns } from '#engine/kube/columns/tableColumns';
+import { parseDefinition } from '#engine/lists/targets/customDefinition';
+import { customTarget } from '#engine/lists/targets/target';
 import type { ApiClient } from './apiServer';
 import { qualified, resourcePath, type ServedResource } from './discovery';
 

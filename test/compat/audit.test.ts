@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { reasonById } from '../../server/diagnosis/reasons/findReason';
+import { reasonById } from '#diagnosis/reasons/findReason';
 import { cli } from '../cli/process';
 import { event, tarOf, zipOf } from '../unit/diagnosis/audit/log/support';
 import * as contract from './contract';

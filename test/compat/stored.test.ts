@@ -1,8 +1,8 @@
 /** Revisions, watches, prefixes and storage details on a live etcd. */
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
 import * as contract from './contract';
 import { each, expectShape } from './shape';

@@ -1,5 +1,5 @@
 /** Reports that are known to be correct, each with a reason. Any other report fails the run. */
-import type { PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 
 /** An entry of `explained.json`. */
 export interface Explained {

@@ -1,14 +1,14 @@
 /** Lints all YAML files of a module as `etcd-list lint` does. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { placedDiagnostics, type PlacedDiagnostic } from '../../server/cli/lint/report';
-import { ObjectIndex } from '../../server/selectors/language/across/objectIndex';
-import { openDocument } from '../../server/selectors/language/openDocument';
-import { splitYamlDocuments } from '../../server/selectors/language/yaml/splitDocuments';
+import { placedDiagnostics, type PlacedDiagnostic } from '#cli/lint/report';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { openDocument } from '#selectors/language/openDocument';
+import { splitYamlDocuments } from '#selectors/language/yaml/splitDocuments';
 import { yamlFilesOf } from './moduleFiles';
-import { EMPTY_ANALYSIS } from '../../server/selectors/language/documentAnalysis';
-import { runRules } from '../../server/selectors/language/across/runRules';
-import { Builds } from '../../server/selectors/language/kustomize/builds';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
+import { runRules } from '#selectors/language/across/runRules';
+import { Builds } from '#selectors/language/kustomize/builds';
 
 export interface ModuleFigures {
   readonly files: number;

@@ -1,7 +1,7 @@
 /** Lints every YAML file of well-known modules; every report must be explained. */
-import { cellText } from '../../server/common/text/escape';
-import { thousands } from '../../server/common/text/numbers';
-import { alignTable } from '../../server/common/text/table';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { alignTable } from '#common/text/table';
 import explainedReports from './explained.json';
 import { judge, type Explained, type Judged, type ModuleReport } from './explained';
 import { lintModule, type ModuleFigures } from './lintModule';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import type { PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 
 type Labels = Readonly<Record<string, unknown>>;
 

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { splitYamlDocuments } from '../../server/selectors/language/yaml/splitDocuments';
-import { CUSTOM_TABLE } from '../../server/selectors/language/manifest/selectorFields';
+import { splitYamlDocuments } from '#selectors/language/yaml/splitDocuments';
+import { CUSTOM_TABLE } from '#selectors/language/manifest/selectorFields';
 import { yamlFilesOf } from './moduleFiles';
 
 /** An entry of `leftOut.json`: fields below `path` that are left out on purpose. */

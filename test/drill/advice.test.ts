@@ -3,13 +3,13 @@
  * manual. New Pods stay unready until a test waits for them.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { applyEdits } from '../../server/common/sourceText/mappedText';
-import { ADVICE } from '../../server/selectors/language/advice';
-import type { Diagnostic } from '../../server/selectors/language/diagnostics';
-import { openDocument } from '../../server/selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { ADVICE } from '#selectors/language/advice';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
 import { InstalledApp, REPLICAS, soon, type Manifests } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
-import { runRules } from '../../server/selectors/language/across/runRules';
+import { runRules } from '#selectors/language/across/runRules';
 
 const isMissing = liveClusterMissing();
 

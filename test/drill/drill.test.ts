@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { CLIENTS, requestPath } from '../../generate/drill/clients';
 import { clientOf } from '../../generate/drill/measurements';
-import type { Overview } from '../../server/protocol/overview';
-import type { RequestCost } from '../../server/explain/cost/model';
+import type { Overview } from '#protocol/overview';
+import type { RequestCost } from '#explain/cost/model';
 import { runCommand } from '../cli/inProcess';
 import {
   drillReleases,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import type { ClusterReport, PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { ClusterReport, PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { etcdList } from '../cluster/etcdList';
 import { compactAndSave } from '../cluster/snapshot';

@@ -1,6 +1,6 @@
 /** The audit page: from the Explorer to a finding, a time range and the panel. */
 import { expect, it } from 'vitest';
-import { sampleAuditLog } from '../../server/engine/sources/demo/sampleAuditLog';
+import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';

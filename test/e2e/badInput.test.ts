@@ -1,6 +1,6 @@
 /** Invalid and hostile input gets a clear error, and is never executed or rendered. */
 import { afterAll, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { allSaid, clearNotifications, connectByPalette } from './support/parts';

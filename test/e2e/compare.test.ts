@@ -1,6 +1,6 @@
 /** The pages of Compare ways to read and Diagnose connection. */
 import { afterAll, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { pictures } from './support/explorer';

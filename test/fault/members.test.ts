@@ -1,10 +1,10 @@
 /** Lists and watch caches while one of several members hangs or goes away. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { silentLog } from '../../server/common/log';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { connect, type ConnectionConfig } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { utf8 } from '#common/bytes';
+import { silentLog } from '#common/log';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { follow } from '../support/followedFeed';
 import { testFeeds } from '../support/testFeed';

@@ -3,7 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connect as connectReader } from '../../server/engine/etcd/connect';
+import { connect as connectReader } from '#engine/etcd/connect';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import type { RunningEtcd } from '../support/etcdServer';
 import { EtcdWriter } from '../support/etcdWriter';

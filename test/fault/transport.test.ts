@@ -3,13 +3,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { prefixEnd, utf8 } from '../../server/common/bytes';
-import { systemClock } from '../../server/common/clock';
-import { connect, type ConnectionConfig } from '../../server/engine/etcd/connect';
-import { EtcdError } from '../../server/engine/etcd/errors';
-import { createFeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader, WatchBatch } from '../../server/engine/etcd/interfaces';
-import { probeRangeStream } from '../../server/engine/etcd/probe';
+import { prefixEnd, utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import { EtcdError } from '#engine/etcd/errors';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader, WatchBatch } from '#engine/etcd/interfaces';
+import { probeRangeStream } from '#engine/etcd/probe';
 import { makeCertificates, type Certificates } from '../support/certificates';
 import { etcdMissing, etcdVersions, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';

@@ -1,12 +1,12 @@
 /** Tests a feed against etcds that refuse it, lose members, or return with another history. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { utf8, utf8Lossy } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { connect, type ConnectionConfig } from '../../server/engine/etcd/connect';
-import { EtcdError } from '../../server/engine/etcd/errors';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { StoreError } from '../../server/engine/store/errors';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import { EtcdError } from '#engine/etcd/errors';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { StoreError } from '#engine/store/errors';
 import { makeCertificates } from '../support/certificates';
 import {
   allEtcdVersions,

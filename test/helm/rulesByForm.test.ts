@@ -1,7 +1,7 @@
 /** Each rule's example as a plain file, in an overlay, in a chart and in a cluster. */
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
-import { ruleOf, type DiagnosticCode } from '../../server/selectors/language/rules';
+import { ruleOf, type DiagnosticCode } from '#selectors/language/rules';
 import { runCommand } from '../cli/inProcess';
 import { withOverlay, write, type LintResult } from '../support/overlayTrees';
 import { clusterFlags, examples, STORED } from '../support/ruleExamples';

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { buffer } from 'node:stream/consumers';
 import tar from 'tar-stream';
 import { describe, onTestFinished } from 'vitest';
-import type { LintedChart, PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { LintedChart, PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { below, OVEN, type Files } from './charts';

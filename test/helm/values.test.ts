@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isError } from '../../server/selectors/language/diagnostics';
-import { ManifestFile } from '../../server/selectors/language/manifest/manifestFile';
+import { isError } from '#selectors/language/diagnostics';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { budget, deployment, HELPERS, LABELS, service, WRONG, type Files } from './charts';
 import { describeHelm, folderWith, lintHelm, ovenWith } from './support';
 

@@ -1,5 +1,5 @@
 /** Changes to a recorded log, after which its diagnosis must stay the same. */
-import type { LoggedRequest } from '../../server/diagnosis/audit/log/loggedRequest';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
 import type { Random } from '../support/seeded';
 
 type Log = readonly LoggedRequest[];

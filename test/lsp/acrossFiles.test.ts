@@ -12,7 +12,7 @@ import type {
   Location,
   PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
-import type { HoverText } from '../../server/protocol/model';
+import type { HoverText } from '#protocol/model';
 import { runCommand } from '../cli/inProcess';
 import { connectMcp } from '../support/mcpClient';
 import { programs } from '../support/programs';

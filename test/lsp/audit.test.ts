@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, expect, it } from 'vitest';
-import type { AuditParams, AuditProgress } from '../../server/protocol/auditPage';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { sampleAuditLog } from '../../server/engine/sources/demo/sampleAuditLog';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import type { AuditParams, AuditProgress } from '#protocol/auditPage';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { runCommand } from '../cli/inProcess';
 import { connectTo, query, refusalOf, useServer, type Client } from './client';
-import type { RequestFilter } from '../../server/protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 const server = useServer();
 const folder = mkdtempSync(join(tmpdir(), 'acme-logs-'));

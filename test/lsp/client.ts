@@ -1,5 +1,5 @@
 /** Starts language servers, in this process or a child process, and speaks LSP to them. */
-import '../../server/common/quiet';
+import '#common/quiet';
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { afterEach, expect } from 'vitest';
@@ -12,19 +12,13 @@ import {
   type MessageConnection,
 } from 'vscode-jsonrpc/node';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
-import { demoStarter } from '../../server/lsp/connections/demoProcess';
-import { workerStarter } from '../../server/lsp/language/workerThread';
-import type { Failure } from '../../server/protocol/errors';
-import type { InitializationOptions, LspRequest, LspRequests } from '../../server/protocol/lsp';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import type {
-  ListDone,
-  ListEvent,
-  ListParams,
-  ListQuery,
-  TotalEntry,
-} from '../../server/protocol/model';
-import { startServer } from '../../server/lsp/server';
+import { demoStarter } from '#lsp/connections/demoProcess';
+import { workerStarter } from '#lsp/language/workerThread';
+import type { Failure } from '#protocol/errors';
+import type { InitializationOptions, LspRequest, LspRequests } from '#protocol/lsp';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ListDone, ListEvent, ListParams, ListQuery, TotalEntry } from '#protocol/model';
+import { startServer } from '#lsp/server';
 import { programs } from '../support/programs';
 import { receiptTotal } from '../support/receiptTotal';
 import { waitFor } from '../support/waitFor';

@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import type { CodeLens, Diagnostic, PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { stringify } from 'yaml';
-import { systemClock } from '../../server/common/clock';
-import type { HoverText } from '../../server/protocol/model';
-import { addressIn, type ObjectAddress } from '../../server/protocol/storedObject';
+import { systemClock } from '#common/clock';
+import type { HoverText } from '#protocol/model';
+import { addressIn, type ObjectAddress } from '#protocol/storedObject';
 import { eventually } from '../support/eventually';
 import {
   applied,

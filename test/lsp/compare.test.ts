@@ -1,9 +1,9 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { CompareProgress } from '../../server/protocol/compare';
-import type { Report } from '../../server/protocol/report';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { CompareProgress } from '#protocol/compare';
+import type { Report } from '#protocol/report';
 import { waitFor } from '../support/waitFor';
 import { connectTo, query, refusalOf, useServer } from './client';
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { LspRequest } from '../../server/protocol/lsp';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { LspRequest } from '#protocol/lsp';
+import type { ConnectionStatus } from '#protocol/status';
 import { makeCertificates } from '../support/certificates';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { deadEndpoint } from '../support/ports';

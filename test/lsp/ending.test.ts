@@ -8,9 +8,9 @@ import {
   IPCMessageWriter,
 } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import type { LspRequest } from '../../server/protocol/lsp';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import type { LspRequest } from '#protocol/lsp';
 import { deadEndpoint } from '../support/ports';
 import { childrenOf, hasEnded } from '../support/processes';
 import { programs } from '../support/programs';

@@ -1,9 +1,9 @@
 /** The estimate that is filled in from a run must agree with the run, wherever the matches are. */
 import { expect, it } from 'vitest';
-import { exactly } from '../../server/common/text/estimatedFigure';
-import type { CostRow, ListEstimate } from '../../server/protocol/estimate';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { ListQuery, TotalEntry } from '../../server/protocol/model';
+import { exactly } from '#common/text/estimatedFigure';
+import type { CostRow, ListEstimate } from '#protocol/estimate';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { ListQuery, TotalEntry } from '#protocol/model';
 import { givenByRun, withMeasuredRun } from '../../webview/panel/estimateFromRun';
 import { freshRun, progressOf } from '../../webview/panel/run';
 import { afterDone, afterEvents } from '../../webview/panel/runEvents';

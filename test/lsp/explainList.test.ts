@@ -1,7 +1,7 @@
 /** The panel's Explain, as the language server answers it. */
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { ExplainParams } from '../../server/protocol/explain';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { ExplainParams } from '#protocol/explain';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, query, refusalOf, useServer } from './client';
 

@@ -1,6 +1,6 @@
 /** Hovers in open documents. */
 import { describe, expect, it } from 'vitest';
-import type { HoverText } from '../../server/protocol/model';
+import type { HoverText } from '#protocol/model';
 import { refusalOf, useServer, type Client } from './client';
 
 const json = JSON.stringify({ v: 'meta.k8s.io/v1', rv: 84213, start: 'web/nginx-009900\u0000' });

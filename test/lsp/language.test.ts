@@ -14,8 +14,8 @@ import type {
   TextDocumentRegistrationOptions,
 } from 'vscode-languageserver/node';
 import { waitFor } from '../support/waitFor';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, list, refusalOf, rowsOf, useServer, type Client } from './client';
 

@@ -1,9 +1,9 @@
 /** The queries of an object's links return the objects that they promise. */
 import { expect, it } from 'vitest';
-import type { LinkName } from '../../server/protocol/links';
-import type { ListQuery } from '../../server/protocol/model';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import type { LinkName } from '#protocol/links';
+import type { ListQuery } from '#protocol/model';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { connectTo, list, rowsOf, useServer } from './client';
 
 const server = useServer();

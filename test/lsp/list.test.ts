@@ -1,8 +1,8 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { ListDone, ListParams } from '../../server/protocol/model';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { ListDone, ListParams } from '#protocol/model';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import {
   connectTo,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ListEvent } from '../../server/protocol/model';
+import type { ListEvent } from '#protocol/model';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';

@@ -1,7 +1,7 @@
 import { ErrorCodes } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { LspRequest } from '../../server/protocol/lsp';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { LspRequest } from '#protocol/lsp';
 import { waitFor } from '../support/waitFor';
 import {
   connectTo,

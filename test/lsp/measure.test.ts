@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, query, refusalOf, useServer } from './client';
 import { receiptTotal } from '../support/receiptTotal';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HistorySubject } from '../../server/protocol/historyParams';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import type { HistorySubject } from '#protocol/historyParams';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { compressed } from '../support/compressed';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
 import { connectTo, list, refusalOf, rowsOf, useServer } from './client';

@@ -10,9 +10,9 @@ import {
   type InitializeResult,
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
-import { escapeMarkdown } from '../../server/selectors/language/tokenMarkdown';
-import { withPlainPunctuation } from '../../server/lsp/standalone';
-import { requestParams } from '../../server/protocol/lsp';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import { withPlainPunctuation } from '#lsp/standalone';
+import { requestParams } from '#protocol/lsp';
 import { programs } from '../support/programs';
 import { refusalOf, startProcess, useServer } from './client';
 

@@ -1,7 +1,7 @@
 /** The status follows etcd when it goes down, comes back, or is replaced at the same address. */
 import { describe, expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { ConnectionStatus } from '#protocol/status';
 import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { kineMissing, startKine } from '../support/kineServer';

@@ -1,7 +1,7 @@
 /** Every figure about the rest of a list on etcd is exact, or marked as a bound. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import {
   expectTruePages,
   labelsOf,

@@ -1,10 +1,10 @@
 /** Keys that Kubernetes did not write, on real servers. */
 import fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { toHex, utf8 } from '../../server/common/bytes';
-import { rawPrefixWord } from '../../server/common/rawPrefix';
-import { MAX_LEVEL_ENTRIES } from '../../server/protocol/explorer';
-import type { ListQuery } from '../../server/protocol/model';
+import { toHex, utf8 } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
+import { MAX_LEVEL_ENTRIES } from '#protocol/explorer';
+import type { ListQuery } from '#protocol/model';
 import { runCommand } from '../cli/inProcess';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { kineMissing, startKine } from '../support/kineServer';

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster, type SeedSummary } from '../../server/engine/sources/demo/seed';
-import type { ListQuery } from '../../server/protocol/model';
-import { encodeContinue } from '../../server/engine/store/continueToken';
-import { QueryFile } from '../../server/selectors/language/query/queryFile';
-import { fileRequestOf } from '../../server/lsp/language/fileQueries';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
+import type { ListQuery } from '#protocol/model';
+import { encodeContinue } from '#engine/store/continueToken';
+import { QueryFile } from '#selectors/language/query/queryFile';
+import { fileRequestOf } from '#lsp/language/fileQueries';
 import { encodeEnvelope } from '../support/encode';
 import { pastedRequests } from '../support/pastedRequests';
 import { connectTo, query, refusalOf, startClient, type Client } from './client';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { reservePort } from '../support/ports';
 import { waitFor } from '../support/waitFor';
 import { connectTo, list, query, refusalOf, statusWhere, useServer } from './client';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { toHex, utf8 } from '../../server/common/bytes';
-import type { RecoverySubject } from '../../server/protocol/historyParams';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { toHex, utf8 } from '#common/bytes';
+import type { RecoverySubject } from '#protocol/historyParams';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connectTo, refusalOf, useServer } from './client';
 
 const server = useServer();

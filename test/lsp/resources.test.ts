@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { decodeRange } from '../support/rangeRequest';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, list, query, rowsOf, useServer } from './client';

@@ -1,8 +1,8 @@
 /** A query gives the same rows, notices and failure from `etcd-list run` and in the editor. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import type { FailureCode } from '../../server/protocol/errors';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import type { FailureCode } from '#protocol/errors';
 import { runCommand } from '../cli/inProcess';
 import { connectTo, refusalOf, rowsOf, startClient, type Client } from './client';
 

@@ -1,16 +1,16 @@
 /** The panel, a query file and the command line show the same cost for the same list. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { CancellationToken } from 'vscode-jsonrpc/node';
-import { Emitter } from '../../client/common/emitter';
-import { Collected } from '../../client/queries/collected';
-import { Lists, type ListServer } from '../../client/queries/lists';
-import { receiptText } from '../../client/queries/receiptText';
-import { resultsText } from '../../client/queries/resultText';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import type { ListEvent, ListQuery } from '../../server/protocol/model';
-import type { PanelClient } from '../../server/protocol/panelRpc';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { Emitter } from '#client/common/emitter';
+import { Collected } from '#client/queries/collected';
+import { Lists, type ListServer } from '#client/queries/lists';
+import { receiptText } from '#client/queries/receiptText';
+import { resultsText } from '#client/queries/resultText';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import type { ListEvent, ListQuery } from '#protocol/model';
+import type { PanelClient } from '#protocol/panelRpc';
+import type { ConnectionStatus } from '#protocol/status';
 import { Controller } from '../../webview/panel/controller';
 import type { Run } from '../../webview/panel/run';
 import { initialState } from '../../webview/panel/state';

@@ -1,8 +1,8 @@
 /** Completion, errors and typos in the panel's selector inputs, as the language server answers them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import type { SelectorField } from '../../server/protocol/check';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import type { SelectorField } from '#protocol/check';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { waitFor } from '../support/waitFor';
 import { connectTo, query, useServer, type Client, type StartOptions } from './client';

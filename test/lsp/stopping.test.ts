@@ -1,8 +1,8 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
-import type { ListEvent } from '../../server/protocol/model';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
+import type { ListEvent } from '#protocol/model';
 import { waitFor } from '../support/waitFor';
 import { connectTo, list, query, refusalOf, rowsOf, useServer } from './client';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ConnectionSetting } from '../../server/protocol/settings';
+import type { ConnectionSetting } from '#protocol/settings';
 import { makeCertificates, type Certificates } from '../support/certificates';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { sharedEtcd } from '../support/sharedEtcd';

@@ -1,7 +1,7 @@
 /** What the hover and the inspector say about a token's cluster, revision and scope. */
 import { describe, expect, it, vi } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { encodeTokenFields } from '../../server/selectors/language/explainContinueToken';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { encodeTokenFields } from '#selectors/language/explainContinueToken';
 import { connectTo, useServer, type Client } from './client';
 
 const server = useServer();

@@ -1,9 +1,9 @@
 /** Sends every language message, and checks its trace after the client has redacted it. */
 import { expect, it } from 'vitest';
 import { Trace } from 'vscode-jsonrpc/node';
-import { redact } from '../../client/lsp/redact';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { redact } from '#client/lsp/redact';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import { connectTo, useServer, type Client } from './client';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { MAX_BATCH_ROWS } from '../../server/lsp/lists/listEventSender';
-import type { WatchUpdate } from '../../server/protocol/watch';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
+import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
+import type { WatchUpdate } from '#protocol/watch';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connectTo, query, refusalOf, useServer } from './client';
 
 const server = useServer();

@@ -1,7 +1,7 @@
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
-import { startDemoEtcd, type DemoEtcdOptions } from '../../server/engine/sources/demo/demoEtcd';
-import type { WatchCacheInfo } from '../../server/protocol/watchCache';
+import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
+import type { WatchCacheInfo } from '#protocol/watchCache';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { waitFor } from '../support/waitFor';
 import {

@@ -1,9 +1,9 @@
 /** The panel's chart and Why?, from the events of real lists on the demo cluster. */
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import type { ListParams, ListQuery } from '../../server/protocol/model';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import type { ListParams, ListQuery } from '#protocol/model';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { givenByRun } from '../../webview/panel/estimateFromRun';
 import { continuedRun, freshRun, type Run } from '../../webview/panel/run';
 import { runDetails } from '../../webview/panel/runDetails';

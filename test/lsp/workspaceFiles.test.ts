@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { WorkspaceFiles, type WorkspaceFilesParts } from '../../server/lsp/language/workspaceFiles';
-import { customDefinitions } from '../../server/selectors/language/manifest/customDefinitions';
+import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
+import { customDefinitions } from '#selectors/language/manifest/customDefinitions';
 import { waitFor } from '../support/waitFor';
 import { useServer } from './client';
 

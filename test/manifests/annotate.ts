@@ -8,9 +8,9 @@
  * form, its target as RESOURCE@NAMESPACE, and its requirements. `-` means unknown. A mark that
  * spans several lines shows where it ends.
  */
-import { LineIndex } from '../../server/common/sourceText/lines';
-import type { SelectorInfo, SelectorRequirement } from '../../server/selectors/language/model';
-import type { DocumentAnalysis } from '../../server/selectors/language/documentAnalysis';
+import { LineIndex } from '#common/sourceText/lines';
+import type { SelectorInfo, SelectorRequirement } from '#selectors/language/model';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 
 interface Mark {
   readonly start: number;

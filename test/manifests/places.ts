@@ -5,7 +5,7 @@ import type {
   KindRules,
   SelectorForm,
   SelectorRule,
-} from '../../server/selectors/language/manifest/selectorFields';
+} from '#selectors/language/manifest/selectorFields';
 
 export function smallestManifest(
   { group, kind }: KindRules,

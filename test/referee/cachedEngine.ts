@@ -1,23 +1,23 @@
 /** Runs our watch cache for a comparison, and records its reads with a proxy. */
-import { createWatchCache } from '../../server/engine/store/cache/watchCache';
-import type { WatchCache } from '../../server/engine/store/cache/interfaces';
-import { systemClock } from '../../server/common/clock';
-import { silentLog } from '../../server/common/log';
-import { connect } from '../../server/engine/etcd/connect';
-import { createFeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { createCacheMetrics } from '../../server/engine/ownMetrics/cacheMetrics';
-import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
-import { SelectorError } from '../../server/engine/kube/selectors/types';
-import { StoreError } from '../../server/engine/store/errors';
-import { ListFailedError } from '../../server/engine/store/interfaces';
-import { objectDecoder } from '../../server/engine/store/objectDecoder';
+import { createWatchCache } from '#engine/store/cache/watchCache';
+import type { WatchCache } from '#engine/store/cache/interfaces';
+import { systemClock } from '#common/clock';
+import { silentLog } from '#common/log';
+import { connect } from '#engine/etcd/connect';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { createCacheMetrics } from '#engine/ownMetrics/cacheMetrics';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { SelectorError } from '#engine/kube/selectors/types';
+import { StoreError } from '#engine/store/errors';
+import { ListFailedError } from '#engine/store/interfaces';
+import { objectDecoder } from '#engine/store/objectDecoder';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { errorOutcome, itemLine, optionsOf, podFields } from './engine';
 import { ourMetrics } from './metrics';
 import type { ListAsk } from './oracle';
 import { showRequest, type Outcome } from './outcome';
-import type { StoredObject } from '../../server/engine/kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 export interface CachedOutcome extends Outcome {
   /** The source according to our receipt. */

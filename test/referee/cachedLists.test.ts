@@ -3,8 +3,8 @@
  */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { encodeContinue } from '../../server/engine/store/continueToken';
-import { utf8 } from '../../server/common/bytes';
+import { encodeContinue } from '#engine/store/continueToken';
+import { utf8 } from '#common/bytes';
 import { etcdMissing } from '../support/etcdServer';
 import { CachedEngine, type CachedOutcome } from './cachedEngine';
 import { Court } from './court';

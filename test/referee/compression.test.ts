@@ -2,8 +2,8 @@
 import { constants, deflateRawSync } from 'node:zlib';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { concatBytes, prefixEnd, utf8 } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
+import { concatBytes, prefixEnd, utf8 } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
 import { badFrames, compressed, frame, MAX_INFLATED_BYTES } from '../support/compressed';
 import { encodeEnvelope, encodeObjectMeta } from '../support/encode';
 import { etcdMissing } from '../support/etcdServer';

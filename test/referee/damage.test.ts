@@ -2,12 +2,12 @@
  * Flips one bit in an object. We must reject exactly the objects that upstream's decoder rejects.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { detectEncoding } from '../../server/engine/kube/decode/encoding';
-import { DecodeError } from '../../server/engine/kube/decode/errors';
-import { decodeObject } from '../../server/engine/kube/decode/object';
-import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
-import { knownKinds } from '../../server/engine/kube/kinds/shapes';
+import { utf8 } from '#common/bytes';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { knownKinds } from '#engine/kube/kinds/shapes';
 import { mustBeShare, tell } from './enough';
 import { decodeWidget } from './mutations/storedVerdict';
 import { Oracle, oracleMissing, type Shown } from './oracle';

@@ -1,22 +1,18 @@
 /** Runs our store for a comparison, and records its reads with a proxy. */
-import { systemClock } from '../../server/common/clock';
-import { silentLog } from '../../server/common/log';
-import { connect } from '../../server/engine/etcd/connect';
-import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { selectableFieldsOf } from '../../server/engine/kube/fields/selectableFields';
+import { systemClock } from '#common/clock';
+import { silentLog } from '#common/log';
+import { connect } from '#engine/etcd/connect';
+import { createFeatureChecker, type FeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
 import { formatLabels } from '../vectors/upstreamFunctions';
-import { parseFieldSelector, parseLabelSelector } from '../../server/engine/kube/selectors';
-import { SelectorError } from '../../server/engine/kube/selectors/types';
-import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
-import { StoreError, type StoreErrorCode } from '../../server/engine/store/errors';
-import {
-  ListFailedError,
-  type ListItem,
-  type ListOptions,
-} from '../../server/engine/store/interfaces';
-import { createStore } from '../../server/engine/store/list';
-import { objectDecoder } from '../../server/engine/store/objectDecoder';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { SelectorError } from '#engine/kube/selectors/types';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { StoreError, type StoreErrorCode } from '#engine/store/errors';
+import { ListFailedError, type ListItem, type ListOptions } from '#engine/store/interfaces';
+import { createStore } from '#engine/store/list';
+import { objectDecoder } from '#engine/store/objectDecoder';
 import { overriding } from '../support/readerOverride';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import type { ListAsk } from './oracle';
@@ -30,7 +26,7 @@ import {
   type Outcome,
   type OutcomeError,
 } from './outcome';
-import type { StoredObject } from '../../server/engine/kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 export const podFields = selectableFieldsOf({ group: '', resource: 'pods' }, true);
 

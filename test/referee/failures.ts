@@ -1,6 +1,6 @@
 /** Finds the keys of the unreadable values in a list. */
-import { utf8Lossy } from '../../server/common/bytes';
-import type { StoreError } from '../../server/engine/store/errors';
+import { utf8Lossy } from '#common/bytes';
+import type { StoreError } from '#engine/store/errors';
 import type { Cause, ListAnswer, ListAsk } from './oracle';
 
 /** The keys of the values that failed our list. Empty if it failed for another reason. */

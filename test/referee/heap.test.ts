@@ -1,12 +1,12 @@
 /** Checks the estimate of an informer's heap on the demo's objects, which it was not fitted on. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { exactly } from '../../server/common/text/estimatedFigure';
-import { estimateHeap } from '../../server/explain/cost/informerHeap';
-import { requestOf } from '../../server/diagnosis/audit/count/requestShape';
-import { requestedResourceOf } from '../../server/explain/ways/parseRequest';
-import { MvccStore } from '../../server/engine/sources/demo/mvcc';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { utf8 } from '#common/bytes';
+import { exactly } from '#common/text/estimatedFigure';
+import { estimateHeap } from '#explain/cost/informerHeap';
+import { requestOf } from '#diagnosis/audit/count/requestShape';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
+import { MvccStore } from '#engine/sources/demo/mvcc';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { Oracle, oracleMissing } from './oracle';
 
 /** Of the measured heap, as docs/bench.md states it. */

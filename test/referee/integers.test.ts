@@ -1,9 +1,9 @@
 /** Numbers at the limits of integer fields, in objects stored as JSON. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { DecodeError } from '../../server/engine/kube/decode/errors';
-import { decodeObject } from '../../server/engine/kube/decode/object';
-import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
+import { utf8 } from '#common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { decodeWidget } from './mutations/storedVerdict';
 import { Oracle, oracleMissing } from './oracle';
 

@@ -1,5 +1,5 @@
 /** Formats our engine's metrics as the oracle formats upstream's. */
-import type { StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 
 interface Value {
   readonly value: number;

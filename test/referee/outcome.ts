@@ -1,6 +1,6 @@
 /** A list's result in one format for both sides, so that they can be compared as text. */
-import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
-import type { WireRangeRequest } from '../../server/engine/etcd/rpc/messages';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
+import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { theirFailures } from './failures';
 import type { ListAnswer, ListAsk } from './oracle';
 

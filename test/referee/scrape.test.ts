@@ -1,13 +1,13 @@
 /** Reads upstream's own `/metrics`, and compares our report with the lists that upstream ran. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { metricsReport } from '../../server/diagnosis/metrics/report';
-import { ScrapeReader } from '../../server/engine/scrape/scrapeReader';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import { etcdMissing } from '../support/etcdServer';
 import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { Engine } from './engine';
 import { tell } from './enough';
 import { Oracle, oracleMissing, type Change, type ListAnswer, type ListAsk } from './oracle';
-import type { EtcdRow } from '../../server/diagnosis/metrics/reportModel';
+import type { EtcdRow } from '#diagnosis/metrics/reportModel';
 
 let etcd: SharedEtcd;
 

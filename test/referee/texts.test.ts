@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import { parseFieldSelector, parseLabelSelector } from '../../server/engine/kube/selectors';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import { mustBeShare, mustHaveMet, tell } from './enough';
 import { Oracle, oracleMissing, type Pairs } from './oracle';
 import { refereeSettings, timeoutFor } from './settings';

@@ -2,8 +2,8 @@
  * Compares a feed's etcd requests with those that upstream's watch cache sends to fill and watch.
  */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../server/engine/etcd/connect';
-import { watchRequest } from '../../server/engine/etcd/rpc/codecs';
+import { connect } from '#engine/etcd/connect';
+import { watchRequest } from '#engine/etcd/rpc/codecs';
 import { etcdMissing, startEtcd, type EtcdVersion, type RunningEtcd } from '../support/etcdServer';
 import { follow } from '../support/followedFeed';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';

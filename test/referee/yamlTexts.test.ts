@@ -1,6 +1,6 @@
 /** Prints strings that YAML could read as another type, and reads them back as kubectl does. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { yamlText } from '../../server/engine/kube/print/yaml';
+import { yamlText } from '#engine/kube/print/yaml';
 import { Oracle, oracleMissing } from './oracle';
 
 const words = [

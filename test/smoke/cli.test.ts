@@ -1,7 +1,7 @@
 /** The built command line lists the Pods of an etcd. Needs neither Go nor an etcd on the machine. */
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { cli, expectCalm, receiptOf } from '../cli/process';
 
 it('etcd-list get prints the matching rows and what they cost', async () => {

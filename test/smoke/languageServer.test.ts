@@ -3,8 +3,8 @@
  * nor an etcd on the machine.
  */
 import { expect, it } from 'vitest';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { seedCluster } from '../../server/engine/sources/demo/seed';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import { connectTo, list, rowsOf, startProcess } from '../lsp/client';
 

@@ -3,12 +3,12 @@
  * results agree.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { compareWays, type CompareHooks } from '../../server/explain/compare/compare';
-import { wayNames, type Comparison, type WayName } from '../../server/explain/compare/model';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
+import { utf8 } from '#common/bytes';
+import { compareWays, type CompareHooks } from '#explain/compare/compare';
+import { wayNames, type Comparison, type WayName } from '#explain/compare/model';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
 import { oldestAndNewest, sharedSubject, type SharedSubject } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';

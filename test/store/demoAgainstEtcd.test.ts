@@ -1,17 +1,17 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { DemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type * as m from '../../server/engine/etcd/rpc/messages';
-import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type * as m from '#engine/etcd/rpc/messages';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
 import {
   Compare_CompareResult as CompareResult,
   Compare_CompareTarget as CompareTarget,
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
   WatchCreateRequest_FilterType as FilterType,
-} from '../../server/engine/etcd/rpc/generated/rpc_pb';
+} from '#engine/etcd/rpc/generated/rpc_pb';
 import { plainKeyValue } from '../support/plainKeyValue';
 import { etcdMissing, etcdVersions, startEtcd } from '../support/etcdServer';
 import type { EtcdVersion, RunningEtcd } from '../support/etcdServer';

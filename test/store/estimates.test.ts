@@ -3,28 +3,28 @@
  * embedded etcd, streamed ones also on a real etcd. Prints a table of the results.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { prefixEnd, utf8 } from '../../server/common/bytes';
-import { exactly, type Figure } from '../../server/common/text/estimatedFigure';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import { prefixEnd, utf8 } from '#common/bytes';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 import {
   compareWithReceipt,
   actualCost,
   type ComparedFigure,
   type ActualCost,
-} from '../../server/protocol/compareWithReceipt';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../server/explain/facts/serverFacts';
-import type { ExplainRequest } from '../../server/explain/ways/explainRequest';
-import { estimateOf } from '../../server/explain/answer/estimate';
-import type { EstimateRow, StoredKeys } from '../../server/explain/cost/estimateModel';
-import { measuredKeys } from '../../server/explain/answer/estimateSample';
-import { explain } from '../../server/explain/answer/explain';
-import { decodeContinue } from '../../server/engine/store/continueToken';
-import { nextOptions } from '../../server/engine/lists/pages';
-import type { TotalRecord } from '../../server/engine/store/interfaces';
-import { totalToJson } from '../../server/engine/store/receiptForm';
-import { spreadSample } from '../../server/engine/samples/spreadSample';
-import { Totals } from '../../server/engine/lists/totals';
+} from '#protocol/compareWithReceipt';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import { estimateOf } from '#explain/answer/estimate';
+import type { EstimateRow, StoredKeys } from '#explain/cost/estimateModel';
+import { measuredKeys } from '#explain/answer/estimateSample';
+import { explain } from '#explain/answer/explain';
+import { decodeContinue } from '#engine/store/continueToken';
+import { nextOptions } from '#engine/lists/pages';
+import type { TotalRecord } from '#engine/store/interfaces';
+import { totalToJson } from '#engine/store/receiptForm';
+import { spreadSample } from '#engine/samples/spreadSample';
+import { Totals } from '#engine/lists/totals';
 import { encodeTestObject, testDecoder } from '../support/testObjects';
 import { listOptions, testStore } from '../support/testStore';
 import {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect } from 'vitest';
-import { connect } from '../../server/engine/etcd/connect';
+import { connect } from '#engine/etcd/connect';
 import { allEtcdVersions } from '../support/etcdServer';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy } from '../support/recordingProxy';

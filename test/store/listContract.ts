@@ -3,13 +3,9 @@
  * with streaming on and off, and on the watch cache, so nothing here counts requests.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { nextKey, utf8, utf8Lossy } from '../../server/common/bytes';
-import { decodeContinue, encodeContinue } from '../../server/engine/store/continueToken';
-import {
-  ListFailedError,
-  type ListResult,
-  type ListStore,
-} from '../../server/engine/store/interfaces';
+import { nextKey, utf8, utf8Lossy } from '#common/bytes';
+import { decodeContinue, encodeContinue } from '#engine/store/continueToken';
+import { ListFailedError, type ListResult, type ListStore } from '#engine/store/interfaces';
 import type { SubjectWriter } from '../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../support/testObjects';
 import { listOptions, type ListInput } from '../support/testStore';

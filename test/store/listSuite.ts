@@ -3,12 +3,12 @@
  * engine and etcd counts the requests.
  */
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { nextKey, utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
-import { encodeContinue } from '../../server/engine/store/continueToken';
-import type { ListResult } from '../../server/engine/store/interfaces';
+import { nextKey, utf8, utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
+import { encodeContinue } from '#engine/store/continueToken';
+import type { ListResult } from '#engine/store/interfaces';
 import { failureOf, listContract } from './listContract';
 import { startFaultProxy } from '../support/faultProxy';
 import { overriding } from '../support/readerOverride';

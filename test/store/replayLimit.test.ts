@@ -1,8 +1,8 @@
 /** How far back watches go on a real etcd, and what works behind its gRPC proxy. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { progressIsSound } from '../../server/engine/etcd/features';
-import { plainRequest } from '../../server/engine/lists/request';
-import type { History } from '../../server/protocol/history';
+import { progressIsSound } from '#engine/etcd/features';
+import { plainRequest } from '#engine/lists/request';
+import type { History } from '#protocol/history';
 import { runCommand } from '../cli/inProcess';
 import { allEtcdVersions, etcdMissing, startEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';

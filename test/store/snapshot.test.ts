@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { prefixEnd, utf8 } from '../../server/common/bytes';
-import { systemClock } from '../../server/common/clock';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader, RangeRequest } from '../../server/engine/etcd/interfaces';
-import type { WireKeyValue } from '../../server/engine/etcd/rpc/messages';
-import { openSnapshot } from '../../server/engine/sources/snapshot/openSnapshot';
+import { prefixEnd, utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import type { WireKeyValue } from '#engine/etcd/rpc/messages';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 

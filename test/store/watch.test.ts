@@ -2,12 +2,12 @@
 import { getEventListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../server/engine/etcd/connect';
-import { createFeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { systemClock } from '../../server/common/clock';
-import type { RequestRecord } from '../../server/engine/store/interfaces';
-import type { FeedEvent, FeedOptions } from '../../server/engine/store/watchInterfaces';
+import { connect } from '#engine/etcd/connect';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { systemClock } from '#common/clock';
+import type { RequestRecord } from '#engine/store/interfaces';
+import type { FeedEvent, FeedOptions } from '#engine/store/watchInterfaces';
 import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
 import { follow, type Following } from '../support/followedFeed';
 import { FoldedState } from '../support/foldedState';

@@ -1,11 +1,11 @@
 /** Checks on real etcds that the watch cache serves the stored data, with few requests. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { nextOptions } from '../../server/engine/lists/pages';
-import type { ListResult, ListStore } from '../../server/engine/store/interfaces';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { nextOptions } from '#engine/lists/pages';
+import type { ListResult, ListStore } from '#engine/store/interfaces';
 import { cacheRig, longBlockMs, shortBlockMs, type CacheRig } from '../support/cacheRig';
 import { notReadOnly } from '../support/readOnly';
 import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';

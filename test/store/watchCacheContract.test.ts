@@ -1,8 +1,8 @@
 /** Runs the LIST contract on the watch cache, on every etcd. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import type { WatchCache } from '../../server/engine/store/cache/interfaces';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { WatchCache } from '#engine/store/cache/interfaces';
 import { cacheRig, longBlockMs, shortBlockMs } from '../support/cacheRig';
 import { allEtcdVersions } from '../support/etcdServer';
 import { startSubject, subjectNames, type StoreSubject } from '../support/storeSubjects';

@@ -4,9 +4,9 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
-import type { ListResult } from '../../server/engine/store/interfaces';
+import { utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import type { ListResult } from '#engine/store/interfaces';
 import { cacheRig } from '../support/cacheRig';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { encodeTestObject, type TestObject } from '../support/testObjects';

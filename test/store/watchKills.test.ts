@@ -3,9 +3,9 @@
  * `WATCH_WRITES` and `WATCH_KILLS` make the test longer.
  */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { prefixEnd, utf8, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
-import { Event_EventType as EventType } from '../../server/engine/etcd/rpc/generated/kv_pb';
+import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { FoldedState } from '../support/foldedState';
 import { RawEtcd } from '../support/rawEtcd';

@@ -1,15 +1,15 @@
 /** A watch cache with test defaults, on a given etcd and feed. */
-import { systemClock, type Clock } from '../../server/common/clock';
-import { silentLog, type Log } from '../../server/common/log';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
-import type { CacheProgressSupport, WatchCache } from '../../server/engine/store/cache/interfaces';
-import type { CacheGates } from '../../server/engine/store/cache/firstSource';
-import { createWatchCache } from '../../server/engine/store/cache/watchCache';
-import { createCacheMetrics } from '../../server/engine/ownMetrics/cacheMetrics';
-import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
-import type { ItemDecoder } from '../../server/engine/store/interfaces';
-import type { FeedSource } from '../../server/engine/store/watchInterfaces';
+import { systemClock, type Clock } from '#common/clock';
+import { silentLog, type Log } from '#common/log';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { createFeatureChecker, type FeatureChecker } from '#engine/etcd/features';
+import type { CacheProgressSupport, WatchCache } from '#engine/store/cache/interfaces';
+import type { CacheGates } from '#engine/store/cache/firstSource';
+import { createWatchCache } from '#engine/store/cache/watchCache';
+import { createCacheMetrics } from '#engine/ownMetrics/cacheMetrics';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { ItemDecoder } from '#engine/store/interfaces';
+import type { FeedSource } from '#engine/store/watchInterfaces';
 import { testDecoder, type TestObject } from './testObjects';
 
 export interface CacheRigOptions {

@@ -1,6 +1,6 @@
 /** Stored protobuf values for tests. */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
-import { writeEnvelope, writeObjectMeta, type MetaInput } from '../../server/engine/kube/encode';
+import { writeEnvelope, writeObjectMeta, type MetaInput } from '#engine/kube/encode';
 
 export function encodeEnvelope(apiVersion: string, kind: string, raw: Uint8Array): Uint8Array {
   const writer = new BinaryWriter();

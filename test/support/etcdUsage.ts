@@ -1,10 +1,5 @@
 /** Builds what `Source.measureUsage` returns. */
-import {
-  totalOf,
-  type EtcdUsage,
-  type ResourceUsage,
-  type KeyTotals,
-} from '../../server/protocol/etcdUsage';
+import { totalOf, type EtcdUsage, type ResourceUsage, type KeyTotals } from '#protocol/etcdUsage';
 
 const NONE = { objects: 0, examples: 0, bytes: 0 };
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { pluralOf } from '../../server/common/groupResource';
-import { BUILT_IN } from '../../server/engine/kube/resources/resources';
+import { pluralOf } from '#common/groupResource';
+import { BUILT_IN } from '#engine/kube/resources/resources';
 import type { KubeJson } from './kubeObjects';
 import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
 

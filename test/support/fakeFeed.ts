@@ -7,7 +7,7 @@ import type {
   FeedEvent,
   FeedOptions,
   FeedSource,
-} from '../../server/engine/store/watchInterfaces';
+} from '#engine/store/watchInterfaces';
 
 export class FakeFeed implements Feed {
   progressRequests = 0;

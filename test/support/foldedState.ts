@@ -2,9 +2,9 @@
  * The state that a feed's events add up to. Folding throws if an event is missing, duplicated or
  * out of order.
  */
-import { equalBytes, prefixEnd, startsWithBytes, utf8, utf8Lossy } from '../../server/common/bytes';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import type { WatchChange, FeedEvent } from '../../server/engine/store/watchInterfaces';
+import { equalBytes, prefixEnd, startsWithBytes, utf8, utf8Lossy } from '#common/bytes';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { WatchChange, FeedEvent } from '#engine/store/watchInterfaces';
 
 interface Stored {
   readonly modRevision: bigint;

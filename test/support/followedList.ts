@@ -1,23 +1,23 @@
 /** Follows a list as a front end does, and keeps what arrives. */
 import { expect, onTestFinished } from 'vitest';
-import { utf8Lossy } from '../../server/common/bytes';
-import { systemClock as clock } from '../../server/common/clock';
-import type { ConnectionConfig } from '../../server/engine/etcd/connect';
-import type { Encryption } from '../../server/engine/kube/encryption/encryption';
+import { utf8Lossy } from '#common/bytes';
+import { systemClock as clock } from '#common/clock';
+import type { ConnectionConfig } from '#engine/etcd/connect';
+import type { Encryption } from '#engine/kube/encryption/encryption';
 import {
   followList,
   type FollowOptions,
   type FollowState,
   type WatchCost,
-} from '../../server/engine/lists/followList';
-import { plainRequest, type ListRequest } from '../../server/engine/lists/request';
-import { runList } from '../../server/engine/lists/run';
-import type { StoredValue } from '../../server/engine/lists/targets/target';
-import type { ClientOptions } from '../../server/engine/sources/apiServer/client/contextClient';
-import { openSource, type SourceAddress } from '../../server/engine/sources/openSource';
-import type { Source } from '../../server/engine/sources/source';
-import type { ListItem } from '../../server/engine/store/interfaces';
-import type { ListChange } from '../../server/engine/store/watchList';
+} from '#engine/lists/followList';
+import { plainRequest, type ListRequest } from '#engine/lists/request';
+import { runList } from '#engine/lists/run';
+import type { StoredValue } from '#engine/lists/targets/target';
+import type { ClientOptions } from '#engine/sources/apiServer/client/contextClient';
+import { openSource, type SourceAddress } from '#engine/sources/openSource';
+import type { Source } from '#engine/sources/source';
+import type { ListItem } from '#engine/store/interfaces';
+import type { ListChange } from '#engine/store/watchList';
 import { eventually } from './eventually';
 
 export async function openForTest(address: SourceAddress): Promise<Source> {

@@ -1,11 +1,7 @@
 /** Answers reads as kine did before 0.14.0, following its `pkg/server/list.go`. */
 import { status } from '@grpc/grpc-js';
-import { compareBytes, utf8, utf8Lossy } from '../../server/common/bytes';
-import type {
-  WireKeyValue,
-  WireRangeRequest,
-  RangeResponse,
-} from '../../server/engine/etcd/rpc/messages';
+import { compareBytes, utf8, utf8Lossy } from '#common/bytes';
+import type { WireKeyValue, WireRangeRequest, RangeResponse } from '#engine/etcd/rpc/messages';
 import { Refusal, startFakeEtcd, type FakeEtcd } from '../unit/engine/etcd/fakeEtcd';
 
 export interface OldKine extends FakeEtcd {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 
 /** Texts by path. */

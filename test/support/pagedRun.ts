@@ -1,7 +1,7 @@
 /** Pages through a list as the panel does, and checks each figure of the Token tab against the truth. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { ListQuery } from '../../server/protocol/model';
+import type { ListQuery } from '#protocol/model';
 import { afterPageTexts } from '../../webview/panel/afterPage';
 import { continuedRun, freshRun, type Run } from '../../webview/panel/run';
 import { afterDone, afterEvents } from '../../webview/panel/runEvents';

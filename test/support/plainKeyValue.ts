@@ -1,4 +1,4 @@
-import type { WireKeyValue } from '../../server/engine/etcd/rpc/messages';
+import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 
 /** Copies a key-value into a plain object, however it was decoded. */
 export function plainKeyValue(kv: WireKeyValue): WireKeyValue {

@@ -1,11 +1,11 @@
 /** A bare gRPC client for etcd. It sends requests unchanged and returns raw replies. */
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
-import type { Codec } from '../../server/engine/etcd/rpc/codec';
-import * as rpc from '../../server/engine/etcd/rpc/codecs';
-import type * as pb from '../../server/engine/etcd/rpc/generated/rpc_pb';
-import type * as m from '../../server/engine/etcd/rpc/messages';
-import { methods } from '../../server/engine/etcd/rpc/methods';
+import type { Codec } from '#engine/etcd/rpc/codec';
+import * as rpc from '#engine/etcd/rpc/codecs';
+import type * as pb from '#engine/etcd/rpc/generated/rpc_pb';
+import type * as m from '#engine/etcd/rpc/messages';
+import { methods } from '#engine/etcd/rpc/methods';
 
 export interface StreamEnd<T> {
   readonly messages: readonly T[];

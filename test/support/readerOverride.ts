@@ -1,4 +1,4 @@
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 
 /** The same reader with some methods replaced. */
 export function overriding(reader: EtcdReader, replaced: Partial<EtcdReader>): EtcdReader {

@@ -1,10 +1,10 @@
 /** Which states `findObjects` must choose. The same cases run on a live etcd and on a snapshot. */
 import { expect, it } from 'vitest';
-import { utf8 } from '../../server/common/bytes';
-import { textAt } from '../../server/engine/lists/targets/jsonFields';
-import { findObjects } from '../../server/recover/findObjects';
-import type { FoundObjects, RecoveryQuery } from '../../server/recover/found';
-import type { Source } from '../../server/engine/sources/source';
+import { utf8 } from '#common/bytes';
+import { textAt } from '#engine/lists/targets/jsonFields';
+import { findObjects } from '#recover/findObjects';
+import type { FoundObjects, RecoveryQuery } from '#recover/found';
+import type { Source } from '#engine/sources/source';
 import { encodeEnvelope, encodeObjectMeta } from './encode';
 
 export interface WritableEtcd {

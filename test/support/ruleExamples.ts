@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { PlacedDiagnostic } from '../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { namespace, startFakeCluster, type KubeJson } from './fakeCluster';
 import { write, type Files } from './overlayTrees';

@@ -1,12 +1,12 @@
 /** Sample reports for the comparison and diagnosis pages. */
-import { exactly } from '../../server/common/text/estimatedFigure';
-import type { WayId, WaysCompared, WaysForecast } from '../../server/protocol/compare';
-import type { DiagnosedEndpoint } from '../../server/protocol/connections';
-import { describeComparison } from '../../server/explain/compare/describeComparison';
-import { describeForecast } from '../../server/explain/compare/describeForecast';
-import type { Forecast } from '../../server/explain/compare/forecast';
-import type { ComparedWay, RunFigures } from '../../server/explain/compare/model';
-import type { StoredKeys } from '../../server/explain/cost/estimateModel';
+import { exactly } from '#common/text/estimatedFigure';
+import type { WayId, WaysCompared, WaysForecast } from '#protocol/compare';
+import type { DiagnosedEndpoint } from '#protocol/connections';
+import { describeComparison } from '#explain/compare/describeComparison';
+import { describeForecast } from '#explain/compare/describeForecast';
+import type { Forecast } from '#explain/compare/forecast';
+import type { ComparedWay, RunFigures } from '#explain/compare/model';
+import type { StoredKeys } from '#explain/cost/estimateModel';
 
 const costs: readonly (readonly [way: WayId, requests: number, keys: number])[] = [
   ['pages', 7, 12_700],

@@ -2,8 +2,8 @@
  * A reader that follows a script, for replies that a real etcd cannot be made to send: malformed
  * streams, a chosen revision, or an error at a chosen message.
  */
-import { EtcdError, type EtcdErrorCode } from '../../server/engine/etcd/errors';
-import type { EtcdReader, KeyValue, RangeStreamChunk } from '../../server/engine/etcd/interfaces';
+import { EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
+import type { EtcdReader, KeyValue, RangeStreamChunk } from '#engine/etcd/interfaces';
 import { encodeTestObject } from './testObjects';
 
 const endpoint = 'script:1';

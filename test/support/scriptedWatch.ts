@@ -1,6 +1,6 @@
 /** Watches that follow a script, for replies that a real etcd cannot be made to send. */
-import { utf8 } from '../../server/common/bytes';
-import { EtcdError } from '../../server/engine/etcd/errors';
+import { utf8 } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
 import type {
   CallOptions,
   KeyValue,
@@ -9,7 +9,7 @@ import type {
   WatchEvent,
   WatchRequest,
   WatchStream,
-} from '../../server/engine/etcd/interfaces';
+} from '#engine/etcd/interfaces';
 
 export interface ScriptedWatch {
   /**

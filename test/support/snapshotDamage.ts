@@ -2,14 +2,14 @@
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { latin1, prefixEnd, utf8 } from '../../server/common/bytes';
-import { systemClock } from '../../server/common/clock';
-import type { KeyValue } from '../../server/engine/etcd/interfaces';
-import type { LostRevisions } from '../../server/protocol/snapshotHealth';
-import { BoltFile } from '../../server/engine/sources/snapshot/boltFile';
-import { SnapshotFileError } from '../../server/engine/sources/snapshot/errors';
-import { openSnapshot } from '../../server/engine/sources/snapshot/openSnapshot';
-import type { SnapshotReader } from '../../server/engine/sources/snapshot/snapshotReader';
+import { latin1, prefixEnd, utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import type { LostRevisions } from '#protocol/snapshotHealth';
+import { BoltFile } from '#engine/sources/snapshot/boltFile';
+import { SnapshotFileError } from '#engine/sources/snapshot/errors';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
+import type { SnapshotReader } from '#engine/sources/snapshot/snapshotReader';
 import type { EtcdWriter } from './etcdWriter';
 import { saveSnapshot } from './saveSnapshot';
 

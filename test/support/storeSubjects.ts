@@ -1,6 +1,6 @@
 /** The etcds that the engine's tests run over: the embedded one and real ones. */
-import { startDemoEtcd } from '../../server/engine/sources/demo/demoEtcd';
-import { prefixEnd, utf8 } from '../../server/common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { prefixEnd, utf8 } from '#common/bytes';
 import {
   allEtcdVersions,
   etcdBinary,

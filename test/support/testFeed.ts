@@ -1,13 +1,13 @@
 /** Feeds with test defaults on a given transport, and helpers to print their events. */
-import { systemClock, type Clock } from '../../server/common/clock';
-import { silentLog, type Log } from '../../server/common/log';
-import { utf8Lossy } from '../../server/common/bytes';
-import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
-import { createFeedSource } from '../../server/engine/store/watch';
-import type { RetryTiming } from '../../server/engine/store/watchBackoff';
-import type { FeedEvent, FeedSource } from '../../server/engine/store/watchInterfaces';
+import { systemClock, type Clock } from '#common/clock';
+import { silentLog, type Log } from '#common/log';
+import { utf8Lossy } from '#common/bytes';
+import { createFeatureChecker, type FeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { createFeedSource } from '#engine/store/watch';
+import type { RetryTiming } from '#engine/store/watchBackoff';
+import type { FeedEvent, FeedSource } from '#engine/store/watchInterfaces';
 
 export interface TestFeedOptions {
   readonly etcd: EtcdReader;

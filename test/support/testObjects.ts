@@ -1,5 +1,5 @@
 /** Small stored objects for engine tests: a name, labels and fields as plain JSON. */
-import type { ItemContext, ItemDecoder } from '../../server/engine/store/interfaces';
+import type { ItemContext, ItemDecoder } from '#engine/store/interfaces';
 
 export interface TestObject {
   readonly name: string;

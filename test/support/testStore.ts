@@ -1,12 +1,12 @@
 /** The engine with test defaults on a given transport. */
-import { systemClock, type Clock } from '../../server/common/clock';
-import { silentLog, type Log } from '../../server/common/log';
-import { createFeatureChecker, type FeatureChecker } from '../../server/engine/etcd/features';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { parseFieldSelector, parseLabelSelector } from '../../server/engine/kube/selectors';
-import { createStoreMetrics, type StoreMetrics } from '../../server/engine/ownMetrics/storeMetrics';
-import type { ItemDecoder, ListOptions, ListStore } from '../../server/engine/store/interfaces';
-import { createStore, type StoreConfig } from '../../server/engine/store/list';
+import { systemClock, type Clock } from '#common/clock';
+import { silentLog, type Log } from '#common/log';
+import { createFeatureChecker, type FeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { ItemDecoder, ListOptions, ListStore } from '#engine/store/interfaces';
+import { createStore, type StoreConfig } from '#engine/store/list';
 import { testDecoder, type TestObject } from './testObjects';
 
 export interface TestStoreOptions {

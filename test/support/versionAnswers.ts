@@ -1,7 +1,7 @@
 /** The recorded answers of each Kubernetes release's watch cache (`npm run test:versions`). */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KubernetesVersion } from '../../server/engine/store/cache/versions/version';
+import type { KubernetesVersion } from '#engine/store/cache/versions/version';
 
 export interface Axes {
   readonly resourceVersion: readonly string[];

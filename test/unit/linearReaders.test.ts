@@ -1,14 +1,14 @@
 /** Four times the input takes about four times the steps, in every reader. */
 import { describe, expect, it } from 'vitest';
-import type * as Pods from '../../server/engine/sources/import/podFlags';
-import type * as Encryption from '../../server/engine/kube/encryption/encryption';
-import type * as Ignore from '../../server/selectors/language/ignoreComments';
-import type * as Definitions from '../../server/selectors/language/manifest/customDefinitions';
-import type * as Manifest from '../../server/selectors/language/manifest/manifestFile';
-import type * as Queries from '../../server/selectors/language/query/yamlQueryFile';
-import type * as Report from '../../server/diagnosis/metrics/report';
-import { diagnostic } from '../../server/selectors/language/diagnostics';
-import { ScrapeReader } from '../../server/engine/scrape/scrapeReader';
+import type * as Pods from '#engine/sources/import/podFlags';
+import type * as Encryption from '#engine/kube/encryption/encryption';
+import type * as Ignore from '#selectors/language/ignoreComments';
+import type * as Definitions from '#selectors/language/manifest/customDefinitions';
+import type * as Manifest from '#selectors/language/manifest/manifestFile';
+import type * as Queries from '#selectors/language/query/yamlQueryFile';
+import type * as Report from '#diagnosis/metrics/report';
+import { diagnostic } from '#selectors/language/diagnostics';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
 import { stepCounter } from '../support/countSteps';
 
 const repeat = (count: number, part: (i: number) => string): string =>

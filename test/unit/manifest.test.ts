@@ -4,13 +4,13 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../package.json';
-import { isManifestContext, isMaskedContext } from '../../client/commands/contextKeys';
-import { menuItems } from '../../client/status/menu';
+import { isManifestContext, isMaskedContext } from '#client/commands/contextKeys';
+import { menuItems } from '#client/status/menu';
 import { declaredCommands } from '../../generate/contributes/commands';
 import { IN_OBJECT, IN_QUERIES } from '../../generate/contributes/conditions';
 import { declaredSettings } from '../../generate/contributes/settings';
 import { collectTexts, Text } from '../../generate/contributes/texts';
-import { commands } from '../../server/protocol/names';
+import { commands } from '#protocol/names';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { connected } from './client/support';
 

@@ -1,5 +1,5 @@
 /** Compares our objects and tables with those of the last API server. */
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { differences } from '../cluster/differences';
 
 export interface KnownDifference {

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Etcd3 } from 'etcd3';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { ApiClient, startApiServer, type ApiAddress } from '../cluster/apiServer';
 import { resourcePath, servedResources, type ServedResource } from '../cluster/discovery';
 import { kubectlOutput } from '../cluster/kubectl';

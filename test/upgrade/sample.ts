@@ -1,10 +1,10 @@
 /** Some stored values with the last server's answers, so that `npm test` needs no server. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
-import { decodeObject } from '../../server/engine/kube/decode/object';
-import type { StoredObject } from '../../server/engine/kube/decode/storedObject';
-import { metadataFields } from '../../server/engine/kube/fields/selectableFields';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { decodeObject } from '#engine/kube/decode/object';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { nameOf } from './compare';
 import type { StoredValue, Upgrade } from './runUpgrade';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../server/engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { runCommand } from '../cli/inProcess';
 import { qualified, type ServedResource } from '../cluster/discovery';
 import { kubectl, kubectlOutput } from '../cluster/kubectl';

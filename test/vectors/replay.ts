@@ -1,16 +1,11 @@
 /** Replays writes and lists of the vectors against one etcd, and answers in the vectors' columns. */
-import { toHex, utf8Lossy } from '../../server/common/bytes';
-import { connect } from '../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../server/engine/etcd/interfaces';
-import { rangeRequest } from '../../server/engine/etcd/rpc/codecs';
-import { encodeContinue } from '../../server/engine/store/continueToken';
-import type {
-  ItemContext,
-  ListHooks,
-  ListItem,
-  ListOptions,
-} from '../../server/engine/store/interfaces';
-import { ListFailedError } from '../../server/engine/store/interfaces';
+import { toHex, utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
+import { encodeContinue } from '#engine/store/continueToken';
+import type { ItemContext, ListHooks, ListItem, ListOptions } from '#engine/store/interfaces';
+import { ListFailedError } from '#engine/store/interfaces';
 import { overriding } from '../support/readerOverride';
 import {
   startRecordingProxy,

@@ -1,7 +1,7 @@
 /** Helpers for the selector topics. */
 
-import type { LabelRequirement, RawLabelRequirement } from '../../server/engine/kube/selectors';
-import { SelectorError } from '../../server/engine/kube/selectors';
+import type { LabelRequirement, RawLabelRequirement } from '#engine/kube/selectors/index';
+import { SelectorError } from '#engine/kube/selectors/index';
 import type { Columns } from './harness';
 import { list, text, texts } from './read';
 

@@ -1,5 +1,5 @@
 /** Maps the engine's errors to the vectors' names. */
-import { StoreError, type StoreErrorCode } from '../../server/engine/store/errors';
+import { StoreError, type StoreErrorCode } from '#engine/store/errors';
 
 const kinds: Readonly<Partial<Record<StoreErrorCode, string>>> = {
   badRequest: 'BadRequest',

@@ -1,5 +1,5 @@
 /** Functions of upstream that the vectors call and the product does not need. They are built on ours. */
-import { compareUtf8, goQuote } from '../../server/common/goText';
+import { compareUtf8, goQuote } from '#common/goText';
 import {
   child,
   fieldSelectorOf,
@@ -27,10 +27,10 @@ import {
   type RawLabelRequirement,
   type Span,
   type StringSet,
-} from '../../server/engine/kube/selectors';
-import { StoreError } from '../../server/engine/store/errors';
-import type { ObjectAttributes, Selectors } from '../../server/engine/store/interfaces';
-import { isUnfiltered, matchesAttributes } from '../../server/engine/store/predicate';
+} from '#engine/kube/selectors/index';
+import { StoreError } from '#engine/store/errors';
+import type { ObjectAttributes, Selectors } from '#engine/store/interfaces';
+import { isUnfiltered, matchesAttributes } from '#engine/store/predicate';
 
 /**
  * Demands exactly these fields, in the order of their names; null selects everything. Upstream

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import type { CompletionList, PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { encodeTokenFields } from '../../server/selectors/language/explainContinueToken';
+import { encodeTokenFields } from '#selectors/language/explainContinueToken';
 import { useServer } from '../lsp/client';
 
 const server = useServer();

@@ -1,8 +1,8 @@
 /** Puts the parts of the audit page together. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import type { AuditEpisode, TracedRequest } from '../../server/protocol/audit';
+import { cellText } from '#common/text/escape';
+import type { AuditEpisode, TracedRequest } from '#protocol/audit';
 import {
   callersOf,
   chooseCards,
@@ -12,8 +12,8 @@ import {
   MEASURES,
   measureTitle,
   type AuditMeasure,
-} from '../../server/protocol/auditMeasures';
-import type { AuditAction, AuditPageReport } from '../../server/protocol/auditPage';
+} from '#protocol/auditMeasures';
+import type { AuditAction, AuditPageReport } from '#protocol/auditPage';
 import { Cards, CardView, HealthLine } from '../report/cardView';
 import { Frame, type PageProps } from '../report/page';
 import { RankBy } from '../report/rankBy';

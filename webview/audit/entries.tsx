@@ -1,10 +1,10 @@
 /** The timeline's entries, as lines and as bands. Both are radio buttons: one tab stop, with arrow keys. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import type { AuditEpisode, AuditReport, AuditTimeline } from '../../server/protocol/audit';
-import { chooseEntries } from '../../server/protocol/auditMeasures';
-import { entryTexts, hiddenEntriesText } from '../../server/protocol/entryText';
+import { cellText } from '#common/text/escape';
+import type { AuditEpisode, AuditReport, AuditTimeline } from '#protocol/audit';
+import { chooseEntries } from '#protocol/auditMeasures';
+import { entryTexts, hiddenEntriesText } from '#protocol/entryText';
 import { Mark } from '../report/cardView';
 import { showRequestsButton, type Send } from './programs';
 

@@ -1,10 +1,10 @@
 /** The table of programs, which open into their requests. */
 import type { VNode } from 'preact';
-import { cellText } from '../../server/common/text/escape';
-import type { TracedRequest } from '../../server/protocol/audit';
-import { measureTitle, type AuditMeasure } from '../../server/protocol/auditMeasures';
-import type { AuditAction, AuditItem, AuditPageReport } from '../../server/protocol/auditPage';
-import type { Row } from '../../server/protocol/report';
+import { cellText } from '#common/text/escape';
+import type { TracedRequest } from '#protocol/audit';
+import { measureTitle, type AuditMeasure } from '#protocol/auditMeasures';
+import type { AuditAction, AuditItem, AuditPageReport } from '#protocol/auditPage';
+import type { Row } from '#protocol/report';
 import { Bar } from '../report/barView';
 import { TableView } from '../report/tableView';
 import { colorOf } from './timeline';

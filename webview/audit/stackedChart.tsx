@@ -2,9 +2,9 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
-import { compactCount } from '../../server/common/text/numbers';
-import type { AuditTimeline } from '../../server/protocol/audit';
-import { utcClock, utcDay } from '../../server/common/text/utcTime';
+import { compactCount } from '#common/text/numbers';
+import type { AuditTimeline } from '#protocol/audit';
+import { utcClock, utcDay } from '#common/text/utcTime';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;

@@ -1,18 +1,18 @@
 /** The symptoms and the programs over time, with the choice of a range. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import { duration } from '../../server/common/text/time';
-import { utcClock, utcDay, utcSpan } from '../../server/common/text/utcTime';
-import type { AuditTimeline } from '../../server/protocol/audit';
+import { cellText } from '#common/text/escape';
+import { duration } from '#common/text/time';
+import { utcClock, utcDay, utcSpan } from '#common/text/utcTime';
+import type { AuditTimeline } from '#protocol/audit';
 import {
   addBuckets,
   failuresOf,
   measureText,
   measureTitle,
   type AuditMeasure,
-} from '../../server/protocol/auditMeasures';
-import type { AuditPageReport, TimeRange } from '../../server/protocol/auditPage';
+} from '#protocol/auditMeasures';
+import type { AuditPageReport, TimeRange } from '#protocol/auditPage';
 import { StackedChart, type Buckets, type Layer } from './stackedChart';
 
 /** Programs with a color of their own. The rest are grey. */

@@ -1,10 +1,6 @@
 /** The page that compares ways to read a list: first what it would read, then what each one took. */
 import type { VNode } from 'preact';
-import type {
-  CompareAction,
-  CompareReport,
-  ComparisonDescription,
-} from '../../server/protocol/compare';
+import type { CompareAction, CompareReport, ComparisonDescription } from '#protocol/compare';
 import { Bar } from '../report/barView';
 import { Frame, startPage, type PageProps } from '../report/page';
 import { TableView } from '../report/tableView';

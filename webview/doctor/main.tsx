@@ -1,12 +1,12 @@
 /** The page that shows the checks of a connection, step by step. */
 import type { VNode } from 'preact';
-import { cellText } from '../../server/common/text/escape';
+import { cellText } from '#common/text/escape';
 import type {
   DiagnosedEndpoint,
   DoctorReport,
   DiagnosisAction,
   DiagnosisCheck,
-} from '../../server/protocol/connections';
+} from '#protocol/connections';
 import { Frame, startPage, type PageProps } from '../report/page';
 import { failedCheck, verdictText } from './texts';
 

@@ -1,8 +1,4 @@
-import type {
-  DiagnosedEndpoint,
-  DoctorReport,
-  DiagnosisCheck,
-} from '../../server/protocol/connections';
+import type { DiagnosedEndpoint, DoctorReport, DiagnosisCheck } from '#protocol/connections';
 
 export const failedCheck = ({ checks }: DiagnosedEndpoint): DiagnosisCheck | undefined =>
   checks.find(({ outcome }) => outcome === 'failed');

@@ -1,6 +1,6 @@
 /** The health of a cluster, and a card for each of three questions. Each leads to the page that shows more. */
 import type { ComponentChildren, VNode } from 'preact';
-import { cellText } from '../../server/common/text/escape';
+import { cellText } from '#common/text/escape';
 import {
   allAdvice,
   QUESTIONS,
@@ -8,8 +8,8 @@ import {
   type OverviewAction,
   type OverviewPageReport,
   type OverviewPart,
-} from '../../server/protocol/overview';
-import type { Advice } from '../../server/protocol/report';
+} from '#protocol/overview';
+import type { Advice } from '#protocol/report';
 import { Bar } from '../report/barView';
 import { Cards, HealthLine, Mark } from '../report/cardView';
 import { Frame, type PageProps } from '../report/page';

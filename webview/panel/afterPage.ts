@@ -1,14 +1,9 @@
 /** What follows a page of a run. Only what the run has read counts, so nothing here is estimated. */
-import {
-  expiryTexts,
-  FOLLOWS,
-  lifetimeText,
-  readsEarlierState,
-} from '../../server/common/text/laterPages';
-import { isKeyPrefix } from '../../server/common/text/keyPrefix';
-import { counted } from '../../server/common/text/numbers';
-import { listCost } from '../../server/protocol/listCost';
-import type { ListTotal } from '../../server/protocol/model';
+import { expiryTexts, FOLLOWS, lifetimeText, readsEarlierState } from '#common/text/laterPages';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { counted } from '#common/text/numbers';
+import { listCost } from '#protocol/listCost';
+import type { ListTotal } from '#protocol/model';
 import type { Run } from './run';
 import { listReads } from './runPages';
 

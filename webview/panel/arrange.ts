@@ -2,7 +2,7 @@
  * Which rows the grid shows and in what order. Works in small steps, so that 100,000 rows never hold
  * the page for long.
  */
-import type { ListRow } from '../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 
 export interface GridSort {
   /** Name of the column. */

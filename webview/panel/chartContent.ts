@@ -1,9 +1,9 @@
 /** What the chart of a run shows: the sizes of its etcd pages, or else the time of an API server's pages. */
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { duration } from '../../server/common/text/time';
-import { MAX_PAGE_KEYS } from '../../server/protocol/doublingPages';
-import type { PageRead } from '../../server/protocol/estimate';
-import { isServed } from '../../server/protocol/served';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
+import type { PageRead } from '#protocol/estimate';
+import { isServed } from '#protocol/served';
 import { scaleFor, sizesText } from './chartLayout';
 import { derivePages } from './derivedPages';
 import type { PinnedFigures } from './pinnedRun';

@@ -1,6 +1,6 @@
 /** Where the bars of a page size chart go. The first pages and the last one always get a label. */
-import { thousands } from '../../server/common/text/numbers';
-import type { PageRead } from '../../server/protocol/estimate';
+import { thousands } from '#common/text/numbers';
+import type { PageRead } from '#protocol/estimate';
 
 export interface ChartBar {
   /** Position of its page. A narrow bar shows the largest of several pages. */

@@ -1,5 +1,5 @@
 /** Which cheaper ways the panel can run. */
-import type { ListQuery } from '../../server/protocol/model';
+import type { ListQuery } from '#protocol/model';
 import type { PanelState } from './panelState';
 
 export interface CheaperRun {

@@ -1,9 +1,9 @@
 /** The grid's columns: what each shows of a row, and which of them there is room for. */
-import { cellText } from '../../server/common/text/escape';
-import { bytesText } from '../../server/common/text/numbers';
-import { labelsText } from '../../server/common/text/rows';
-import { age } from '../../server/common/text/time';
-import type { ColumnChoice, ListColumns, ListRow } from '../../server/protocol/model';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { labelsText } from '#common/text/rows';
+import { age } from '#common/text/time';
+import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
 import { cellState, type CellState } from './cellStates';
 
 export interface GridColumn {

@@ -1,13 +1,9 @@
 /** Finds the row of an estimate that a run can be compared with. */
-import {
-  actualCost,
-  compareWithReceipt,
-  type ComparedFigure,
-} from '../../server/protocol/compareWithReceipt';
-import type { CostRow, ListEstimate, RowName } from '../../server/protocol/estimate';
-import type { ListQuery, TotalEntry } from '../../server/protocol/model';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import { isServed } from '../../server/protocol/served';
+import { actualCost, compareWithReceipt, type ComparedFigure } from '#protocol/compareWithReceipt';
+import type { CostRow, ListEstimate, RowName } from '#protocol/estimate';
+import type { ListQuery, TotalEntry } from '#protocol/model';
+import { sameQuery } from '#protocol/sameQuery';
+import { isServed } from '#protocol/served';
 import { progressOf, type Run } from './run';
 
 export interface ComparedRun {

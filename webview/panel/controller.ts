@@ -1,8 +1,8 @@
 /** Turns user actions into requests to the host and changes of the state. */
 import { CancellationTokenSource } from 'vscode-jsonrpc';
-import type { CheckResult } from '../../server/protocol/check';
-import { checkThenList, type Clearance } from '../../server/protocol/checkThenList';
-import type { LinkName } from '../../server/protocol/links';
+import type { CheckResult } from '#protocol/check';
+import { checkThenList, type Clearance } from '#protocol/checkThenList';
+import type { LinkName } from '#protocol/links';
 import type {
   ColumnChoice,
   HistoryEntry,
@@ -10,15 +10,15 @@ import type {
   ListEvent,
   ListQuery,
   Measure,
-} from '../../server/protocol/model';
-import type { PanelRequest, PanelRequests } from '../../server/protocol/panel';
-import type { QueryToExplain } from '../../server/protocol/queryToExplain';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import { readsRest, weightOf } from '../../server/protocol/unlimited';
+} from '#protocol/model';
+import type { PanelRequest, PanelRequests } from '#protocol/panel';
+import type { QueryToExplain } from '#protocol/queryToExplain';
+import { sameQuery } from '#protocol/sameQuery';
+import { readsRest, weightOf } from '#protocol/unlimited';
 import { estimateRest } from './estimateFromRun';
 import { attempt, failureOfError, reportOtherConnection } from './failures';
 import { Explainer } from './explainer';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { PanelClient } from '#protocol/panelRpc';
 import { TokenInspector } from './inspector';
 import { Latest } from './latest';
 import { NameSuggestions } from './names';

@@ -1,8 +1,8 @@
 /** Puts the demo's example selector or a context's namespace into an empty query, and takes it out for another source. */
-import type { KeptQuery } from '../../server/protocol/keptQuery';
-import type { ListQuery } from '../../server/protocol/model';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import type { KeptQuery } from '#protocol/keptQuery';
+import type { ListQuery } from '#protocol/model';
+import { sameQuery } from '#protocol/sameQuery';
+import type { ConnectionStatus } from '#protocol/status';
 import { emptyQuery } from './query';
 
 /** Few Pods of the demo match it, so the pages double. */

@@ -1,7 +1,7 @@
 /** The etcd pages of a list through an API server, derived from its counters. */
-import { nextPageKeys } from '../../server/protocol/doublingPages';
-import type { PageRead } from '../../server/protocol/estimate';
-import { etcdReadsOf, type EtcdReads, type ServedTotal } from '../../server/protocol/served';
+import { nextPageKeys } from '#protocol/doublingPages';
+import type { PageRead } from '#protocol/estimate';
+import { etcdReadsOf, type EtcdReads, type ServedTotal } from '#protocol/served';
 
 const MAX_PAGES = 1_000_000;
 

@@ -1,10 +1,10 @@
 /** Fills in the estimate from a run, so that the two agree. */
-import { exactly } from '../../server/common/text/estimatedFigure';
-import { actualCost } from '../../server/protocol/compareWithReceipt';
-import type { CostRow, ListEstimate } from '../../server/protocol/estimate';
-import { COST_FIGURES } from '../../server/protocol/estimateNames';
-import { MAX_CHECKPOINTS, type GivenCost } from '../../server/protocol/explain';
-import type { Measure, TotalEntry } from '../../server/protocol/model';
+import { exactly } from '#common/text/estimatedFigure';
+import { actualCost } from '#protocol/compareWithReceipt';
+import type { CostRow, ListEstimate } from '#protocol/estimate';
+import { COST_FIGURES } from '#protocol/estimateNames';
+import { MAX_CHECKPOINTS, type GivenCost } from '#protocol/explain';
+import type { Measure, TotalEntry } from '#protocol/model';
 import { keysLeft } from './afterPage';
 import { isOneList, rowOf } from './compareWithEstimate';
 import { completePages, progressOf, type Run } from './run';

@@ -1,8 +1,8 @@
 /** The Explain tab's part of the state, and how each message changes it. */
-import type { Failure } from '../../server/protocol/errors';
-import type { ExplainedList, GivenCost } from '../../server/protocol/explain';
-import type { ListQuery } from '../../server/protocol/model';
-import type { RequestInLog } from '../../server/protocol/queryToExplain';
+import type { Failure } from '#protocol/errors';
+import type { ExplainedList, GivenCost } from '#protocol/explain';
+import type { ListQuery } from '#protocol/model';
+import type { RequestInLog } from '#protocol/queryToExplain';
 
 export interface ExplainState {
   readonly given: GivenCost;

@@ -1,24 +1,15 @@
 /** Sends the Explain tab's requests. Only Measure reads from etcd. */
-import type { ListEstimate } from '../../server/protocol/estimate';
-import type {
-  ExplainedList,
-  ExplainParams,
-  GivenCost,
-  ListSummary,
-} from '../../server/protocol/explain';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import { listCost } from '../../server/protocol/listCost';
-import type { ListQuery } from '../../server/protocol/model';
-import type {
-  FileContext,
-  RequestInLog,
-  QueryToExplain,
-} from '../../server/protocol/queryToExplain';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import { isServed } from '../../server/protocol/served';
+import type { ListEstimate } from '#protocol/estimate';
+import type { ExplainedList, ExplainParams, GivenCost, ListSummary } from '#protocol/explain';
+import type { ConnectionStatus } from '#protocol/status';
+import { listCost } from '#protocol/listCost';
+import type { ListQuery } from '#protocol/model';
+import type { FileContext, RequestInLog, QueryToExplain } from '#protocol/queryToExplain';
+import { sameQuery } from '#protocol/sameQuery';
+import { isServed } from '#protocol/served';
 import type { ExplainState } from './explainState';
 import { failureOfError } from './failures';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { PanelClient } from '#protocol/panelRpc';
 import { Latest } from './latest';
 import { completePages, type Run } from './run';
 import type { Store } from './store';

@@ -1,8 +1,8 @@
 /** Rows and receipts as files. Text in, text out. */
-import { csvText } from '../../server/common/text/csv';
-import { labelsText } from '../../server/common/text/rows';
-import type { ListTotal, RequestEntry, ListRow } from '../../server/protocol/model';
-import { isServed, type ServedPage } from '../../server/protocol/served';
+import { csvText } from '#common/text/csv';
+import { labelsText } from '#common/text/rows';
+import type { ListTotal, RequestEntry, ListRow } from '#protocol/model';
+import { isServed, type ServedPage } from '#protocol/served';
 
 const csvColumns = ['namespace', 'name', 'labels', 'created', 'resourceVersion', 'size'] as const;
 

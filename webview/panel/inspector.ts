@@ -1,13 +1,8 @@
 /** Decodes the run's tokens and pasted ones, and encodes edited fields. */
 import type { CancellationToken } from 'vscode-jsonrpc';
-import type {
-  DecodeTokenParams,
-  TokenFacts,
-  TokenOrigin,
-  TokenToInspect,
-} from '../../server/protocol/token';
+import type { DecodeTokenParams, TokenFacts, TokenOrigin, TokenToInspect } from '#protocol/token';
 import { failureOfError } from './failures';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { PanelClient } from '#protocol/panelRpc';
 import { Latest } from './latest';
 import { isElsewhere, isRunning } from './run';
 import type { Store } from './store';

@@ -1,6 +1,6 @@
 /** Names to offer while typing: of resources, namespaces and keys. */
-import type { KeyEntry } from '../../server/protocol/explorer';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { KeyEntry } from '#protocol/explorer';
+import type { PanelClient } from '#protocol/panelRpc';
 import type { Store } from './store';
 
 export type NameKind = 'resources' | 'namespaces';

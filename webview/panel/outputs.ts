@@ -1,9 +1,9 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
-import type { ListQuery, QueryCommands, ListRow } from '../../server/protocol/model';
-import type { ExportFormat } from '../../server/protocol/panel';
+import type { ListQuery, QueryCommands, ListRow } from '#protocol/model';
+import type { ExportFormat } from '#protocol/panel';
 import { attempt, reportOtherConnection } from './failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt } from './exporters';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { PanelClient } from '#protocol/panelRpc';
 import { lacksToken } from './savedRun';
 import type { Store } from './store';
 import type { CopiedTable } from './tableText';

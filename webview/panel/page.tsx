@@ -1,6 +1,6 @@
 /** Puts the page together: state, requests to the host, and the views. */
 import { render, type VNode } from 'preact';
-import type { PanelClient, PanelListeners } from '../../server/protocol/panelRpc';
+import type { PanelClient, PanelListeners } from '#protocol/panelRpc';
 import { Controller } from './controller';
 import { FocusKeeper } from './focus';
 import { connectHost, type VsCodeApi } from './host';

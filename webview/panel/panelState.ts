@@ -1,13 +1,13 @@
 /** All that the panel shows. `state.ts` changes it. */
-import type { Failure } from '../../server/protocol/errors';
-import type { CheckResult, QueryProblem } from '../../server/protocol/check';
-import type { ErrorAdvice } from '../../server/protocol/errorAdvice';
-import type { KeptQuery } from '../../server/protocol/keptQuery';
-import type { LinkName } from '../../server/protocol/links';
-import type { HistoryEntry, ListQuery, ResourceEntry } from '../../server/protocol/model';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import type { PanelStart, PanelTab, SourceChoice } from '../../server/protocol/panel';
-import type { WatchCacheInfo } from '../../server/protocol/watchCache';
+import type { Failure } from '#protocol/errors';
+import type { CheckResult, QueryProblem } from '#protocol/check';
+import type { ErrorAdvice } from '#protocol/errorAdvice';
+import type { KeptQuery } from '#protocol/keptQuery';
+import type { LinkName } from '#protocol/links';
+import type { HistoryEntry, ListQuery, ResourceEntry } from '#protocol/model';
+import type { ConnectionStatus } from '#protocol/status';
+import type { PanelStart, PanelTab, SourceChoice } from '#protocol/panel';
+import type { WatchCacheInfo } from '#protocol/watchCache';
 import type { PinnedFigures } from './pinnedRun';
 import type { Run } from './run';
 import type { IntendedSource } from './sourceChoices';

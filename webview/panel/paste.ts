@@ -1,7 +1,7 @@
 /** Fills the query bar from a pasted command, URL or log line, and explains a pasted error. */
-import type { ListQuery } from '../../server/protocol/model';
-import { MAX_PASTE_LENGTH } from '../../server/protocol/queryFiles';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import type { ListQuery } from '#protocol/model';
+import { MAX_PASTE_LENGTH } from '#protocol/queryFiles';
+import type { PanelClient } from '#protocol/panelRpc';
 import type { Controller } from './controller';
 import { attempt } from './failures';
 import { emptyQuery } from './query';

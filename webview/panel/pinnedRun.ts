@@ -1,11 +1,11 @@
 /** The figures of a run that the user has pinned, and how a later run differs. Its rows are not kept. */
-import { ratioText, shareText, UNKNOWN } from '../../server/common/text/figures';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { timeText } from '../../server/common/text/time';
-import type { PageRead } from '../../server/protocol/estimate';
-import { queryText } from '../../server/protocol/queryText';
-import { isServed } from '../../server/protocol/served';
-import { sameSource } from '../../server/protocol/sources';
+import { ratioText, shareText, UNKNOWN } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { timeText } from '#common/text/time';
+import type { PageRead } from '#protocol/estimate';
+import { queryText } from '#protocol/queryText';
+import { isServed } from '#protocol/served';
+import { sameSource } from '#protocol/sources';
 import { derivePages } from './derivedPages';
 import { isRunning, type Run } from './run';
 import { pagesOf, timeBars } from './runPages';

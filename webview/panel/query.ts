@@ -1,8 +1,8 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
-import type { QueryField, QueryFix } from '../../server/protocol/check';
-import { defaultQuery, queryFilters, type ListQuery } from '../../server/protocol/model';
-import type { Ability } from '../../server/protocol/sources';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import type { QueryField, QueryFix } from '#protocol/check';
+import { defaultQuery, queryFilters, type ListQuery } from '#protocol/model';
+import type { Ability } from '#protocol/sources';
+import type { ConnectionStatus } from '#protocol/status';
 
 export const emptyQuery: ListQuery = {
   ...defaultQuery,

@@ -1,9 +1,9 @@
 /** The columns of the Requests tab: for requests to etcd, and for those to an API server. */
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { receiptKeyText } from '../../server/common/text/rows';
-import { duration } from '../../server/common/text/time';
-import { retryText } from '../../server/protocol/costText';
-import { isOwnRead } from '../../server/protocol/listCost';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { receiptKeyText } from '#common/text/rows';
+import { duration } from '#common/text/time';
+import { retryText } from '#protocol/costText';
+import { isOwnRead } from '#protocol/listCost';
 import type { Run, RunPage, RunRequest } from './run';
 
 export interface RequestColumns<R> {

@@ -1,5 +1,5 @@
 /** Maps grid positions to rows, and to dividers between revisions. */
-import type { ListRow } from '../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 import { arrange, compareOf, type GridSort, matchesFilter } from './arrange';
 import type { Snapshot } from './run';
 import type { WatchedRow } from './watchState';

@@ -1,10 +1,10 @@
 /** One run: a list and what was appended to it by Next page. */
-import { sampleCost, type OwnReads } from '../../server/common/text/ownReads';
-import type { Failure } from '../../server/protocol/errors';
-import { isOwnRead, ownReadsIn } from '../../server/protocol/listCost';
-import { isServed, type ServedPage } from '../../server/protocol/served';
-import { sameSource, type SourceId } from '../../server/protocol/sources';
-import type { ConnectionStatus } from '../../server/protocol/status';
+import { sampleCost, type OwnReads } from '#common/text/ownReads';
+import type { Failure } from '#protocol/errors';
+import { isOwnRead, ownReadsIn } from '#protocol/listCost';
+import { isServed, type ServedPage } from '#protocol/served';
+import { sameSource, type SourceId } from '#protocol/sources';
+import type { ConnectionStatus } from '#protocol/status';
 import type {
   HistoryEntry,
   KindNames,
@@ -17,7 +17,7 @@ import type {
   RequestEntry,
   ListRow,
   UnreadableEntry,
-} from '../../server/protocol/model';
+} from '#protocol/model';
 import { isOn, type WatchState } from './watchState';
 
 export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';

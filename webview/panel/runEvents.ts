@@ -1,9 +1,9 @@
 /** How the events of a list, and its end, change the run. */
-import { addTotals } from '../../server/protocol/addTotals';
-import type { Failure } from '../../server/protocol/errors';
-import type { ListDone, ListEvent } from '../../server/protocol/model';
-import { skippedIn } from '../../server/protocol/listCost';
-import { isServed } from '../../server/protocol/served';
+import { addTotals } from '#protocol/addTotals';
+import type { Failure } from '#protocol/errors';
+import type { ListDone, ListEvent } from '#protocol/model';
+import { skippedIn } from '#protocol/listCost';
+import { isServed } from '#protocol/served';
 import { isRunning, withTokens } from './run';
 import type { Run, RunPage, RunRequest, Snapshot } from './run';
 

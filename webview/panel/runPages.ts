@@ -1,6 +1,6 @@
 /** The pages of a run, as the chart and Why? show them. */
-import type { PageRead } from '../../server/protocol/estimate';
-import { isOwnRead } from '../../server/protocol/listCost';
+import type { PageRead } from '#protocol/estimate';
+import { isOwnRead } from '#protocol/listCost';
 import { requestsOf, type Run, type RunRequest } from './run';
 
 const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);

@@ -1,9 +1,9 @@
 /** What a reload keeps of a run: its query and figures, but no rows, keys or tokens. */
 import * as v from 'valibot';
-import { headAndTail } from '../../server/protocol/keptRequests';
-import { ownReadsIn } from '../../server/protocol/listCost';
-import { HistoryEntry } from '../../server/protocol/model';
-import { listOf, number, record, valueIfValid, type TypeOf } from '../../server/protocol/schema';
+import { headAndTail } from '#protocol/keptRequests';
+import { ownReadsIn } from '#protocol/listCost';
+import { HistoryEntry } from '#protocol/model';
+import { listOf, number, record, valueIfValid, type TypeOf } from '#protocol/schema';
 import { canPin } from './pinnedRun';
 import { pastRun, progressOf, type Run } from './run';
 import { pagesOf } from './runPages';

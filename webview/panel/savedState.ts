@@ -1,16 +1,8 @@
 /** What survives reload and being hidden; kept by the page through VS Code's state. */
 import * as v from 'valibot';
-import { queryMembers } from '../../server/protocol/model';
-import {
-  flag,
-  oneOf,
-  record,
-  recordOr,
-  text,
-  valueIfValid,
-  type TypeOf,
-} from '../../server/protocol/schema';
-import { TokenOrigin } from '../../server/protocol/token';
+import { queryMembers } from '#protocol/model';
+import { flag, oneOf, record, recordOr, text, valueIfValid, type TypeOf } from '#protocol/schema';
+import { TokenOrigin } from '#protocol/token';
 import type { VsCodeApi } from './host';
 import { canPin, figuresOf } from './pinnedRun';
 import { emptyQuery } from './query';

@@ -4,9 +4,9 @@ import {
   type QueryProblem,
   type SelectorCompletion,
   type SelectorField,
-} from '../../server/protocol/check';
-import type { ListQuery } from '../../server/protocol/model';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+} from '#protocol/check';
+import type { ListQuery } from '#protocol/model';
+import type { PanelClient } from '#protocol/panelRpc';
 import { Latest } from './latest';
 import type { Store } from './store';
 

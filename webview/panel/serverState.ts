@@ -1,5 +1,5 @@
 /** State changes when the language server stops or restarts. */
-import type { Failure } from '../../server/protocol/errors';
+import type { Failure } from '#protocol/errors';
 import { isRunning, type Run } from './run';
 import { afterRefusal } from './runEvents';
 import type { PanelState } from './panelState';

@@ -1,7 +1,7 @@
 /** The page's whole state, and how each message changes it. Pure: no DOM, no clock. */
-import type { Failure } from '../../server/protocol/errors';
-import type { CheckResult, QueryProblem } from '../../server/protocol/check';
-import type { ErrorAdvice } from '../../server/protocol/errorAdvice';
+import type { Failure } from '#protocol/errors';
+import type { CheckResult, QueryProblem } from '#protocol/check';
+import type { ErrorAdvice } from '#protocol/errorAdvice';
 import type {
   ColumnChoice,
   HistoryEntry,
@@ -9,11 +9,11 @@ import type {
   ListEvent,
   ListQuery,
   ResourceEntry,
-} from '../../server/protocol/model';
-import type { ConnectionStatus } from '../../server/protocol/status';
-import type { PanelStart, PanelTab, SourceChoice } from '../../server/protocol/panel';
-import { sameQuery } from '../../server/protocol/sameQuery';
-import type { WatchCacheInfo } from '../../server/protocol/watchCache';
+} from '#protocol/model';
+import type { ConnectionStatus } from '#protocol/status';
+import type { PanelStart, PanelTab, SourceChoice } from '#protocol/panel';
+import { sameQuery } from '#protocol/sameQuery';
+import type { WatchCacheInfo } from '#protocol/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './demoExample';
 import { canPin, figuresOf } from './pinnedRun';
 import { emptyQuery, sameSelection } from './query';

@@ -1,7 +1,7 @@
 /** Rows as a table that a user pastes elsewhere. */
-import { inertText } from '../../server/common/text/csv';
-import { cellText } from '../../server/common/text/escape';
-import type { ListRow } from '../../server/protocol/model';
+import { inertText } from '#common/text/csv';
+import { cellText } from '#common/text/escape';
+import type { ListRow } from '#protocol/model';
 import type { GridColumn } from './columns';
 
 export interface CopiedTable {

@@ -1,8 +1,8 @@
 /** Messages that depend on the state. */
-import { truncate } from '../../server/common/text/escape';
-import { CONNECTION_CHANGED } from '../../server/protocol/checkThenList';
-import type { Failure } from '../../server/protocol/errors';
-import type { ListQuery } from '../../server/protocol/model';
+import { truncate } from '#common/text/escape';
+import { CONNECTION_CHANGED } from '#protocol/checkThenList';
+import type { Failure } from '#protocol/errors';
+import type { ListQuery } from '#protocol/model';
 import type { Run } from './run';
 import type { PanelState } from './panelState';
 

@@ -1,14 +1,14 @@
 /** What a list cost, in the texts of the totals. */
-import { isKeyPrefix } from '../../server/common/text/keyPrefix';
-import { cellText } from '../../server/common/text/escape';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { rowCountText } from '../../server/common/text/rows';
-import { joined } from '../../server/common/text/sentences';
-import { duration } from '../../server/common/text/time';
-import { revisionText } from '../../server/protocol/costText';
-import { listCost, notCountedText } from '../../server/protocol/listCost';
-import { isServed } from '../../server/protocol/served';
-import { measuredText } from '../../server/protocol/servedText';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { cellText } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { rowCountText } from '#common/text/rows';
+import { joined } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import { revisionText } from '#protocol/costText';
+import { listCost, notCountedText } from '#protocol/listCost';
+import { isServed } from '#protocol/served';
+import { measuredText } from '#protocol/servedText';
 import { isRunning, ownReadsOf, progressOf, type RunProgress, type Run } from './run';
 
 const phases: Readonly<Record<Run['phase'], string>> = {

@@ -1,9 +1,9 @@
 /** Follows a row's links to other lists, and goes back. */
-import { selectorFields } from '../../server/protocol/check';
-import { linkTitles, type LinkName } from '../../server/protocol/links';
-import type { ListQuery, ListRow } from '../../server/protocol/model';
-import type { PanelRequests } from '../../server/protocol/panel';
-import type { PanelClient } from '../../server/protocol/panelRpc';
+import { selectorFields } from '#protocol/check';
+import { linkTitles, type LinkName } from '#protocol/links';
+import type { ListQuery, ListRow } from '#protocol/model';
+import type { PanelRequests } from '#protocol/panel';
+import type { PanelClient } from '#protocol/panelRpc';
 import { attempt } from './failures';
 import type { TrailStep } from './panelState';
 import { sameSelection } from './query';

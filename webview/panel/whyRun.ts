@@ -1,12 +1,12 @@
 /** Explains the cost of a run from its own requests. */
-import { rateText } from '../../server/common/text/figures';
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import { asSentence } from '../../server/common/text/sentences';
-import { fixedPagesRequests, fixedPagesText } from '../../server/protocol/costText';
-import { MAX_PAGE_KEYS } from '../../server/protocol/doublingPages';
-import { listCost } from '../../server/protocol/listCost';
-import type { TotalEntry } from '../../server/protocol/model';
-import { isServed } from '../../server/protocol/served';
+import { rateText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { fixedPagesRequests, fixedPagesText } from '#protocol/costText';
+import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
+import { listCost } from '#protocol/listCost';
+import type { TotalEntry } from '#protocol/model';
+import { isServed } from '#protocol/served';
 import { completePages, isRunning, type Run, type RunRequest } from './run';
 import { listReads, requestsMade, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';

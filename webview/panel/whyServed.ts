@@ -1,7 +1,7 @@
 /** Explains a list through an API server, from what we measured and what the server counted. */
-import { bytesText, counted, thousands } from '../../server/common/text/numbers';
-import type { ServedTotal, ServerCounts } from '../../server/protocol/served';
-import { etcdReadText, otherListsText } from '../../server/protocol/servedText';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import type { ServedTotal, ServerCounts } from '#protocol/served';
+import { etcdReadText, otherListsText } from '#protocol/servedText';
 import type { Run } from './run';
 import { selectorsOf } from './runPages';
 import { objectsText } from './totalsText';

@@ -1,10 +1,10 @@
 /** The answer of a report: the health line, and a card for each finding. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import { counted } from '../../server/common/text/numbers';
-import { MARKS, whenAndBasis } from '../../server/protocol/cardText';
-import type { Advice, Finding, HealthCheck, Severity, Status } from '../../server/protocol/report';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { MARKS, whenAndBasis } from '#protocol/cardText';
+import type { Advice, Finding, HealthCheck, Severity, Status } from '#protocol/report';
 import { AdviceView, Bullets } from './textViews';
 
 /** The style draws the sign, since fonts differ in these characters. */

@@ -1,14 +1,9 @@
 /** What all report pages share: the messages, the title, progress with Cancel, and the answer. */
 import { render, type ComponentChildren, type FunctionComponent, type VNode } from 'preact';
-import { cellText } from '../../server/common/text/escape';
-import { utcClock, utcDay } from '../../server/common/text/utcTime';
-import { settingIn } from '../../server/protocol/names';
-import type {
-  ReportAction,
-  ReportMessage,
-  ReportStatus,
-  StoreMessage,
-} from '../../server/protocol/report';
+import { cellText } from '#common/text/escape';
+import { utcClock, utcDay } from '#common/text/utcTime';
+import { settingIn } from '#protocol/names';
+import type { ReportAction, ReportMessage, ReportStatus, StoreMessage } from '#protocol/report';
 
 export interface PageProps<Shown, Action = never> {
   readonly title: string;

@@ -1,9 +1,9 @@
 /** A table of a report. If its rows open or have an action, it is one tab stop with a tree's keys. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import { counted, thousands } from '../../server/common/text/numbers';
-import type { Cell, Row, Table } from '../../server/protocol/report';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import type { Cell, Row, Table } from '#protocol/report';
 import { useFittingColumns } from './fittingColumns';
 
 export interface RowAction {

@@ -1,8 +1,8 @@
 /** The sentences of a report: evidence, advice and notes. */
 import type { VNode } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { cellText } from '../../server/common/text/escape';
-import type { Advice } from '../../server/protocol/report';
+import { cellText } from '#common/text/escape';
+import type { Advice } from '#protocol/report';
 
 interface TextsProps {
   readonly texts: readonly string[];

@@ -1,8 +1,8 @@
 /** The page "What fills etcd". The extension measures; this page shows the result. */
 import type { VNode } from 'preact';
-import { cellText } from '../../server/common/text/escape';
-import type { Advice } from '../../server/protocol/report';
-import type { DatabaseSize, UsageAction, UsageReport } from '../../server/protocol/usage';
+import { cellText } from '#common/text/escape';
+import type { Advice } from '#protocol/report';
+import type { DatabaseSize, UsageAction, UsageReport } from '#protocol/usage';
 import { Bar } from '../report/barView';
 import { Cards, HealthLine } from '../report/cardView';
 import { Frame, startPage, type PageProps } from '../report/page';

@@ -1,6 +1,6 @@
 /** Rewrites what kubectl accepts and commander does not, before parsing. */
 import type { Command, Option } from 'commander';
-import { parseBool } from '../../common/goText';
+import { parseBool } from '#common/goText';
 
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['list', 'get'],

@@ -1,6 +1,6 @@
 /** The arguments of `audit`. */
-import { cellText } from '../../common/text/escape';
-import { QUERY_ENGINES, type QueryEngine } from '../../protocol/audit';
+import { cellText } from '#common/text/escape';
+import { QUERY_ENGINES, type QueryEngine } from '#protocol/audit';
 import { usageError } from '../exit';
 import { parseDuration } from '../quantities';
 import { CONNECTION_FLAGS } from './connection';
@@ -20,7 +20,7 @@ import {
 import { auditHelp } from './help';
 import { clusterPlan, METRICS_FLAG, VERSION_FLAG, type ClusterPlan } from './serverFlags';
 import { outputFlag, topFlag } from './sharedFlags';
-import type { RequestFilter } from '../../protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 const DEFAULT_TOP = 8;
 const DETAILED_TOP = 20;

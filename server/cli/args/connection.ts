@@ -1,8 +1,8 @@
 /** The connection flags, their etcdctl variables and their defaults. */
-import { parseBool } from '../../common/goText';
-import { splitList } from '../../common/splitList';
-import { cellText } from '../../common/text/escape';
-import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
+import { parseBool } from '#common/goText';
+import { splitList } from '#common/splitList';
+import { cellText } from '#common/text/escape';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { parseDuration, parseSize } from '../quantities';

@@ -1,5 +1,5 @@
 /** The arguments of `demo`. */
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { readFlags, toggle, type CommandSpec, type Flag, type Values } from './flags';

@@ -1,9 +1,9 @@
 /** The arguments of an estimate: given numbers, or a measurement. */
-import { cellText } from '../../common/text/escape';
-import { exactly } from '../../common/text/estimatedFigure';
-import { thousands } from '../../common/text/numbers';
-import { MAX_KEYS, parseShare } from '../../explain/answer/parseStoredKeys';
-import type { Matches, StoredKeys } from '../../explain/cost/estimateModel';
+import { cellText } from '#common/text/escape';
+import { exactly } from '#common/text/estimatedFigure';
+import { thousands } from '#common/text/numbers';
+import { MAX_KEYS, parseShare } from '#explain/answer/parseStoredKeys';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
 import { usageError } from '../exit';
 import { parseCount, parseSize } from '../quantities';
 import { givenFlags, text, toggle, type Given } from './flags';

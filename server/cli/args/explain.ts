@@ -1,10 +1,10 @@
 /** The arguments of `explain`: a query in any of its forms, or a file of them. */
 import { Command, type CommanderError } from 'commander';
-import type { ListRequest } from '../../engine/lists/request';
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
-import { NEWEST_VERSION } from '../../engine/store/cache/versions/version';
-import { scriptWord, shellWord } from '../../common/shellWord';
-import { startsAddress, startsCommand } from '../../selectors/language/query/requestStart';
+import type { ListRequest } from '#engine/lists/request';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
+import { scriptWord, shellWord } from '#common/shellWord';
+import { startsAddress, startsCommand } from '#selectors/language/query/requestStart';
 import { usageError } from '../exit';
 import { FILE, isListName } from '../recognize/pastedText';
 import { CONNECTION_FLAGS, namesEtcd, type ConnectionPlan } from './connection';

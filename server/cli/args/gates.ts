@@ -1,11 +1,11 @@
 /** Feature gates, as kube-apiserver takes them: `A=true,B=false`. */
-import { parseBool } from '../../common/goText';
-import { splitList } from '../../common/splitList';
-import type { CacheGates } from '../../engine/store/cache/firstSource';
-import { GateError, setGates, type Gates } from '../../engine/store/cache/versions/gates';
-import { NEWEST_VERSION, type KubernetesVersion } from '../../engine/store/cache/versions/version';
-import { cellText } from '../../common/text/escape';
-import type { FeatureGates } from '../../engine/store/interfaces';
+import { parseBool } from '#common/goText';
+import { splitList } from '#common/splitList';
+import type { CacheGates } from '#engine/store/cache/firstSource';
+import { GateError, setGates, type Gates } from '#engine/store/cache/versions/gates';
+import { NEWEST_VERSION, type KubernetesVersion } from '#engine/store/cache/versions/version';
+import { cellText } from '#common/text/escape';
+import type { FeatureGates } from '#engine/store/interfaces';
 import { usageError } from '../exit';
 
 /** All feature gates of this version, with the user's changes. */

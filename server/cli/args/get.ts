@@ -1,14 +1,14 @@
 /** The arguments of `get`. */
-import { utf8 } from '../../common/bytes';
-import { FILTERS, readFilters, type FilterName } from '../../common/listFilters';
-import { rawPrefixWord } from '../../common/rawPrefix';
-import { cellText } from '../../common/text/escape';
-import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
+import { utf8 } from '#common/bytes';
+import { FILTERS, readFilters, type FilterName } from '#common/listFilters';
+import { rawPrefixWord } from '#common/rawPrefix';
+import { cellText } from '#common/text/escape';
+import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';
 import type { Environment } from '../context';
-import { shellWord } from '../../common/shellWord';
+import { shellWord } from '#common/shellWord';
 import { usageError } from '../exit';
 import { parseSize } from '../quantities';
-import type { ListRequest } from '../../engine/lists/request';
+import type { ListRequest } from '#engine/lists/request';
 import { CONNECTION_FLAGS } from './connection';
 import { contextFlags, refuseEngineFlags, sourcePlan } from './contextFlags';
 import {

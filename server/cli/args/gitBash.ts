@@ -1,4 +1,4 @@
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { usageError } from '../exit';
 
 /** Refuses a key or an API path that arrives as `C:/Program Files/Git/registry/pods/`. */

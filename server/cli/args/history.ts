@@ -1,8 +1,8 @@
 /** The arguments of `history`. */
-import { utf8 } from '../../common/bytes';
-import { rawPrefixWord } from '../../common/rawPrefix';
-import type { ListRequest } from '../../engine/lists/request';
-import { DEFAULT_CHANGES } from '../../protocol/history';
+import { utf8 } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
+import type { ListRequest } from '#engine/lists/request';
+import { DEFAULT_CHANGES } from '#protocol/history';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';

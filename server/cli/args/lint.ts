@@ -4,9 +4,9 @@ import {
   type DiagnosticLevel,
   LEVEL_NAMES,
   levelNamed,
-} from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../selectors/language/rules';
-import { releaseNameProblem } from '../../selectors/helm/release';
+} from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import { releaseNameProblem } from '#selectors/helm/release';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { CONNECTION_FLAGS, namesEtcd, type ConnectionPlan } from './connection';

@@ -1,6 +1,6 @@
 /** The arguments of `metrics`. */
-import { cellText } from '../../common/text/escape';
-import { SORTS } from '../../diagnosis/metrics/sorts';
+import { cellText } from '#common/text/escape';
+import { SORTS } from '#diagnosis/metrics/sorts';
 import { usageError } from '../exit';
 import { parseDuration } from '../quantities';
 import { DEFAULT_BYTE_BUDGET, DEFAULT_COMMAND_TIMEOUT, type ContextPlan } from './connection';

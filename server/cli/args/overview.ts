@@ -1,5 +1,5 @@
 /** The arguments of `overview`. */
-import { DEFAULT_OVERVIEW_SECONDS } from '../../protocol/names';
+import { DEFAULT_OVERVIEW_SECONDS } from '#protocol/names';
 import { usageError } from '../exit';
 import { parseDuration } from '../quantities';
 import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';

@@ -1,9 +1,9 @@
 /** Rewords the parser's errors, with the nearest flag and the help command. */
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { Command, CommanderError } from 'commander';
 import { ExitCode, usageError } from '../exit';
-import { nearest } from '../../common/nearest';
-import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
+import { nearest } from '#common/nearest';
+import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';
 import { PASSWORD_REFUSED } from './connection';
 import { longName } from './flags';
 import { COMMAND_ADVICE, flagAdvice } from './kubectlFlags';

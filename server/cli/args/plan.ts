@@ -1,8 +1,8 @@
 /** The parsed arguments of each command. Commands read nothing else. */
-import type { CacheGates } from '../../engine/store/cache/firstSource';
-import type { StoredKeys } from '../../explain/cost/estimateModel';
-import type { ListRequest } from '../../engine/lists/request';
-import type { FeatureGates, StreamMode } from '../../engine/store/interfaces';
+import type { CacheGates } from '#engine/store/cache/firstSource';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import type { ListRequest } from '#engine/lists/request';
+import type { FeatureGates, StreamMode } from '#engine/store/interfaces';
 import type { ConnectionPlan, ContextPlan } from './connection';
 
 export const outputFormats = ['table', 'wide', 'name', 'json', 'yaml', 'ndjson'] as const;

@@ -1,6 +1,6 @@
 /** The arguments of `recover`. */
-import { cellText } from '../../common/text/escape';
-import type { RecoveryQuery } from '../../recover/found';
+import { cellText } from '#common/text/escape';
+import type { RecoveryQuery } from '#recover/found';
 import { usageError } from '../exit';
 import { CONNECTION_FLAGS, connectionPlan, type ConnectionPlan } from './connection';
 import { contextFlags } from './contextFlags';

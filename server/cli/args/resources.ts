@@ -1,5 +1,5 @@
 /** The arguments of `resources`. */
-import { isPrefix } from '../../engine/lists/request';
+import { isPrefix } from '#engine/lists/request';
 import { usageError } from '../exit';
 import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';
 import { contextFlags, sourcePlan } from './contextFlags';

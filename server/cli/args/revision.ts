@@ -1,7 +1,7 @@
 /** `get --revision`. */
-import { cellText } from '../../common/text/escape';
-import type { ListRequest } from '../../engine/lists/request';
-import { tokenRevision } from '../../engine/store/continueToken';
+import { cellText } from '#common/text/escape';
+import type { ListRequest } from '#engine/lists/request';
+import { tokenRevision } from '#engine/store/continueToken';
 import { usageError } from '../exit';
 import { parsed } from './flags';
 

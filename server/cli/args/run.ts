@@ -1,5 +1,5 @@
 /** The arguments of `run`. */
-import type { FeatureGates } from '../../engine/store/interfaces';
+import type { FeatureGates } from '#engine/store/interfaces';
 import { usageError } from '../exit';
 import { CONNECTION_FLAGS, type ConnectionPlan } from './connection';
 import { contextFlags, refuseEngineFlags, sourcePlan, sourceWords } from './contextFlags';

@@ -1,12 +1,12 @@
 /** The flags of `explain` and `audit` that describe the API server. */
-import { parseBool } from '../../common/goText';
-import { cellText } from '../../common/text/escape';
+import { parseBool } from '#common/goText';
+import { cellText } from '#common/text/escape';
 import {
   KUBERNETES_VERSIONS,
   kubernetesVersion,
   NEWEST_VERSION,
   NOT_OFFERED,
-} from '../../engine/store/cache/versions/version';
+} from '#engine/store/cache/versions/version';
 import type { Environment } from '../context';
 import { usageError } from '../exit';
 import { namesEtcd, type ConnectionPlan } from './connection';

@@ -1,6 +1,6 @@
 /** Flags that more than one command has. */
-import { cellText } from '../../common/text/escape';
-import { checkListOptions, plainProblem } from '../../selectors/language/query/checkListOptions';
+import { cellText } from '#common/text/escape';
+import { checkListOptions, plainProblem } from '#selectors/language/query/checkListOptions';
 import { usageError } from '../exit';
 import { parseCount } from '../quantities';
 import { choice, grouped, parsed, text, toggle, type Flag } from './flags';

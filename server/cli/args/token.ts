@@ -1,5 +1,5 @@
 /** The arguments of `token decode`, `token check` and `token encode`. */
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { usageError } from '../exit';
 import { parseTokenRevision } from '../quantities';
 import { LIVE_CONNECTION_FLAGS } from './connection';

@@ -1,12 +1,12 @@
 /** An audit report as JSON or CSV. */
-import { sum } from '../../common/sum';
-import { csvText } from '../../common/text/csv';
-import { indentedJson } from '../../engine/kube/print/json';
-import type { AuditEpisode } from '../../protocol/audit';
-import type { Audit } from '../../diagnosis/audit/buildReport';
-import type { ShownGroup } from '../../diagnosis/audit/describeGroups';
-import { requestText } from '../../diagnosis/audit/findings/words';
-import type { JsonValue } from '../../engine/kube/decode/jsonValue';
+import { sum } from '#common/sum';
+import { csvText } from '#common/text/csv';
+import { indentedJson } from '#engine/kube/print/json';
+import type { AuditEpisode } from '#protocol/audit';
+import type { Audit } from '#diagnosis/audit/buildReport';
+import type { ShownGroup } from '#diagnosis/audit/describeGroups';
+import { requestText } from '#diagnosis/audit/findings/words';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** A worst case has columns of its own, so that nobody sorts it among the estimates. */
 function figuresOf({ price: { keys, bytes, sentBytes, isWorstCase } }: ShownGroup) {

@@ -1,14 +1,14 @@
 /** An audit report for a terminal, with its timeline. */
-import { cellText } from '../../common/text/escape';
-import { textWidth } from '../../common/text/width';
-import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
-import type { AuditReport } from '../../protocol/audit';
-import { chooseCards, chooseEntries } from '../../protocol/auditMeasures';
-import { MARKS } from '../../protocol/cardText';
-import { entryTexts, hiddenEntriesText } from '../../protocol/entryText';
-import type { TerminalLayout } from '../../diagnosis/audit/auditTables';
-import { logCoverageText, terminalReport } from '../../diagnosis/audit/layOutAudit';
-import { printReport } from '../../protocol/reportLayout/printReport';
+import { cellText } from '#common/text/escape';
+import { textWidth } from '#common/text/width';
+import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
+import type { AuditReport } from '#protocol/audit';
+import { chooseCards, chooseEntries } from '#protocol/auditMeasures';
+import { MARKS } from '#protocol/cardText';
+import { entryTexts, hiddenEntriesText } from '#protocol/entryText';
+import type { TerminalLayout } from '#diagnosis/audit/auditTables';
+import { logCoverageText, terminalReport } from '#diagnosis/audit/layOutAudit';
+import { printReport } from '#protocol/reportLayout/printReport';
 import { chartLines } from './chartLines';
 
 export function auditText(audit: AuditReport, layout: TerminalLayout): string {

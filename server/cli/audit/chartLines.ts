@@ -1,12 +1,12 @@
 /** An audit's chart for a terminal: the symptoms, the load, the episodes and the times. */
-import { sum } from '../../common/sum';
-import { cellText } from '../../common/text/escape';
-import { elideMiddle } from '../../common/text/shorten';
-import { duration } from '../../common/text/time';
-import { utcClock, utcDay } from '../../common/text/utcTime';
-import { LINE_WIDTH } from '../../common/text/wrapText';
-import type { AuditEpisode, AuditFinding, AuditReport, AuditTimeline } from '../../protocol/audit';
-import { addBuckets, failuresOf, measureOf, measureTitle } from '../../protocol/auditMeasures';
+import { sum } from '#common/sum';
+import { cellText } from '#common/text/escape';
+import { elideMiddle } from '#common/text/shorten';
+import { duration } from '#common/text/time';
+import { utcClock, utcDay } from '#common/text/utcTime';
+import { LINE_WIDTH } from '#common/text/wrapText';
+import type { AuditEpisode, AuditFinding, AuditReport, AuditTimeline } from '#protocol/audit';
+import { addBuckets, failuresOf, measureOf, measureTitle } from '#protocol/auditMeasures';
 
 const MAX_CHARTED = 2;
 const MAX_LABEL_WIDTH = 36;

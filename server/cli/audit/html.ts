@@ -1,9 +1,9 @@
 /** `audit -o html`: the extension's audit page as one file. */
 import { basename } from 'node:path';
-import { auditTitle, clusterName } from '../../common/auditNames';
-import type { SavedAudit } from '../../protocol/auditPage';
-import type { Audit } from '../../diagnosis/audit/buildReport';
-import { pageReport } from '../../diagnosis/audit/layOutAudit';
+import { auditTitle, clusterName } from '#common/auditNames';
+import type { SavedAudit } from '#protocol/auditPage';
+import type { Audit } from '#diagnosis/audit/buildReport';
+import { pageReport } from '#diagnosis/audit/layOutAudit';
 import type { AuditPlan } from '../args/audit';
 import { pageHtml } from '../pageHtml';
 import { shownName } from '../readText';

@@ -1,13 +1,13 @@
 /** `audit --requests`: its formats, which are written batch by batch, and its command line. */
-import { htmlText } from '../../common/savedPage';
-import { keepSlashes, untrustedShellWord } from '../../common/shellWord';
-import { csvText } from '../../common/text/csv';
-import { compactJson } from '../../engine/kube/print/json';
-import type { ListedRequest } from '../../diagnosis/audit/requests/listRequests';
-import { requestTable } from '../../diagnosis/audit/requests/requestTable';
+import { htmlText } from '#common/savedPage';
+import { keepSlashes, untrustedShellWord } from '#common/shellWord';
+import { csvText } from '#common/text/csv';
+import { compactJson } from '#engine/kube/print/json';
+import type { ListedRequest } from '#diagnosis/audit/requests/listRequests';
+import { requestTable } from '#diagnosis/audit/requests/requestTable';
 import type { AuditPlan } from '../args/audit';
 import type { Invocation } from '../shell';
-import type { RequestFilter } from '../../protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 interface RequestFormat {
   readonly batch: (requests: readonly ListedRequest[], isFirst: boolean) => string;

@@ -1,26 +1,22 @@
 /** `audit`: who loads the API server and etcd, since when, and what to change. */
 import type { Readable } from 'node:stream';
-import { whyUnreadable } from '../../engine/notices/unreadableFile';
-import { cellText } from '../../common/text/escape';
-import { bytesText } from '../../common/text/numbers';
-import type { FactSources } from '../../diagnosis/audit/askFacts';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import type { FactSources } from '#diagnosis/audit/askFacts';
 import {
   auditLogs,
   isEmpty,
   logNamer,
   needsLogEnd,
   type AuditOfLogs,
-} from '../../diagnosis/audit/auditLogs';
-import { listLogFiles } from '../../diagnosis/audit/log/logFiles';
-import { UNREAD_COUNTS, UnreadableLog, type LogReport } from '../../diagnosis/audit/log/logReport';
-import { logNotes, logWarnings, type NameLog } from '../../diagnosis/audit/log/logWarnings';
-import type { ReadLogs } from '../../diagnosis/audit/log/readLogs';
-import {
-  COUNTED_ROWS,
-  hasCountedRows,
-  listRequests,
-} from '../../diagnosis/audit/requests/listRequests';
-import type { Evidence } from '../../explain/facts/evidence';
+} from '#diagnosis/audit/auditLogs';
+import { listLogFiles } from '#diagnosis/audit/log/logFiles';
+import { UNREAD_COUNTS, UnreadableLog, type LogReport } from '#diagnosis/audit/log/logReport';
+import { logNotes, logWarnings, type NameLog } from '#diagnosis/audit/log/logWarnings';
+import type { ReadLogs } from '#diagnosis/audit/log/readLogs';
+import { COUNTED_ROWS, hasCountedRows, listRequests } from '#diagnosis/audit/requests/listRequests';
+import type { Evidence } from '#explain/facts/evidence';
 import type { AuditPlan } from '../args/audit';
 import { auditCsv, auditJson } from '../audit/auditData';
 import { auditText } from '../audit/auditText';
@@ -30,7 +26,7 @@ import { ClusterInputs } from '../clusterInputs';
 import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
-import type { RequestFilter } from '../../protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
   const nameLog = logNamer(plan.anonymize);
@@ -149,7 +145,7 @@ async function withLogs<T>(
 
 async function loadSampleLog(context: Context): Promise<() => Readable> {
   note(context, "audit reads the demo's sample log, since no file is given");
-  return (await import('../../engine/sources/demo/sampleAuditLog')).sampleLogStream;
+  return (await import('#engine/sources/demo/sampleAuditLog')).sampleLogStream;
 }
 
 /** Refuses a pipe if the time range needs the end of the log, which takes a first pass. */
@@ -239,14 +235,14 @@ function factSources(plan: AuditPlan, inputs: ClusterInputs, context: Context): 
     const etcd = asksSource ? (await inputs.source()).etcd : undefined;
     if (etcd === undefined) return known;
     notes.status('counting the objects …');
-    const { countStored } = await import('../../engine/sources/usage/countStored');
+    const { countStored } = await import('#engine/sources/usage/countStored');
     const names = toCount(known).filter((name) => !keys.has(name.split('/', 1)[0] ?? ''));
     const stored = await countStored(etcd.reader, etcd, names, signal);
     return inputs.facts([...evidence, { origin: inputs.sourceOrigin, stored }]);
   };
   const sample: FactSources['sample'] = async (request, known) => {
     notes.status('trying selectors on a sample …');
-    const { measureSource } = await import('../../explain/answer/measureSource');
+    const { measureSource } = await import('#explain/answer/measureSource');
     const options = { signal, notice: () => undefined };
     try {
       return (await measureSource(request, await inputs.source(), known, options))?.stored;

@@ -1,8 +1,8 @@
 /** `audit --print-query`: the query that makes an engine count a log. */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { countingQuery, formWarning } from '../../diagnosis/audit/query/countingQuery';
-import { findLogForm } from '../../diagnosis/audit/query/logForm';
+import { countingQuery, formWarning } from '#diagnosis/audit/query/countingQuery';
+import { findLogForm } from '#diagnosis/audit/query/logForm';
 import type { AuditQueryPlan } from '../args/audit';
 import { warn, type Context } from '../context';
 

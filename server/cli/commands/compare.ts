@@ -1,34 +1,34 @@
 /** `compare`: one list in several ways at one revision, side by side. */
-import { counted } from '../../common/text/numbers';
-import { withoutWebTokens } from '../../common/webTokens';
-import { indentedJson } from '../../engine/kube/print/json';
-import { compareWays } from '../../explain/compare/compare';
-import { describeComparison, medianOf } from '../../explain/compare/describeComparison';
-import { forecastOf } from '../../explain/compare/forecast';
+import { counted } from '#common/text/numbers';
+import { withoutWebTokens } from '#common/webTokens';
+import { indentedJson } from '#engine/kube/print/json';
+import { compareWays } from '#explain/compare/compare';
+import { describeComparison, medianOf } from '#explain/compare/describeComparison';
+import { forecastOf } from '#explain/compare/forecast';
 import {
   ComparisonFailedError,
   overFetched,
   type ComparedWay,
   type Comparison,
   type RunFigures,
-} from '../../explain/compare/model';
-import { describeForecast } from '../../explain/compare/describeForecast';
-import { comparisonFailure, hasFigures, type ComparedSubject } from '../../explain/compare/words';
-import { sampleKeys } from '../../explain/answer/measure';
-import { printReport } from '../../protocol/reportLayout/printReport';
-import type { Report } from '../../protocol/report';
-import { probeRangeStream } from '../../engine/etcd/probe';
-import { checkListRequest, storeConfig, type PreparedList } from '../../engine/lists/prepare';
-import { isPrefix } from '../../engine/lists/request';
-import type { EtcdAccess } from '../../engine/sources/source';
-import { createStore } from '../../engine/store/list';
-import { isUnfiltered } from '../../engine/store/predicate';
-import type { StoredValue } from '../../engine/lists/targets/target';
-import { roundMs } from '../../engine/store/receiptForm';
+} from '#explain/compare/model';
+import { describeForecast } from '#explain/compare/describeForecast';
+import { comparisonFailure, hasFigures, type ComparedSubject } from '#explain/compare/words';
+import { sampleKeys } from '#explain/answer/measure';
+import { printReport } from '#protocol/reportLayout/printReport';
+import type { Report } from '#protocol/report';
+import { probeRangeStream } from '#engine/etcd/probe';
+import { checkListRequest, storeConfig, type PreparedList } from '#engine/lists/prepare';
+import { isPrefix } from '#engine/lists/request';
+import type { EtcdAccess } from '#engine/sources/source';
+import { createStore } from '#engine/store/list';
+import { isUnfiltered } from '#engine/store/predicate';
+import type { StoredValue } from '#engine/lists/targets/target';
+import { roundMs } from '#engine/store/receiptForm';
 import type { ComparePlan } from '../args/compare';
 import { createProgress } from '../compare/progress';
 import { closedByReader, note, type Context } from '../context';
-import { isUnreadable } from '../../engine/store/errors';
+import { isUnreadable } from '#engine/store/errors';
 import { unreadableText } from '../describeError';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { CliError, ExitCode, failure, usageError } from '../exit';

@@ -1,5 +1,5 @@
 /** `completion`: prints a shell's script, or answers that script. */
-import { splitShell } from '../../common/shell/splitCommand';
+import { splitShell } from '#common/shell/splitCommand';
 import { buildProgram } from '../args/parse';
 import type { CompletionPlan } from '../args/plan';
 import { candidates } from '../completion/candidates';

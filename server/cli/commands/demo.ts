@@ -1,11 +1,11 @@
 /** `demo`: starts an in-process etcd with sample data. */
 import { once } from 'node:events';
-import { shellWord } from '../../common/shellWord';
-import { cellText } from '../../common/text/escape';
-import { counted, thousands } from '../../common/text/numbers';
-import { startDemoEtcd, type DemoEtcd } from '../../engine/sources/demo/demoEtcd';
-import { replaceWatchedPods } from '../../engine/sources/demo/replacePods';
-import { seedCluster, type SeedSummary } from '../../engine/sources/demo/seed';
+import { shellWord } from '#common/shellWord';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { replaceWatchedPods } from '#engine/sources/demo/replacePods';
+import { seedCluster, type SeedSummary } from '#engine/sources/demo/seed';
 import type { DemoPlan } from '../args/demo';
 import type { Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';

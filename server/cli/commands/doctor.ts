@@ -1,13 +1,9 @@
 /** `doctor`: checks a connection step by step and says how to repair it. */
-import { shellWord } from '../../common/shellWord';
-import { alignRow, columnWidths } from '../../common/text/table';
-import type { DiagnosedEndpoint } from '../../protocol/connections';
-import type {
-  ConnectionWords,
-  DiagnosedConnection,
-  OwnConfig,
-} from '../../engine/sources/doctor/model';
-import { examineConnection } from '../../engine/sources/doctor/examineConnection';
+import { shellWord } from '#common/shellWord';
+import { alignRow, columnWidths } from '#common/text/table';
+import type { DiagnosedEndpoint } from '#protocol/connections';
+import type { ConnectionWords, DiagnosedConnection, OwnConfig } from '#engine/sources/doctor/model';
+import { examineConnection } from '#engine/sources/doctor/examineConnection';
 import type { SourcePlan } from '../args/plan';
 import { connectionConfig } from '../connectionConfig';
 import type { Context } from '../context';
@@ -25,7 +21,7 @@ const WORDS: ConnectionWords = {
 /** Fails when a check of any endpoint fails. */
 export async function runDoctor({ connection }: SourcePlan, context: Context): Promise<ExitCode> {
   const { tls, auth, ...config } = await connectionConfig(connection, context);
-  const { connect } = await import('../../engine/etcd/connect');
+  const { connect } = await import('#engine/etcd/connect');
   const subject: DiagnosedConnection = {
     endpoints: config.endpoints,
     tls,

@@ -1,13 +1,13 @@
 /** `explain`: which way an API server would serve a query, why, and at what cost. No list is run. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { mapInTurns } from '../../common/turns';
-import { withoutWebTokens } from '../../common/webTokens';
-import { TargetError } from '../../engine/lists/targets/errors';
-import type { ExplainRequest } from '../../explain/ways/explainRequest';
-import { estimateOf } from '../../explain/answer/estimate';
-import type { StoredKeys } from '../../explain/cost/estimateModel';
-import type { SampledList } from '../../explain/answer/measure';
-import { measureSource } from '../../explain/answer/measureSource';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { mapInTurns } from '#common/turns';
+import { withoutWebTokens } from '#common/webTokens';
+import { TargetError } from '#engine/lists/targets/errors';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import { estimateOf } from '#explain/answer/estimate';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import type { SampledList } from '#explain/answer/measure';
+import { measureSource } from '#explain/answer/measureSource';
 import type { ExplainPlan } from '../args/explain';
 import { ClusterInputs } from '../clusterInputs';
 import { warn, type Context } from '../context';

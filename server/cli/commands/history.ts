@@ -1,14 +1,14 @@
 /** `history`: the revisions that etcd still has. */
 import { createPatch, OMIT_HEADERS } from 'diff';
-import { utf8Lossy } from '../../common/bytes';
-import { rawPrefixWord } from '../../common/rawPrefix';
-import { keepSlashes, untrustedShellWord } from '../../common/shellWord';
-import { cellText } from '../../common/text/escape';
-import { bytesText } from '../../common/text/numbers';
-import { alignTable } from '../../common/text/table';
-import { mapInTurns } from '../../common/turns';
-import { isPrefix } from '../../engine/lists/request';
-import { TargetError } from '../../engine/lists/targets/errors';
+import { utf8Lossy } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
+import { keepSlashes, untrustedShellWord } from '#common/shellWord';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { alignTable } from '#common/text/table';
+import { mapInTurns } from '#common/turns';
+import { isPrefix } from '#engine/lists/request';
+import { TargetError } from '#engine/lists/targets/errors';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -17,10 +17,10 @@ import {
   unsearchedText,
   type Change,
   type History,
-} from '../../protocol/history';
-import { keysOf, readHistory } from '../../engine/sources/history/readHistory';
-import { findKnownRoots } from '../../engine/sources/kubernetesRoots';
-import type { Source } from '../../engine/sources/source';
+} from '#protocol/history';
+import { keysOf, readHistory } from '#engine/sources/history/readHistory';
+import { findKnownRoots } from '#engine/sources/kubernetesRoots';
+import type { Source } from '#engine/sources/source';
 import type { HistoryPlan } from '../args/history';
 import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';

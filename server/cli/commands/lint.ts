@@ -1,11 +1,11 @@
 /** `lint`: what the API server would refuse, and what cannot be meant, in the selectors of files. */
-import type { DiagnosticCode } from '../../selectors/language/rules';
-import { ruleMarkdown } from '../../selectors/language/ruleMarkdown';
+import type { DiagnosticCode } from '#selectors/language/rules';
+import { ruleMarkdown } from '#selectors/language/ruleMarkdown';
 import type { LintPlan } from '../args/lint';
 import { warn, type Context } from '../context';
 import { ExitCode, failure } from '../exit';
 import { uncheckedLines } from '../lint/clusterText';
-import { costText } from '../../selectors/checks/cluster/clusterText';
+import { costText } from '#selectors/checks/cluster/clusterText';
 import { lintJson } from '../lint/json';
 import { lintFiles } from '../lint/lintFiles';
 import { failsRun, totalCounts } from '../lint/report';

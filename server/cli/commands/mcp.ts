@@ -2,10 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { McpServer, type ServerContext } from '@modelcontextprotocol/server';
 import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
-import {
-  ContextClient,
-  CURRENT_CONTEXT,
-} from '../../engine/sources/apiServer/client/contextClient';
+import { ContextClient, CURRENT_CONTEXT } from '#engine/sources/apiServer/client/contextClient';
 import type { McpPlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { describeError } from '../describeError';

@@ -1,13 +1,13 @@
 /** `metrics`: which lists cost most, from the metrics of API servers. */
-import { thousands } from '../../common/text/numbers';
-import { ScrapeError } from '../../engine/scrape/errors';
-import { reportJson } from '../../diagnosis/metrics/reportJson';
-import type { Scrape } from '../../engine/scrape/model';
-import type { LiveScrapes } from '../../engine/scrape/serverHealth';
-import { metricsReport } from '../../diagnosis/metrics/report';
-import { noListsText } from '../../engine/scrape/noListsText';
-import { printReport } from '../../protocol/reportLayout/printReport';
-import { describeMetrics } from '../../diagnosis/metrics/describeMetrics';
+import { thousands } from '#common/text/numbers';
+import { ScrapeError } from '#engine/scrape/errors';
+import { reportJson } from '#diagnosis/metrics/reportJson';
+import type { Scrape } from '#engine/scrape/model';
+import type { LiveScrapes } from '#engine/scrape/serverHealth';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { noListsText } from '#engine/scrape/noListsText';
+import { printReport } from '#protocol/reportLayout/printReport';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { contextLabel } from '../args/contextFlags';
 import type { MetricsPlan } from '../args/metrics';
 import { note, warn, type Context } from '../context';
@@ -17,7 +17,7 @@ import { warnIfNotReady, writeAnswer } from '../liveServer';
 import { readScrapeFile } from '../readScrapeFile';
 import { shownName, streamText } from '../readText';
 import type { ContextPlan } from '../args/connection';
-import type { MetricsReport } from '../../diagnosis/metrics/reportModel';
+import type { MetricsReport } from '#diagnosis/metrics/reportModel';
 
 /** The default number of rows with `--sort` or `--by-server`. */
 const DEFAULT_ROWS = 10;
@@ -64,7 +64,7 @@ async function scrapeContext(
   seconds: number | undefined,
   context: Context,
 ): Promise<LiveScrapes> {
-  const { openSource } = await import('../../engine/sources/openSource');
+  const { openSource } = await import('#engine/sources/openSource');
   const { contextAddress } = await import('../session');
   const source = await openSource(contextAddress(plan, context), context);
   const { clock, signal, notes } = context;

@@ -1,10 +1,10 @@
 /** `overview`: the answers of `metrics` and `usage`, on one screen. */
-import { keepSlashes, shellWord } from '../../common/shellWord';
-import { overviewTitle, type Overview, type OverviewPart } from '../../protocol/overview';
-import { anonymizeReading } from '../../diagnosis/overview/anonymizeReading';
-import { overviewReport } from '../../diagnosis/overview/overviewReport';
-import { printOverview } from '../../diagnosis/overview/printOverview';
-import { readOverview, type OverviewReading } from '../../engine/sources/readOverview';
+import { keepSlashes, shellWord } from '#common/shellWord';
+import { overviewTitle, type Overview, type OverviewPart } from '#protocol/overview';
+import { anonymizeReading } from '#diagnosis/overview/anonymizeReading';
+import { overviewReport } from '#diagnosis/overview/overviewReport';
+import { printOverview } from '#diagnosis/overview/printOverview';
+import { readOverview, type OverviewReading } from '#engine/sources/readOverview';
 import type { OverviewPlan } from '../args/overview';
 import { note, type Context } from '../context';
 import { ExitCode } from '../exit';
@@ -58,8 +58,8 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
 
 /** Loaded only for the demo, since it needs all of `audit`. */
 async function demoLoad(anonymize: boolean, { clock, signal }: Context): Promise<OverviewPart> {
-  const { sampleLoad } = await import('../../diagnosis/overview/sampleLoad');
-  const { sampleLogStream } = await import('../../engine/sources/demo/sampleAuditLog');
+  const { sampleLoad } = await import('#diagnosis/overview/sampleLoad');
+  const { sampleLogStream } = await import('#engine/sources/demo/sampleAuditLog');
   return sampleLoad({ stdin: sampleLogStream, clock, signal, anonymize });
 }
 

@@ -1,12 +1,12 @@
 /** `probe`: which etcd this is, and whether it has RangeStream. */
-import { groupBy } from '../../common/groupBy';
-import { cellText } from '../../common/text/escape';
-import { bytesText } from '../../common/text/numbers';
-import { alignTable } from '../../common/text/table';
-import { findDivergence } from '../../engine/etcd/divergence';
-import type { EtcdReader, MemberStatus } from '../../engine/etcd/interfaces';
-import { probeRangeStream, type RangeStreamProbe } from '../../engine/etcd/probe';
-import { rootBytes } from '../../engine/kube/resources/resources';
+import { groupBy } from '#common/groupBy';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { alignTable } from '#common/text/table';
+import { findDivergence } from '#engine/etcd/divergence';
+import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
+import { probeRangeStream, type RangeStreamProbe } from '#engine/etcd/probe';
+import { rootBytes } from '#engine/kube/resources/resources';
 import type { SourcePlan } from '../args/plan';
 import { warn, type Context } from '../context';
 import { ExitCode } from '../exit';

@@ -1,7 +1,7 @@
 /** `recover`: manifests on standard output, and their account on standard error. */
-import { liveHistoryNotes } from '../../protocol/history';
-import { accountLines } from '../../recover/account';
-import { recover } from '../../recover/recover';
+import { liveHistoryNotes } from '#protocol/history';
+import { accountLines } from '#recover/account';
+import { recover } from '#recover/recover';
 import type { RecoverPlan } from '../args/recover';
 import { note, type Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';

@@ -1,14 +1,14 @@
 /** `resources`: how many objects each resource has. */
-import { compareBytes, concatBytes, utf8 } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { UNKNOWN } from '../../common/text/figures';
-import { counted, thousands } from '../../common/text/numbers';
-import { alignTable } from '../../common/text/table';
-import { keyText } from '../../engine/kube/print/keyText';
-import { describeWriteTime } from '../../engine/notices/snapshotDamage';
-import { findWriteTime } from '../../engine/sources/snapshot/writeTime';
-import type { CountedResource } from '../../engine/sources/source';
-import { MAX_PREFIXES } from '../../engine/lists/targets/discover';
+import { compareBytes, concatBytes, utf8 } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { UNKNOWN } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { alignTable } from '#common/text/table';
+import { keyText } from '#engine/kube/print/keyText';
+import { describeWriteTime } from '#engine/notices/snapshotDamage';
+import { findWriteTime } from '#engine/sources/snapshot/writeTime';
+import type { CountedResource } from '#engine/sources/source';
+import { MAX_PREFIXES } from '#engine/lists/targets/discover';
 import type { ResourcesPlan } from '../args/resources';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot } from '../notices';

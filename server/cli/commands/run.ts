@@ -1,10 +1,10 @@
 /** `run`: the queries of a file, one after another on one connection. */
-import { counted } from '../../common/text/numbers';
-import { openQueries } from '../../selectors/language/openDocument';
-import type { Diagnostic } from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../selectors/language/rules';
-import { withoutIgnored } from '../../selectors/language/ignoreComments';
-import type { QueryDocument } from '../../selectors/language/query/model';
+import { counted } from '#common/text/numbers';
+import { openQueries } from '#selectors/language/openDocument';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import type { QueryDocument } from '#selectors/language/query/model';
 import type { RunPlan } from '../args/run';
 import { warn, type Context } from '../context';
 import { type ExitCode, usageError } from '../exit';

@@ -1,15 +1,15 @@
 /** `serve`: answers kubectl and other clients from etcd or a snapshot. */
 import { once } from 'node:events';
-import { userShell } from '../../common/userShell';
+import { userShell } from '#common/userShell';
 import {
   EXAMPLE_COMMANDS,
   redirectsClient,
   writeKubeconfig,
   type Kubeconfig,
-} from '../../serve/kubeconfig';
-import { MAX_LISTS, MAX_WATCHES } from '../../serve/limits';
-import { snapshotNotes } from '../../serve/snapshotNotes';
-import { startServer } from '../../serve/startServer';
+} from '#serve/kubeconfig';
+import { MAX_LISTS, MAX_WATCHES } from '#serve/limits';
+import { snapshotNotes } from '#serve/snapshotNotes';
+import { startServer } from '#serve/startServer';
 import { flagGates } from '../args/gates';
 import type { ServePlan } from '../args/serve';
 import { note, warn, type Context } from '../context';

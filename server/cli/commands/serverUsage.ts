@@ -1,8 +1,8 @@
 /** `usage --context` and `usage --metrics`: what an API server says about its etcd. */
-import { cellText } from '../../common/text/escape';
-import { isEmptyUsage, serverUsage, type ServerUsage } from '../../engine/scrape/serverUsage';
-import { STORAGE_ROLES } from '../../engine/scrape/storageRoles';
-import { serverReport } from '../../diagnosis/usage/serverReport';
+import { cellText } from '#common/text/escape';
+import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serverUsage';
+import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
+import { serverReport } from '#diagnosis/usage/serverReport';
 import type { ServerUsagePlan } from '../args/usage';
 import { warn, type Context } from '../context';
 import { failure } from '../exit';

@@ -1,27 +1,23 @@
 /** `resources --storage`: the versions and encryption keys that objects are stored with. */
-import { concatBytes, utf8, utf8Lossy } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import type { EtcdReader } from '../../engine/etcd/interfaces';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { indentedJson } from '../../engine/kube/print/json';
-import { keyText } from '../../engine/kube/print/keyText';
-import { normalizeRoot, rootBytes } from '../../engine/kube/resources/resources';
-import {
-  discoverPrefixes,
-  MAX_PREFIXES,
-  type StoredPrefix,
-} from '../../engine/lists/targets/discover';
-import type { SnapshotHealth } from '../../protocol/snapshotHealth';
+import { concatBytes, utf8, utf8Lossy } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { indentedJson } from '#engine/kube/print/json';
+import { keyText } from '#engine/kube/print/keyText';
+import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
+import { discoverPrefixes, MAX_PREFIXES, type StoredPrefix } from '#engine/lists/targets/discover';
+import type { SnapshotHealth } from '#protocol/snapshotHealth';
 import {
   countStorage,
   OPENSHIFT_ROOT,
   type NamedKeys,
   type ResourceStorage,
-} from '../../engine/sources/countStorage';
-import { findKnownRoots } from '../../engine/sources/kubernetesRoots';
-import type { Source } from '../../engine/sources/source';
-import { CountingReader, PinnedReader } from '../../engine/sources/usage/readers';
+} from '#engine/sources/countStorage';
+import { findKnownRoots } from '#engine/sources/kubernetesRoots';
+import type { Source } from '#engine/sources/source';
+import { CountingReader, PinnedReader } from '#engine/sources/usage/readers';
 import type { ResourcesPlan } from '../args/resources';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';

@@ -1,19 +1,19 @@
 /** `token decode`, `token check` and `token encode`: work on text; only `check` may read a source. */
-import { compareBytes, equalBytes, utf8 } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { lowerFirst } from '../../common/text/sentences';
-import { keyText } from '../../engine/kube/print/keyText';
-import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
+import { compareBytes, equalBytes, utf8 } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { lowerFirst } from '#common/text/sentences';
+import { keyText } from '#engine/kube/print/keyText';
+import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';
 import {
   decodeContinue,
   encodeContinue,
   TokenError,
   type DecodedToken,
-} from '../../engine/store/continueToken';
-import { decodeRawUrlBase64 } from '../../engine/store/goBase64';
-import { pastedToken } from '../../selectors/language/continueTokens';
-import { repairToken, tokenAdvice } from '../../selectors/language/query/repairToken';
-import { describeTokenOnEtcd } from '../../engine/lists/targets/tokenOnEtcd';
+} from '#engine/store/continueToken';
+import { decodeRawUrlBase64 } from '#engine/store/goBase64';
+import { pastedToken } from '#selectors/language/continueTokens';
+import { repairToken, tokenAdvice } from '#selectors/language/query/repairToken';
+import { describeTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 import type { TokenPlan } from '../args/plan';
 import { note, type Context } from '../context';
 import { CliError, ExitCode, usageError } from '../exit';

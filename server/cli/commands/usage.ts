@@ -1,9 +1,9 @@
 /** `usage`: what takes the space in an etcd. */
-import { cellText } from '../../common/text/escape';
-import { bytesText, thousands } from '../../common/text/numbers';
-import type { EtcdUsage } from '../../protocol/etcdUsage';
-import { etcdReport, outsideText, readCostText } from '../../diagnosis/usage/etcdReport';
-import type { Source } from '../../engine/sources/source';
+import { cellText } from '#common/text/escape';
+import { bytesText, thousands } from '#common/text/numbers';
+import type { EtcdUsage } from '#protocol/etcdUsage';
+import { etcdReport, outsideText, readCostText } from '#diagnosis/usage/etcdReport';
+import type { Source } from '#engine/sources/source';
 import type { UsagePlan } from '../args/usage';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';

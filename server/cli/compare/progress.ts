@@ -1,8 +1,8 @@
 /** Progress of a comparison: a status line, or each request of each run. */
-import { counted, thousands } from '../../common/text/numbers';
-import type { CompareHooks } from '../../explain/compare/compare';
-import type { RunPlace } from '../../explain/compare/model';
-import { compactJson } from '../../engine/kube/print/json';
+import { counted, thousands } from '#common/text/numbers';
+import type { CompareHooks } from '#explain/compare/compare';
+import type { RunPlace } from '#explain/compare/model';
+import { compactJson } from '#engine/kube/print/json';
 import type { ComparePlan } from '../args/compare';
 import type { ReceiptForm } from '../args/plan';
 import { throttledStatus, type Context } from '../context';

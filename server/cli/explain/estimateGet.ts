@@ -1,28 +1,24 @@
 /** `get --explain`: prints an estimate before the list, and compares it with the receipt after it. */
-import { counted } from '../../common/text/numbers';
-import { wrapText } from '../../common/text/wrapText';
-import type { EtcdReader } from '../../engine/etcd/interfaces';
-import {
-  compareWithReceipt,
-  actualCost,
-  type ComparedFigure,
-} from '../../protocol/compareWithReceipt';
-import type { RowName } from '../../protocol/estimate';
-import { listCost } from '../../protocol/listCost';
-import { explainRequestOf } from '../../explain/ways/explainRequest';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { estimateOf } from '../../explain/answer/estimate';
-import { withoutPages, type Estimate, type EstimateRow } from '../../explain/cost/estimateModel';
-import { comparisonLines } from '../../explain/answer/estimateText';
-import { explain } from '../../explain/answer/explain';
-import { measureList } from '../../explain/answer/measure';
-import { findBasis } from '../../explain/answer/basis';
-import { summarize, type Subject } from '../../explain/answer/summary';
-import { MAX_SUMMARY_LINES, summaryLines } from '../../explain/answer/summaryText';
-import { gatherFacts } from '../../explain/facts/gatherFacts';
-import type { EtcdAccess } from '../../engine/sources/source';
-import type { TotalRecord } from '../../engine/store/interfaces';
-import { totalToJson } from '../../engine/store/receiptForm';
+import { counted } from '#common/text/numbers';
+import { wrapText } from '#common/text/wrapText';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { compareWithReceipt, actualCost, type ComparedFigure } from '#protocol/compareWithReceipt';
+import type { RowName } from '#protocol/estimate';
+import { listCost } from '#protocol/listCost';
+import { explainRequestOf } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { estimateOf } from '#explain/answer/estimate';
+import { withoutPages, type Estimate, type EstimateRow } from '#explain/cost/estimateModel';
+import { comparisonLines } from '#explain/answer/estimateText';
+import { explain } from '#explain/answer/explain';
+import { measureList } from '#explain/answer/measure';
+import { findBasis } from '#explain/answer/basis';
+import { summarize, type Subject } from '#explain/answer/summary';
+import { MAX_SUMMARY_LINES, summaryLines } from '#explain/answer/summaryText';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import type { EtcdAccess } from '#engine/sources/source';
+import type { TotalRecord } from '#engine/store/interfaces';
+import { totalToJson } from '#engine/store/receiptForm';
 import type { GetPlan } from '../args/plan';
 import { checkRangeStream } from '../clusterInputs';
 import { note, type Context } from '../context';

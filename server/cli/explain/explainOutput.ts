@@ -1,27 +1,23 @@
 /** The output of `explain`: short, verbose or as JSON. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { cellText, truncate } from '../../common/text/escape';
-import { wrapText } from '../../common/text/wrapText';
-import { withoutWebTokens } from '../../common/webTokens';
-import { indentedJson } from '../../engine/kube/print/json';
-import { findBasis } from '../../explain/answer/basis';
-import type { Estimate, StoredKeys } from '../../explain/cost/estimateModel';
-import type { ErrorAdvice } from '../../protocol/errorAdvice';
-import {
-  DENIALS,
-  paragraphsOf,
-  type ExplainedPaste,
-} from '../../diagnosis/errorLines/explainErrors';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { explanationText, notesOnSteps } from '../../explain/answer/explanationText';
-import { likelyPath } from '../../explain/ways/model';
-import { summarize, type Summary } from '../../explain/answer/summary';
-import { MAX_SUMMARY_LINES, summaryLines } from '../../explain/answer/summaryText';
-import { originText } from '../../explain/facts/origin';
-import { knownGates } from '../../engine/store/cache/versions/gates';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { cellText, truncate } from '#common/text/escape';
+import { wrapText } from '#common/text/wrapText';
+import { withoutWebTokens } from '#common/webTokens';
+import { indentedJson } from '#engine/kube/print/json';
+import { findBasis } from '#explain/answer/basis';
+import type { Estimate, StoredKeys } from '#explain/cost/estimateModel';
+import type { ErrorAdvice } from '#protocol/errorAdvice';
+import { DENIALS, paragraphsOf, type ExplainedPaste } from '#diagnosis/errorLines/explainErrors';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { explanationText, notesOnSteps } from '#explain/answer/explanationText';
+import { likelyPath } from '#explain/ways/model';
+import { summarize, type Summary } from '#explain/answer/summary';
+import { MAX_SUMMARY_LINES, summaryLines } from '#explain/answer/summaryText';
+import { originText } from '#explain/facts/origin';
+import { knownGates } from '#engine/store/cache/versions/gates';
 import type { ExplainPlan } from '../args/explain';
 import type { Explained } from './explainQueries';
-import type { JsonValue } from '../../engine/kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 export interface Estimated extends Explained {
   readonly stored: StoredKeys | undefined;

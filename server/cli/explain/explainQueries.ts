@@ -1,35 +1,35 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
-import { findFailedChecks } from '../../common/findFailedChecks';
-import { maskMessage, maskSecrets } from '../../common/maskSecrets';
-import { mapInTurns } from '../../common/turns';
-import { withPlainCharacters } from '../../common/typography';
-import { isPrefix, type ListRequest } from '../../engine/lists/request';
+import { findFailedChecks } from '#common/findFailedChecks';
+import { maskMessage, maskSecrets } from '#common/maskSecrets';
+import { mapInTurns } from '#common/turns';
+import { withPlainCharacters } from '#common/typography';
+import { isPrefix, type ListRequest } from '#engine/lists/request';
 import {
   explainRequestOfQuery,
   explainRequestOf,
   type ExplainRequest,
-} from '../../explain/ways/explainRequest';
-import { withoutMarkup } from '../../diagnosis/errorLines/cleanPaste';
+} from '#explain/ways/explainRequest';
+import { withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
 import {
   explainPaste,
   paragraphsOf,
   type ExplainedPaste,
-} from '../../diagnosis/errorLines/explainErrors';
-import { pasteEvidence } from '../../explain/facts/evidence';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../explain/facts/serverFacts';
-import { explain } from '../../explain/answer/explain';
-import type { Explanation } from '../../explain/ways/model';
-import { notAList, whyNoResource, whyNotServed } from '../../explain/answer/notAList';
-import { requestLine } from '../../explain/ways/requestText';
-import { listSurprises } from '../../engine/notices/listSurprises';
-import { refusedQuery } from '../../explain/answer/refusedQuery';
-import { isCopiedRequest } from '../../selectors/language/query/copiedRequest';
-import { MAX_REQUEST_LENGTH } from '../../selectors/language/query/options';
-import { openQueries } from '../../selectors/language/openDocument';
-import type { Diagnostic } from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../selectors/language/rules';
-import type { Query, QueryDocument, QueryRequest } from '../../selectors/language/query/model';
-import { splitShell } from '../../common/shell/splitCommand';
+} from '#diagnosis/errorLines/explainErrors';
+import { pasteEvidence } from '#explain/facts/evidence';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import { explain } from '#explain/answer/explain';
+import type { Explanation } from '#explain/ways/model';
+import { notAList, whyNoResource, whyNotServed } from '#explain/answer/notAList';
+import { requestLine } from '#explain/ways/requestText';
+import { listSurprises } from '#engine/notices/listSurprises';
+import { refusedQuery } from '#explain/answer/refusedQuery';
+import { isCopiedRequest } from '#selectors/language/query/copiedRequest';
+import { MAX_REQUEST_LENGTH } from '#selectors/language/query/options';
+import { openQueries } from '#selectors/language/openDocument';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import type { Query, QueryDocument, QueryRequest } from '#selectors/language/query/model';
+import { splitShell } from '#common/shell/splitCommand';
 import { listOfWords, type ExplainPlan } from '../args/explain';
 import type { ClusterInputs } from '../clusterInputs';
 import { note, warn, type Context } from '../context';

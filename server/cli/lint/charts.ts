@@ -1,20 +1,20 @@
 /** `lint --helm`: checks the charts of the given files, several at a time. */
 import { availableParallelism } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import type { ProjectFiles } from '../../selectors/checks/project/projectFiles';
-import { isBelow } from '../../common/localPath';
-import { atOrigins } from '../../selectors/helm/atOrigins';
-import { checkRelease } from '../../selectors/helm/checkRelease';
-import { chartToRender, findHelm, isTemplate, rootOf } from '../../selectors/helm/find';
+import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
+import { isBelow } from '#common/localPath';
+import { atOrigins } from '#selectors/helm/atOrigins';
+import { checkRelease } from '#selectors/helm/checkRelease';
+import { chartToRender, findHelm, isTemplate, rootOf } from '#selectors/helm/find';
 import {
   ChartError,
   type CheckedTemplate,
   type Finding,
   type ValuesFile,
-} from '../../selectors/helm/model';
-import { isError } from '../../selectors/language/diagnostics';
-import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
-import { ManifestFile } from '../../selectors/language/manifest/manifestFile';
+} from '#selectors/helm/model';
+import { isError } from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import type { LintPlan } from '../args/lint';
 import type { Context } from '../context';
 import { StoppedError, usageError } from '../exit';

@@ -1,21 +1,17 @@
 /** `lint` with a connection: reads the cluster once, before any file is reported on. */
-import { appliedFiles, type ApplyOptions } from '../../selectors/checks/cluster/appliedFiles';
+import { appliedFiles, type ApplyOptions } from '#selectors/checks/cluster/appliedFiles';
 import {
   CLUSTER_LIMITS,
   ClusterReader,
   type ReadCost,
-} from '../../selectors/checks/cluster/clusterReader';
-import { unreadLines } from '../../selectors/checks/cluster/clusterText';
-import {
-  readCluster,
-  type ClusterView,
-  type Subject,
-} from '../../selectors/checks/cluster/clusterView';
-import { ALL } from '../../selectors/checks/cluster/storedObjects';
-import { cellText } from '../../common/text/escape';
-import { counted, thousands } from '../../common/text/numbers';
-import type { ObjectIndex } from '../../selectors/language/across/objectIndex';
-import type { Source } from '../../engine/sources/source';
+} from '#selectors/checks/cluster/clusterReader';
+import { unreadLines } from '#selectors/checks/cluster/clusterText';
+import { readCluster, type ClusterView, type Subject } from '#selectors/checks/cluster/clusterView';
+import { ALL } from '#selectors/checks/cluster/storedObjects';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import type { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Source } from '#engine/sources/source';
 import type { ClusterPlan } from '../args/lint';
 import { throttledStatus, type Context } from '../context';
 import { failure, usageError } from '../exit';

@@ -1,8 +1,8 @@
 /** The closing lines about a cluster: what was not checked. */
-import { undecidedLines, unreadLines } from '../../selectors/checks/cluster/clusterText';
-import { groupBy } from '../../common/groupBy';
-import { cellText } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
+import { undecidedLines, unreadLines } from '#selectors/checks/cluster/clusterText';
+import { groupBy } from '#common/groupBy';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
 import type { ClusterReport } from './report';
 
 const BUILD = 'kustomize build | etcd-list lint --context . -';

@@ -2,13 +2,13 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeText, markedEncodingOf } from '../../common/decodedText';
-import { manifestFiles, readAtOnce, type UnreadableFolder } from '../../common/manifestFiles';
-import { MAX_FILE_BYTES } from '../../common/smallFile';
+import { decodeText, markedEncodingOf } from '#common/decodedText';
+import { manifestFiles, readAtOnce, type UnreadableFolder } from '#common/manifestFiles';
+import { MAX_FILE_BYTES } from '#common/smallFile';
 import type { Context } from '../context';
 import { usageError } from '../exit';
 import { MAX_TEXT_BYTES, readText, STDIN, UnreadableFileError } from '../readText';
-import { whyUnreadable } from '../../engine/notices/unreadableFile';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
 
 export interface FoundFile {
   readonly path: string;

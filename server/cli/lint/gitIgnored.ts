@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { Context } from '../context';
 import { usageError } from '../exit';
 

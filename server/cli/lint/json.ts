@@ -1,5 +1,5 @@
 /** Prints diagnostics as one JSON document. */
-import { safeJson } from '../../engine/kube/print/json';
+import { safeJson } from '#engine/kube/print/json';
 import {
   fileCount,
   selectorCount,

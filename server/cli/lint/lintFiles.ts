@@ -1,26 +1,22 @@
 /** Checks the files of a `lint` run, or else the objects of its cluster. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { checkFile, withComments } from '../../selectors/checks/checkFile';
-import {
-  coverSelectors,
-  foundByParents,
-  type CoveredSelector,
-} from '../../selectors/checks/coverage';
-import type { ProjectFiles } from '../../selectors/checks/project/projectFiles';
-import { isBelow } from '../../common/localPath';
-import type { CheckedTemplate } from '../../selectors/helm/model';
-import { KustomizeContext } from '../../selectors/language/kustomize/kustomizeContext';
-import { storedName, titleOf } from '../../selectors/language/across/places';
+import { checkFile, withComments } from '#selectors/checks/checkFile';
+import { coverSelectors, foundByParents, type CoveredSelector } from '#selectors/checks/coverage';
+import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
+import { isBelow } from '#common/localPath';
+import type { CheckedTemplate } from '#selectors/helm/model';
+import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
+import { storedName, titleOf } from '#selectors/language/across/places';
 import {
   diagnostic,
   withoutCodes,
   type Diagnostic,
   type DiagnosticCode,
   type Severities,
-} from '../../selectors/language/diagnostics';
-import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../selectors/language/documentAnalysis';
-import { codesOf } from '../../selectors/language/ignoreComments';
-import { openDocument } from '../../selectors/language/openDocument';
+} from '#selectors/language/diagnostics';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { codesOf } from '#selectors/language/ignoreComments';
+import { openDocument } from '#selectors/language/openDocument';
 import type { ClusterPlan, LintPlan } from '../args/lint';
 import { warn, type Context } from '../context';
 import { interruptible } from '../interruptible';

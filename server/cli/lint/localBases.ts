@@ -1,10 +1,10 @@
 /** Finds the files that the kustomizations of the checked folders build from other folders. */
 import { lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { isBelow } from '../../common/localPath';
-import type { ObjectIndex } from '../../selectors/language/across/objectIndex';
-import { foldersAbove } from '../../selectors/language/kustomize/repository';
-import { isKustomization } from '../../selectors/language/manifest/kubeObject';
+import { isBelow } from '#common/localPath';
+import type { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { foldersAbove } from '#selectors/language/kustomize/repository';
+import { isKustomization } from '#selectors/language/manifest/kubeObject';
 import { UnreadableFileError } from '../readText';
 import { findFiles, unreadable, type FoundFile } from './files';
 

@@ -1,13 +1,13 @@
 /** The project files of a `lint` run. A wrong one ends the run, so that no job passes by a typo. */
 import { dirname, relative, resolve } from 'node:path';
-import { NOT_READ, ProjectFiles } from '../../selectors/checks/project/projectFiles';
-import { cellText } from '../../common/text/escape';
+import { NOT_READ, ProjectFiles } from '#selectors/checks/project/projectFiles';
+import { cellText } from '#common/text/escape';
 import {
   chosenLevel,
   type Diagnostic,
   type DiagnosticLevel,
   type Severities,
-} from '../../selectors/language/diagnostics';
+} from '#selectors/language/diagnostics';
 import type { LintPlan } from '../args/lint';
 import type { Context } from '../context';
 import { usageError } from '../exit';

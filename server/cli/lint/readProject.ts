@@ -1,20 +1,20 @@
 /** Reads all files once before any is reported on, for what they say about each other. */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { ProjectFiles } from '../../selectors/checks/project/projectFiles';
-import { Builds } from '../../selectors/language/kustomize/builds';
-import { ObjectIndex } from '../../selectors/language/across/objectIndex';
-import { mayHaveSummary } from '../../selectors/language/manifest/summarizeFile';
-import { mergeDefinitions } from '../../selectors/language/knownResources';
-import { customDefinitions } from '../../selectors/language/manifest/customDefinitions';
-import { openDocument } from '../../selectors/language/openDocument';
-import type { KnownCustomResource } from '../../selectors/language/query/options';
+import type { ProjectFiles } from '#selectors/checks/project/projectFiles';
+import { Builds } from '#selectors/language/kustomize/builds';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { mayHaveSummary } from '#selectors/language/manifest/summarizeFile';
+import { mergeDefinitions } from '#selectors/language/knownResources';
+import { customDefinitions } from '#selectors/language/manifest/customDefinitions';
+import { openDocument } from '#selectors/language/openDocument';
+import type { KnownCustomResource } from '#selectors/language/query/options';
 import { note, type Context } from '../context';
 import { interruptible } from '../interruptible';
 import { STDIN, UnreadableFileError } from '../readText';
 import { readManifest, type FoundFile } from './files';
 import { findFilesAndBases } from './localBases';
-import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../selectors/language/documentAnalysis';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
 
 export interface Project {
   readonly files: readonly (FoundFile | UnreadableFileError)[];

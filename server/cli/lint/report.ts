@@ -13,15 +13,15 @@ import {
   chosenLevel,
   type Severities,
   SEVERITIES,
-} from '../../selectors/language/diagnostics';
-import type { Uncertainty } from '../../selectors/checks/cluster/appliedFiles';
-import type { ReadCost } from '../../selectors/checks/cluster/clusterReader';
-import type { Unread } from '../../selectors/checks/cluster/storedObjects';
-import { countStates, type CoveredSelector } from '../../selectors/checks/coverage';
-import type { Coverage } from '../../common/text/coverageText';
-import { shownMessage } from '../../selectors/language/firstSentence';
-import { sum } from '../../common/sum';
-import { LineIndex, type LinePosition } from '../../common/sourceText/lines';
+} from '#selectors/language/diagnostics';
+import type { Uncertainty } from '#selectors/checks/cluster/appliedFiles';
+import type { ReadCost } from '#selectors/checks/cluster/clusterReader';
+import type { Unread } from '#selectors/checks/cluster/storedObjects';
+import { countStates, type CoveredSelector } from '#selectors/checks/coverage';
+import type { Coverage } from '#common/text/coverageText';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { sum } from '#common/sum';
+import { LineIndex, type LinePosition } from '#common/sourceText/lines';
 
 /** A file with its text and diagnostics. */
 export interface CheckedFile {

@@ -1,11 +1,11 @@
 /** Prints diagnostics as SARIF 2.1.0, for code reviews. */
 import { isAbsolute, join, normalize, parse, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { safeJson } from '../../engine/kube/print/json';
-import type { DiagnosticLevel } from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS, type DiagnosticCode } from '../../selectors/language/rules';
-import { ruleMarkdown } from '../../selectors/language/ruleMarkdown';
-import { describeRule } from '../../selectors/language/ruleTexts';
+import { safeJson } from '#engine/kube/print/json';
+import type { DiagnosticLevel } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS, type DiagnosticCode } from '#selectors/language/rules';
+import { ruleMarkdown } from '#selectors/language/ruleMarkdown';
+import { describeRule } from '#selectors/language/ruleTexts';
 import { uncheckedLines } from './clusterText';
 import type { LintReport, PlacedDiagnostic } from './report';
 import { chartFailures, hiddenLines } from './text';

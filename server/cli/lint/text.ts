@@ -1,19 +1,19 @@
 /** Prints diagnostics as `file:line:column: message`, which editors and CI systems recognize. */
-import { WHY_NOT_CHECKED } from '../../selectors/checks/coverage';
-import { coverageText } from '../../common/text/coverageText';
-import { cellText } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
-import { clipped } from '../../common/text/shorten';
-import { wrapText } from '../../common/text/wrapText';
+import { WHY_NOT_CHECKED } from '#selectors/checks/coverage';
+import { coverageText } from '#common/text/coverageText';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { clipped } from '#common/text/shorten';
+import { wrapText } from '#common/text/wrapText';
 import {
   type Diagnostic,
   type DiagnosticLevel,
   levelName,
   levelOf,
-} from '../../selectors/language/diagnostics';
-import { shownMessage } from '../../selectors/language/firstSentence';
-import { ruleOf } from '../../selectors/language/rules';
-import { LineIndex } from '../../common/sourceText/lines';
+} from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { ruleOf } from '#selectors/language/rules';
+import { LineIndex } from '#common/sourceText/lines';
 import { codeFrame } from '../codeFrame';
 import type { Style } from '../style';
 import {

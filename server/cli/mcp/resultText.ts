@@ -1,5 +1,5 @@
 /** Writes a result as JSON that is short enough for an assistant. */
-import { truncate } from '../../common/text/escape';
+import { truncate } from '#common/text/escape';
 
 export const DEFAULT_ROWS = 5;
 export const MAX_TOOL_ROWS = 200;

@@ -1,6 +1,6 @@
 /** The tool `run_list`: one page, at a bounded cost. */
-import { bytesText, mebibytes } from '../../common/text/numbers';
-import type { RequestCost } from '../../explain/cost/model';
+import { bytesText, mebibytes } from '#common/text/numbers';
+import type { RequestCost } from '#explain/cost/model';
 import { failure } from '../exit';
 import { flagsOf, parsedJson, type Json } from './pickFields';
 import { ToolError, type ToolCall } from './toolCall';

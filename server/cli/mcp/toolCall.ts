@@ -2,8 +2,8 @@
 import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
-import { isBelow } from '../../common/localPath';
-import { keepSlashes, shellWord } from '../../common/shellWord';
+import { isBelow } from '#common/localPath';
+import { keepSlashes, shellWord } from '#common/shellWord';
 import type { McpPlan } from '../args/plan';
 import type { Context } from '../context';
 import { CliError, ExitCode, StoppedError, usageError } from '../exit';

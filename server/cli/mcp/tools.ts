@@ -1,9 +1,9 @@
 /** The tools for an assistant. Each runs a command, and picks from its JSON. */
 import type { StandardSchemaWithJSON } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { mebibytes } from '../../common/text/numbers';
-import { DEFAULT_OVERVIEW_SECONDS } from '../../protocol/names';
-import { listLogFiles } from '../../diagnosis/audit/log/logFiles';
+import { mebibytes } from '#common/text/numbers';
+import { DEFAULT_OVERVIEW_SECONDS } from '#protocol/names';
+import { listLogFiles } from '#diagnosis/audit/log/logFiles';
 import { tokenFields } from '../commands/token';
 import { isFile } from '../recognize/inputs';
 import { FILE, isArgumentLine, mayBeListName } from '../recognize/pastedText';

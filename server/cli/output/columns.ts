@@ -1,18 +1,13 @@
 /** The table's columns, for Kubernetes objects and for other values. */
-import type { Clock } from '../../common/clock';
-import { cellText } from '../../common/text/escape';
-import { thousands } from '../../common/text/numbers';
-import { printAge } from '../../common/text/time';
-import { keyText } from '../../engine/kube/print/keyText';
-import type { TableColumns } from '../../engine/kube/columns/tableColumns';
-import {
-  hasMaskedColumns,
-  isMasked,
-  MASK,
-  withoutSecretData,
-} from '../../engine/kube/print/printable';
-import type { TextSearch } from '../../engine/kube/search/textSearch';
-import { storageCells } from '../../engine/lists/targets/storedForm';
+import type { Clock } from '#common/clock';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { printAge } from '#common/text/time';
+import { keyText } from '#engine/kube/print/keyText';
+import type { TableColumns } from '#engine/kube/columns/tableColumns';
+import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kube/print/printable';
+import type { TextSearch } from '#engine/kube/search/textSearch';
+import { storageCells } from '#engine/lists/targets/storedForm';
 import type { TableOptions } from '../args/plan';
 import { foreignEncoding } from './encoding';
 import type { PrintedItem } from './rows';

@@ -1,6 +1,6 @@
 /** Whole objects: JSON and YAML as one List, NDJSON and names as a line each. */
-import { indentedJson, jsonText } from '../../engine/kube/print/json';
-import { yamlText } from '../../engine/kube/print/yaml';
+import { indentedJson, jsonText } from '#engine/kube/print/json';
+import { yamlText } from '#engine/kube/print/yaml';
 import {
   jsonConverter,
   plainConverter,
@@ -9,7 +9,7 @@ import {
   type ToPlain,
 } from './plain';
 import type { PrintedItem, PrintedEnd, RowWriter, Write } from './rows';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 const noop = (): Promise<void> => Promise.resolve();
 

@@ -1,6 +1,6 @@
 /** Names the encoding of a stored value that is not a Kubernetes object. */
-import { cellText } from '../../common/text/escape';
-import { detectEncoding } from '../../engine/kube/decode/encoding';
+import { cellText } from '#common/text/escape';
+import { detectEncoding } from '#engine/kube/decode/encoding';
 
 /** Names an encrypted or CBOR value; empty for anything else. Safe to print. */
 export function foreignEncoding(value: Uint8Array): string {

@@ -1,7 +1,7 @@
 /** kubectl's `-o name`: `pod/web-1`, `deployment.apps/web`. */
-import { namesOf } from '../../engine/kube/decode/object';
-import { groupOf } from '../../engine/kube/fields/selectableFields';
-import { keyText } from '../../engine/kube/print/keyText';
+import { namesOf } from '#engine/kube/decode/object';
+import { groupOf } from '#engine/kube/fields/selectableFields';
+import { keyText } from '#engine/kube/print/keyText';
 import { storedText } from './columns';
 import type { PrintedItem } from './rows';
 

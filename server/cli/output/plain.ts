@@ -1,21 +1,21 @@
 /** An item as plain data, for the formats that show whole objects. */
-import { utf8Strict } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { keyText } from '../../engine/kube/print/keyText';
-import type { WantedForm } from '../../engine/kube/convert/convert';
-import { DecodeError } from '../../engine/kube/decode/errors';
-import type { MemberOrder } from '../../engine/kube/print/order';
-import { withoutManagedFields } from '../../engine/kube/print/managedFields';
-import { jsonText, type Layout } from '../../engine/kube/print/json';
-import { MASK, type PrintOptions, toPrintable } from '../../engine/kube/print/printable';
-import { WireJson } from '../../engine/kube/print/wireJson';
-import { mayBeSecret } from '../../engine/kube/print/secrets';
+import { utf8Strict } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { keyText } from '#engine/kube/print/keyText';
+import type { WantedForm } from '#engine/kube/convert/convert';
+import { DecodeError } from '#engine/kube/decode/errors';
+import type { MemberOrder } from '#engine/kube/print/order';
+import { withoutManagedFields } from '#engine/kube/print/managedFields';
+import { jsonText, type Layout } from '#engine/kube/print/json';
+import { MASK, type PrintOptions, toPrintable } from '#engine/kube/print/printable';
+import { WireJson } from '#engine/kube/print/wireJson';
+import { mayBeSecret } from '#engine/kube/print/secrets';
 import { jsonKey } from '../receiptJson';
 import { type CliError, failure } from '../exit';
 import { foreignEncoding } from './encoding';
 import type { PrintedItem } from './rows';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import type { StoredObject } from '../../engine/kube/decode/storedObject';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 export interface PlainOptions {
   /** The user asked for one object by name: show as much of it as can be read, without a List. */

@@ -1,7 +1,7 @@
 /** The interface of output formats. */
-import type { ListItem } from '../../engine/store/interfaces';
-import type { ListChange } from '../../engine/store/watchList';
-import type { StoredValue } from '../../engine/lists/targets/target';
+import type { ListItem } from '#engine/store/interfaces';
+import type { ListChange } from '#engine/store/watchList';
+import type { StoredValue } from '#engine/lists/targets/target';
 
 export type { StoredValue };
 

@@ -1,12 +1,12 @@
 /** The text of `resources --storage`: the findings, and then the counts. */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
-import { cellText } from '../../common/text/escape';
-import { counted, thousands } from '../../common/text/numbers';
-import { asSentence } from '../../common/text/sentences';
-import { alignTable } from '../../common/text/table';
-import { formCells } from '../../engine/lists/targets/storedForm';
-import type { NamedKeys, ResourceStorage, StoredCount } from '../../engine/sources/countStorage';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { alignTable } from '#common/text/table';
+import { formCells } from '#engine/lists/targets/storedForm';
+import type { NamedKeys, ResourceStorage, StoredCount } from '#engine/sources/countStorage';
 
 type Counts = readonly StoredCount[];
 

@@ -1,7 +1,7 @@
 /**
  * Aligned columns. Widths come from the first page; a wider cell later widens its column for good.
  */
-import { alignRow, columnWidths } from '../../common/text/table';
+import { alignRow, columnWidths } from '#common/text/table';
 import type { Style } from '../style';
 import type { PrintedItem, RowWriter, Write } from './rows';
 

@@ -1,6 +1,6 @@
-import { keyText } from '../../engine/kube/print/keyText';
-import { TransformError } from '../../engine/kube/decode/errors';
-import { unreadableReason } from '../../engine/notices/storeFailures';
+import { keyText } from '#engine/kube/print/keyText';
+import { TransformError } from '#engine/kube/decode/errors';
+import { unreadableReason } from '#engine/notices/storeFailures';
 import { FLAG_REMEDIES } from '../remedies';
 
 /** Reports objects that a list skips: damaged ones by their keys, encrypted ones by their number. */

@@ -1,5 +1,5 @@
 /** Picks the output format. */
-import type { Clock } from '../../common/clock';
+import type { Clock } from '#common/clock';
 import type { OutputFormat, WatchPlan } from '../args/plan';
 import type { Style } from '../style';
 import { columnsFor, type ColumnFlags } from './columns';

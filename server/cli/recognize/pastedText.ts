@@ -1,12 +1,12 @@
 /** Finds the query in a pasted text, which may also have a prompt, a title and a command's output. */
-import { withPlainCharacters, withPlainSpaces } from '../../common/typography';
-import { findResource, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
+import { withPlainCharacters, withPlainSpaces } from '#common/typography';
+import { findResource, KNOWN_ROOTS } from '#engine/kube/resources/resources';
 import {
   BEFORE_KUBECTL,
   startsAddress,
   startsCommand,
-} from '../../selectors/language/query/requestStart';
-import { PROMPT } from '../../diagnosis/errorLines/cleanPaste';
+} from '#selectors/language/query/requestStart';
+import { PROMPT } from '#diagnosis/errorLines/cleanPaste';
 
 export const QUERY_FILE = /\.etcdlist(?:\.ya?ml)?$/i;
 /** Such a word looks like the name of a file. */

@@ -1,6 +1,6 @@
 /** Which command reads which input: `explain` runs it, and a wrong command names it. */
-import { readPieces } from '../../common/smallFile';
-import { untrustedShellWord } from '../../common/shellWord';
+import { readPieces } from '#common/smallFile';
+import { untrustedShellWord } from '#common/shellWord';
 import type { Context } from '../context';
 import { shownName, STDIN } from '../readText';
 import { inputsOf, isFile } from './inputs';

@@ -1,13 +1,13 @@
 /** Gives the input of `explain` to the command that reads it. */
 import { addAbortSignal, Readable } from 'node:stream';
-import { decodeText, whyNotText } from '../../common/decodedText';
-import { cellText } from '../../common/text/escape';
-import { thousands } from '../../common/text/numbers';
-import { readPieces } from '../../common/smallFile';
-import { sum } from '../../common/sum';
-import { withoutWebTokens } from '../../common/webTokens';
-import { withoutCommands, withoutMarkup } from '../../diagnosis/errorLines/cleanPaste';
-import { explainPaste, paragraphsOf } from '../../diagnosis/errorLines/explainErrors';
+import { decodeText, whyNotText } from '#common/decodedText';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { readPieces } from '#common/smallFile';
+import { sum } from '#common/sum';
+import { withoutWebTokens } from '#common/webTokens';
+import { withoutCommands, withoutMarkup } from '#diagnosis/errorLines/cleanPaste';
+import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import type { ExplainPlan, ExplainSubject } from '../args/explain';
 import { parseArgs, type ParseOptions } from '../args/parse';
 import { note, type Context } from '../context';

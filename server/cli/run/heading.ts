@@ -1,9 +1,9 @@
 /** The heading of a query in the output of `run`. */
-import { maskSecrets } from '../../common/maskSecrets';
-import { programWord } from '../../common/shellWord';
-import { truncate } from '../../common/text/escape';
-import type { QueryRequest } from '../../selectors/language/query/model';
-import { referenceTo } from '../../selectors/language/query/references';
+import { maskSecrets } from '#common/maskSecrets';
+import { programWord } from '#common/shellWord';
+import { truncate } from '#common/text/escape';
+import type { QueryRequest } from '#selectors/language/query/model';
+import { referenceTo } from '#selectors/language/query/references';
 import type { RunPlan } from '../args/run';
 import type { SelectedQuery } from './selectQueries';
 import { planForQuery, requestArgs } from './planForQuery';

@@ -1,14 +1,14 @@
 /** Turns a query of a file into a `get` plan and into a `get` command. */
-import { unescapeFieldValue } from '../../engine/kube/selectors';
-import type { QueryRequest } from '../../selectors/language/query/model';
-import { pageSize } from '../../selectors/language/query/paging';
+import { unescapeFieldValue } from '#engine/kube/selectors/index';
+import type { QueryRequest } from '#selectors/language/query/model';
+import { pageSize } from '#selectors/language/query/paging';
 import {
   filterArgs,
   READ_MODES,
   readingFlags,
   withName,
   type ListRequest,
-} from '../../engine/lists/request';
+} from '#engine/lists/request';
 import type { RunPlan } from '../args/run';
 import type { GetPlan } from '../args/plan';
 

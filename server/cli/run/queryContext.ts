@@ -1,6 +1,6 @@
 /** What the command's context means for the kubectl queries of `run` and `explain`. */
-import type { NamedCluster } from '../../selectors/language/model';
-import type { Source } from '../../engine/sources/source';
+import type { NamedCluster } from '#selectors/language/model';
+import type { Source } from '#engine/sources/source';
 import type { ConnectionPlan } from '../args/connection';
 
 /** The context's namespace, if it sets one. Contacts no server. */

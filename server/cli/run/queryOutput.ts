@@ -1,11 +1,11 @@
 /** Combines the rows of several queries into one valid document or table. */
-import { cellText } from '../../common/text/escape';
-import { indentedJson } from '../../engine/kube/print/json';
+import { cellText } from '#common/text/escape';
+import { indentedJson } from '#engine/kube/print/json';
 import type { OutputFormat } from '../args/plan';
 import type { Context } from '../context';
 import type { RowOutput } from '../outputStreams';
 import { headingText, headingTitle, type Heading } from './heading';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 export interface QueryOutput {
   begin(heading: Heading): Promise<RowOutput>;

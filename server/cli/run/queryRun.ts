@@ -1,11 +1,11 @@
 /** Runs queries in order; a query can continue the list of an earlier one. */
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { RunPlan } from '../args/run';
 import { getInSession } from '../commands/get';
 import { note, type Context } from '../context';
 import { describeError, reportError } from '../describeError';
 import { ExitCode } from '../exit';
-import { compactJson } from '../../engine/kube/print/json';
+import { compactJson } from '#engine/kube/print/json';
 import type { CommandSession } from '../session';
 import type { SelectedQuery } from './selectQueries';
 import { queryOutput, type QueryOutput } from './queryOutput';

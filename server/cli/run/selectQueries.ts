@@ -1,7 +1,7 @@
 /** Selects the queries of a file to run. */
-import { nearest } from '../../common/nearest';
-import { cellText } from '../../common/text/escape';
-import type { Query, QueryRequest } from '../../selectors/language/query/model';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import type { Query, QueryRequest } from '#selectors/language/query/model';
 import { usageError } from '../exit';
 import { shownName } from '../readText';
 

@@ -1,6 +1,6 @@
 /** Holds back lists and warnings until they can be printed: a program may own the terminal. */
-import { thousands } from '../../common/text/numbers';
-import type { ClientList } from '../../serve/model';
+import { thousands } from '#common/text/numbers';
+import type { ClientList } from '#serve/model';
 import type { ServePlan } from '../args/serve';
 import { note, warn, type Context } from '../context';
 import { costLine, printCosts } from './listCosts';

@@ -1,12 +1,12 @@
 /** Prints what the lists of clients cost. */
-import { untrustedShellWord } from '../../common/shellWord';
-import { sum } from '../../common/sum';
-import { cellText } from '../../common/text/escape';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { alignTable } from '../../common/text/table';
-import { duration } from '../../common/text/time';
-import { filterArgs } from '../../engine/lists/request';
-import type { ClientList } from '../../serve/model';
+import { untrustedShellWord } from '#common/shellWord';
+import { sum } from '#common/sum';
+import { cellText } from '#common/text/escape';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { alignTable } from '#common/text/table';
+import { duration } from '#common/text/time';
+import { filterArgs } from '#engine/lists/request';
+import type { ClientList } from '#serve/model';
 import type { ReceiptForm } from '../args/plan';
 import type { Context } from '../context';
 import { commandError } from '../describeError';

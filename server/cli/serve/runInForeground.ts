@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { Environment } from '../context';
 import { failure, usageError } from '../exit';
 

@@ -1,10 +1,10 @@
 /** What takes the space in an etcd, as CSV or JSON. */
-import { csvText } from '../../common/text/csv';
-import { indentedJson } from '../../engine/kube/print/json';
-import type { EtcdUsage, UsedKey, Usage } from '../../protocol/etcdUsage';
-import type { Finding } from '../../protocol/report';
-import { averageOf, outsidePrefixes } from '../../diagnosis/usage/etcdTables';
-import { judgeEtcd } from '../../diagnosis/usage/etcdVerdict';
+import { csvText } from '#common/text/csv';
+import { indentedJson } from '#engine/kube/print/json';
+import type { EtcdUsage, UsedKey, Usage } from '#protocol/etcdUsage';
+import type { Finding } from '#protocol/report';
+import { averageOf, outsidePrefixes } from '#diagnosis/usage/etcdTables';
+import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 
 const CSV_COLUMNS = [
   'resource',

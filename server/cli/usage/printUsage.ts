@@ -1,5 +1,5 @@
-import type { UsageReport } from '../../protocol/usage';
-import { printReport } from '../../protocol/reportLayout/printReport';
+import type { UsageReport } from '#protocol/usage';
+import { printReport } from '#protocol/reportLayout/printReport';
 
 /** The terminal has no chart of the databases, so it prints their sentences. */
 export function printUsage(report: UsageReport, isVerbose = false): string {

@@ -1,9 +1,9 @@
 /** What an API server says about its etcd, as CSV or JSON. */
-import { csvText } from '../../common/text/csv';
-import { indentedJson } from '../../engine/kube/print/json';
-import type { ServerUsage } from '../../engine/scrape/serverUsage';
-import { averageBytes } from '../../diagnosis/usage/serverReport';
-import { isUncounted, judgeServer, serverNotes } from '../../diagnosis/usage/serverVerdict';
+import { csvText } from '#common/text/csv';
+import { indentedJson } from '#engine/kube/print/json';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import { averageBytes } from '#diagnosis/usage/serverReport';
+import { isUncounted, judgeServer, serverNotes } from '#diagnosis/usage/serverVerdict';
 import { findingJson } from './etcdFormats';
 
 export function serverUsageCsv({ rows }: ServerUsage): string {

@@ -5,9 +5,9 @@ import {
   splitFieldTerm,
   splitFieldTerms,
   type SelectorPart,
-} from '../../engine/kube/selectors';
-import { fieldValues } from '../../selectors/language/selectors/selectableFields';
-import type { StatedReason } from '../reasons/model';
+} from '#engine/kube/selectors/index';
+import { fieldValues } from '#selectors/language/selectors/selectableFields';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { callerName } from './count/identifyCaller';
 import { copied } from './count/keep';
 import type { RequestShape, ShapedRequest } from './count/requestShape';

@@ -1,9 +1,9 @@
 /** Asks the front end about the server and its objects, as far as the log needs it. */
-import type { KnownObjects } from '../../explain/cost/model';
-import { totalsOf } from '../questions/groups';
-import { auditLogEvidence, type Evidence } from '../../explain/facts/evidence';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import type { ExplainRequest } from '../../explain/ways/explainRequest';
+import type { KnownObjects } from '#explain/cost/model';
+import { totalsOf } from '#diagnosis/questions/groups';
+import { auditLogEvidence, type Evidence } from '#explain/facts/evidence';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { hasSelector, isRead, readsCollection } from './count/requestShape';
 import type { TallyRow } from './count/row';
 import type { RequestTally } from './count/tally';

@@ -1,7 +1,7 @@
 /** The tables of an audit: requests for the terminal, and programs for the page. */
-import { workText } from '../../common/text/figures';
-import { counted, roughBytes, thousands } from '../../common/text/numbers';
-import { joined } from '../../common/text/sentences';
+import { workText } from '#common/text/figures';
+import { counted, roughBytes, thousands } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
 import type {
   AuditCounts,
   AuditFigures,
@@ -9,16 +9,16 @@ import type {
   AuditReport,
   AuditRow,
   TracedRequest,
-} from '../../protocol/audit';
+} from '#protocol/audit';
 import {
   callersOf,
   measureText,
   measureTitle,
   writeNoun,
   type AuditMeasure,
-} from '../../protocol/auditMeasures';
-import type { AuditItem } from '../../protocol/auditPage';
-import type { Table } from '../../protocol/report';
+} from '#protocol/auditMeasures';
+import type { AuditItem } from '#protocol/auditPage';
+import type { Table } from '#protocol/report';
 import {
   estimated,
   measured,
@@ -26,10 +26,10 @@ import {
   tableOf,
   textCell,
   textColumn,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import { addFigures } from './describePrograms';
 import { ratesArrow } from './findings/words';
-import type { RequestFilter } from '../../protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 /** A program, or one of its requests. */
 interface Entry {

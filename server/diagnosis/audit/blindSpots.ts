@@ -1,12 +1,12 @@
 /** Step 1 of a diagnosis: what a log cannot show. */
-import { sum } from '../../common/sum';
-import { counted, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import type { InputSpan } from '../questions/model';
-import { lengthOf } from '../questions/periods';
-import { PAUSE_MS } from '../questions/tuning';
-import { MIN_INPUT_MS, type BlindSpot } from '../questions/verdict';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
+import { sum } from '#common/sum';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { InputSpan } from '#diagnosis/questions/model';
+import { lengthOf } from '#diagnosis/questions/periods';
+import { PAUSE_MS } from '#diagnosis/questions/tuning';
+import { MIN_INPUT_MS, type BlindSpot } from '#diagnosis/questions/verdict';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { Anonymizer } from './anonymize';
 import { isEvents, isRead, staysOpen } from './count/requestShape';
 import type { RequestTally } from './count/tally';

@@ -1,16 +1,16 @@
 /** From counted requests to a finished report. */
-import type { Clock } from '../../common/clock';
-import { nearest } from '../../common/nearest';
-import { sum } from '../../common/sum';
-import { counted } from '../../common/text/numbers';
-import { mapInTurns } from '../../common/turns';
-import type { AuditFinding, AuditReport, AuditSelection } from '../../protocol/audit';
-import type { Cause } from '../questions/causes';
-import { checkHealth } from '../questions/checkHealth';
-import { diagnose } from '../questions/diagnose';
-import type { Traffic } from '../questions/model';
-import { quietVerdict, statusOf } from '../questions/verdict';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
+import type { Clock } from '#common/clock';
+import { nearest } from '#common/nearest';
+import { sum } from '#common/sum';
+import { counted } from '#common/text/numbers';
+import { mapInTurns } from '#common/turns';
+import type { AuditFinding, AuditReport, AuditSelection } from '#protocol/audit';
+import type { Cause } from '#diagnosis/questions/causes';
+import { checkHealth } from '#diagnosis/questions/checkHealth';
+import { diagnose } from '#diagnosis/questions/diagnose';
+import type { Traffic } from '#diagnosis/questions/model';
+import { quietVerdict, statusOf } from '#diagnosis/questions/verdict';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { anonymizeProgram, Anonymizer } from './anonymize';
 import { askFacts, sampleSelectors, type FactSources } from './askFacts';
 import { findBlindSpots, findMissingInput, missedLists } from './blindSpots';

@@ -1,7 +1,7 @@
 /** What the result of a query cannot show. */
-import { counted, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import type { BlindSpot } from '../questions/verdict';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { BlindSpot } from '#diagnosis/questions/verdict';
 import type { CountedResult, ReadLog } from './log/logReport';
 import { MAX_RESULT_ROWS } from './query/columns';
 

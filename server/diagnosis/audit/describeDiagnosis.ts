@@ -1,9 +1,9 @@
 /** The findings and the timeline of a report. */
-import type { AuditEpisode, AuditReport } from '../../protocol/audit';
-import { trafficOf } from '../questions/causes';
-import type { RecurringEntry } from '../questions/diagnose';
-import type { Traffic } from '../questions/model';
-import type { Entry } from '../questions/timeline';
+import type { AuditEpisode, AuditReport } from '#protocol/audit';
+import { trafficOf } from '#diagnosis/questions/causes';
+import type { RecurringEntry } from '#diagnosis/questions/diagnose';
+import type { Traffic } from '#diagnosis/questions/model';
+import type { Entry } from '#diagnosis/questions/timeline';
 import { describeEntry } from './findings/describeEntry';
 import { describeFinding } from './findings/describeFinding';
 import type { FindingContext } from './findings/findingContext';

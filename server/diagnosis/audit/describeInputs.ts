@@ -1,11 +1,11 @@
 /** What a report rests on: the facts it assumes, and what its logs lack. */
-import { sum } from '../../common/sum';
-import { counted, thousands } from '../../common/text/numbers';
-import { isGiven, originText, type FactOrigin } from '../../explain/facts/origin';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { contradictionOf } from '../../explain/ways/contradiction';
-import { requestedResourceOf } from '../../explain/ways/parseRequest';
-import { ignoredShardText } from '../../explain/ways/shards';
+import { sum } from '#common/sum';
+import { counted, thousands } from '#common/text/numbers';
+import { isGiven, originText, type FactOrigin } from '#explain/facts/origin';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { contradictionOf } from '#explain/ways/contradiction';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
+import { ignoredShardText } from '#explain/ways/shards';
 import { ANONYMIZED_NOTE } from './anonymize';
 import { readsCollection } from './count/requestShape';
 import type { RequestTally } from './count/tally';

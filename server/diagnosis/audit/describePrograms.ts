@@ -1,12 +1,12 @@
 /** The figures of programs and their rows, as a report has them. */
-import { sum } from '../../common/sum';
-import type { AuditCounts, AuditFigures, AuditProgram, AuditRow } from '../../protocol/audit';
-import type { ServingWay } from '../../protocol/estimate';
-import { totalsOf } from '../questions/groups';
-import { OUTCOMES, type CountedRow, type RequestOutcome } from '../questions/model';
-import { datesOf } from '../questions/periods';
-import { reasonOf } from '../questions/statedCauses';
-import { detailedTitle } from '../reasons/findReason';
+import { sum } from '#common/sum';
+import type { AuditCounts, AuditFigures, AuditProgram, AuditRow } from '#protocol/audit';
+import type { ServingWay } from '#protocol/estimate';
+import { totalsOf } from '#diagnosis/questions/groups';
+import { OUTCOMES, type CountedRow, type RequestOutcome } from '#diagnosis/questions/model';
+import { datesOf } from '#diagnosis/questions/periods';
+import { reasonOf } from '#diagnosis/questions/statedCauses';
+import { detailedTitle } from '#diagnosis/reasons/findReason';
 import { isWrite, shapeKey } from './count/requestShape';
 import type { DroppedRows } from './count/rowTable';
 import { addUp, byBucket, type Series, type TimeSpan } from './count/series';

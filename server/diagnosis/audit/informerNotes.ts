@@ -1,10 +1,10 @@
 /** Notes on programs that watch all of a large resource. That costs their memory, and is no load. */
-import { exactly } from '../../common/text/estimatedFigure';
-import { counted, roughBytes, thousands } from '../../common/text/numbers';
-import { estimateHeap } from '../../explain/cost/informerHeap';
-import { knownFromCounts } from '../../explain/cost/knownFromCounts';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { requestedResourceOf } from '../../explain/ways/parseRequest';
+import { exactly } from '#common/text/estimatedFigure';
+import { counted, roughBytes, thousands } from '#common/text/numbers';
+import { estimateHeap } from '#explain/cost/informerHeap';
+import { knownFromCounts } from '#explain/cost/knownFromCounts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
 import { hasSelector } from './count/requestShape';
 import type { RankedProgram, RankedRow } from './rank/rankPrograms';
 

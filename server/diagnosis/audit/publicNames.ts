@@ -2,9 +2,9 @@
  * Names that are the same in every cluster, so they identify nobody. Only whole names count: anyone
  * can choose a name that starts with `system:` or `kube-`.
  */
-import { qualifiedName } from '../../common/groupResource';
-import { fieldLabelsOf } from '../../engine/kube/fields/fieldLabels';
-import { BUILT_IN } from '../../engine/kube/resources/resources';
+import { qualifiedName } from '#common/groupResource';
+import { fieldLabelsOf } from '#engine/kube/fields/fieldLabels';
+import { BUILT_IN } from '#engine/kube/resources/resources';
 
 export const words = (text: string): string[] => text.trim().split(/\s+/);
 

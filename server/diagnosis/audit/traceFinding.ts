@@ -1,16 +1,16 @@
 /** Where a finding shows in the timeline and in the table. */
-import type { AuditFinding, AuditTimeline, AuditTrace, TracedRequest } from '../../protocol/audit';
-import { MEASURES, type AuditMeasure } from '../../protocol/auditMeasures';
-import { trafficOf } from '../questions/causes';
-import { compareVictim, extraWork, type RateChange } from '../questions/changes';
-import type { RecurringCause } from '../questions/diagnose';
-import { totalsOf } from '../questions/groups';
-import type { RequestOutcome, Traffic } from '../questions/model';
-import { isForOneObject } from '../questions/latency';
-import { rowsWithin } from '../questions/periods';
-import type { SenderDemand } from '../questions/senderDemand';
-import { isSlow } from '../questions/symptoms';
-import { MIN_SLOW_MS } from '../questions/tuning';
+import type { AuditFinding, AuditTimeline, AuditTrace, TracedRequest } from '#protocol/audit';
+import { MEASURES, type AuditMeasure } from '#protocol/auditMeasures';
+import { trafficOf } from '#diagnosis/questions/causes';
+import { compareVictim, extraWork, type RateChange } from '#diagnosis/questions/changes';
+import type { RecurringCause } from '#diagnosis/questions/diagnose';
+import { totalsOf } from '#diagnosis/questions/groups';
+import type { RequestOutcome, Traffic } from '#diagnosis/questions/model';
+import { isForOneObject } from '#diagnosis/questions/latency';
+import { rowsWithin } from '#diagnosis/questions/periods';
+import type { SenderDemand } from '#diagnosis/questions/senderDemand';
+import { isSlow } from '#diagnosis/questions/symptoms';
+import { MIN_SLOW_MS } from '#diagnosis/questions/tuning';
 import { byBucket } from './count/series';
 import { rounded } from './describePrograms';
 import { mainControllerWork } from './findings/describeDemand';

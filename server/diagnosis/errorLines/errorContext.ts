@@ -1,15 +1,15 @@
 /** What the lines around an error say: whose request it was, for which objects, and how long it took. */
-import { maskMessage } from '../../common/maskSecrets';
-import { cellText, truncate } from '../../common/text/escape';
-import { bytesText } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import { fieldLabelsOf } from '../../engine/kube/fields/fieldLabels';
-import { BUILT_IN, findResource } from '../../engine/kube/resources/resources';
-import { unknownFieldAdvice } from '../../selectors/language/selectors/fieldAdvice';
-import { findBuiltIn } from '../audit/log/forms/keyRef';
-import { parseGoDuration } from '../audit/log/forms/times';
-import { reasonOfLine } from '../reasons/findReason';
-import type { Reason, StatedReason } from '../reasons/model';
+import { maskMessage } from '#common/maskSecrets';
+import { cellText, truncate } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { fieldLabelsOf } from '#engine/kube/fields/fieldLabels';
+import { BUILT_IN, findResource } from '#engine/kube/resources/resources';
+import { unknownFieldAdvice } from '#selectors/language/selectors/fieldAdvice';
+import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
+import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
+import { reasonOfLine } from '#diagnosis/reasons/findReason';
+import type { Reason, StatedReason } from '#diagnosis/reasons/model';
 import { readField } from './cleanPaste';
 import { findApiUri, findRequest, requestText, targetText } from './namedRequest';
 

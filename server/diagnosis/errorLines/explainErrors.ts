@@ -1,14 +1,14 @@
 /** Explains the errors in lines that a user pastes or hovers over. The extension's host loads this too. */
-import { findFailedChecks } from '../../common/findFailedChecks';
-import { maskSecrets } from '../../common/maskSecrets';
-import { asSentence } from '../../common/text/sentences';
-import { withPlainCharacters } from '../../common/typography';
-import { withoutWebTokens } from '../../common/webTokens';
-import { readTraceLine } from '../../engine/kube/logLines/traceLine';
-import type { ErrorAdvice } from '../../protocol/errorAdvice';
-import { parseGoDuration } from '../audit/log/forms/times';
-import { isOwnRequest } from '../audit/log/loggedRequest';
-import { askedTimeoutMs } from '../audit/log/timeLimit';
+import { findFailedChecks } from '#common/findFailedChecks';
+import { maskSecrets } from '#common/maskSecrets';
+import { asSentence } from '#common/text/sentences';
+import { withPlainCharacters } from '#common/typography';
+import { withoutWebTokens } from '#common/webTokens';
+import { readTraceLine } from '#engine/kube/logLines/traceLine';
+import type { ErrorAdvice } from '#protocol/errorAdvice';
+import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
+import { isOwnRequest } from '#diagnosis/audit/log/loggedRequest';
+import { askedTimeoutMs } from '#diagnosis/audit/log/timeLimit';
 import {
   detailedTitle,
   reasonById,
@@ -16,8 +16,8 @@ import {
   reasonOfCheck,
   reasonOfLine,
   reasonOfStep,
-} from '../reasons/findReason';
-import type { Fault, StatedReason } from '../reasons/model';
+} from '#diagnosis/reasons/findReason';
+import type { Fault, StatedReason } from '#diagnosis/reasons/model';
 import { readEntries, readField, unescapeQuotes, type PastedEntry } from './cleanPaste';
 import { describeMeasurements } from './describeMeasurements';
 import {

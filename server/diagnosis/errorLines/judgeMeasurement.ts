@@ -1,14 +1,14 @@
 /** What the figures of one request show, and what its sender or the operator can do. */
-import { duration } from '../../common/text/time';
-import { findBuiltIn } from '../audit/log/forms/keyRef';
-import { isOwnRequest } from '../audit/log/loggedRequest';
+import { duration } from '#common/text/time';
+import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
+import { isOwnRequest } from '#diagnosis/audit/log/loggedRequest';
 import {
   askedTimeoutMs,
   EARLIEST_END,
   reachedTimeLimit,
   REQUEST_TIMEOUT_MS,
-} from '../audit/log/timeLimit';
-import { reasonById } from '../reasons/findReason';
+} from '#diagnosis/audit/log/timeLimit';
+import { reasonById } from '#diagnosis/reasons/findReason';
 import { readField } from './cleanPaste';
 import type { Measurement, Phase } from './readMeasurements';
 

@@ -1,9 +1,13 @@
 /** Finds what a pasted line asks for, and words it. */
-import { qualifiedName } from '../../common/groupResource';
-import { pluralKind } from '../../engine/kube/resources/pluralKind';
-import { findBuiltIn } from '../audit/log/forms/keyRef';
-import { objectRefOfPath, requestOfUri, type NamedRequest } from '../audit/log/forms/pathRef';
-import type { ObjectRef } from '../audit/log/loggedRequest';
+import { qualifiedName } from '#common/groupResource';
+import { pluralKind } from '#engine/kube/resources/pluralKind';
+import { findBuiltIn } from '#diagnosis/audit/log/forms/keyRef';
+import {
+  objectRefOfPath,
+  requestOfUri,
+  type NamedRequest,
+} from '#diagnosis/audit/log/forms/pathRef';
+import type { ObjectRef } from '#diagnosis/audit/log/loggedRequest';
 
 /** The names in a path are shown, so it ends at the first character that no name has. */
 const API_URI = /(?:\/api\/v1|\/apis\/[\w.-]+\/v\d\w*)\/[\w.:/-]*\w(?:\?[^\s"']*)?/;

@@ -2,9 +2,9 @@
  * Reads what pasted lines measured. Upstream: `httplog`, `k8s.io/utils/trace`, client-go's
  * `round_trippers.go`, and etcd's `txn/util.go`, `traceutil` and `v3rpc/interceptor.go`.
  */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
-import { readEtcdLine, type EtcdLine } from '../../engine/kube/logLines/etcdLine';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { readEtcdLine, type EtcdLine } from '#engine/kube/logLines/etcdLine';
 import {
   isStorageTrace,
   readTraceFields,
@@ -13,15 +13,15 @@ import {
   traceIdOf,
   traceKindOf,
   type TraceKind,
-} from '../../engine/kube/logLines/traceLine';
-import { findResource, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
-import { fromAuditEvent } from '../audit/log/forms/auditEvent';
-import { objectRefOfKey } from '../audit/log/forms/keyRef';
-import { fromServerFields } from '../audit/log/forms/logLines';
-import { requestOfUri } from '../audit/log/forms/pathRef';
-import { parseGoDuration } from '../audit/log/forms/times';
-import { fromTraceHeader } from '../audit/log/forms/traceHeader';
-import { UNSTATED, type LoggedRequest } from '../audit/log/loggedRequest';
+} from '#engine/kube/logLines/traceLine';
+import { findResource, KNOWN_ROOTS } from '#engine/kube/resources/resources';
+import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
+import { objectRefOfKey } from '#diagnosis/audit/log/forms/keyRef';
+import { fromServerFields } from '#diagnosis/audit/log/forms/logLines';
+import { requestOfUri } from '#diagnosis/audit/log/forms/pathRef';
+import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
+import { fromTraceHeader } from '#diagnosis/audit/log/forms/traceHeader';
+import { UNSTATED, type LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
 import { readField } from './cleanPaste';
 import { findApiUri, findRequest } from './namedRequest';
 

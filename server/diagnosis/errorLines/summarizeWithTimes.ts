@@ -1,10 +1,10 @@
 /** What an error means together with the times elsewhere in the same text. */
-import { groupBy } from '../../common/groupBy';
-import { counted } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import { lineTime } from '../audit/log/forms/logLines';
-import { parseGoDuration } from '../audit/log/forms/times';
-import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
+import { groupBy } from '#common/groupBy';
+import { counted } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { lineTime } from '#diagnosis/audit/log/forms/logLines';
+import { parseGoDuration } from '#diagnosis/audit/log/forms/times';
+import { REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
 
 const MINUTE_MS = 60_000;
 /** An informer's list that ended within 2 s of that limit. */

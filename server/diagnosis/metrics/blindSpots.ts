@@ -1,23 +1,23 @@
 /** Step 1 of a diagnosis: what a scrape cannot show. */
-import { findNearLimit, findProvider, shareOfLimit } from '../../common/databaseLimit';
-import { sum } from '../../common/sum';
-import { thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import { BUCKET_SECONDS } from '../../engine/scrape/families';
-import { countersOf, CounterTally } from '../../engine/scrape/listCounts';
-import type { MetricRole } from '../../engine/scrape/metricRole';
-import type { Scrape, ServerScrape } from '../../engine/scrape/model';
+import { findNearLimit, findProvider, shareOfLimit } from '#common/databaseLimit';
+import { sum } from '#common/sum';
+import { thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { BUCKET_SECONDS } from '#engine/scrape/families';
+import { countersOf, CounterTally } from '#engine/scrape/listCounts';
+import type { MetricRole } from '#engine/scrape/metricRole';
+import type { Scrape, ServerScrape } from '#engine/scrape/model';
 import {
   countRunningServers,
   countsLists,
   presentRoles,
   type ResourceLoad,
-} from '../../engine/scrape/resourceLoads';
-import type { ServerHealth } from '../../engine/scrape/serverHealth';
-import { DATABASE_SIZES } from '../../engine/scrape/storageRoles';
-import { isInTail } from '../questions/checkHealth';
-import { isFrequent } from '../questions/symptoms';
-import { MIN_INPUT_MS, type BlindSpot } from '../questions/verdict';
+} from '#engine/scrape/resourceLoads';
+import type { ServerHealth } from '#engine/scrape/serverHealth';
+import { DATABASE_SIZES } from '#engine/scrape/storageRoles';
+import { isInTail } from '#diagnosis/questions/checkHealth';
+import { isFrequent } from '#diagnosis/questions/symptoms';
+import { MIN_INPUT_MS, type BlindSpot } from '#diagnosis/questions/verdict';
 import { countAll, countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { sampleLimits } from './describeSample';
 import type { ServerGroup } from './model';

@@ -1,6 +1,6 @@
 /** Each resource's part of the time and bytes that lists cost etcd. */
-import { sum } from '../../common/sum';
-import type { EtcdLists } from '../../engine/scrape/listCounts';
+import { sum } from '#common/sum';
+import type { EtcdLists } from '#engine/scrape/listCounts';
 
 export interface RankedCost {
   /** 1 for the most expensive resource; undefined where the cost is not known. */

@@ -1,14 +1,14 @@
 /** Faults that the server counts itself, and that no status or duration of a request need show. */
-import { groupBy } from '../../common/groupBy';
-import { counted, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import type { WebhookCalls } from '../../engine/scrape/webhooks';
-import type { Traffic } from '../questions/model';
-import { countOf } from '../questions/rows';
-import { reasonOf } from '../questions/statedCauses';
-import { isFrequent } from '../questions/symptoms';
-import { reasonById } from '../reasons/findReason';
+import { groupBy } from '#common/groupBy';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import type { WebhookCalls } from '#engine/scrape/webhooks';
+import type { Traffic } from '#diagnosis/questions/model';
+import { countOf } from '#diagnosis/questions/rows';
+import { reasonOf } from '#diagnosis/questions/statedCauses';
+import { isFrequent } from '#diagnosis/questions/symptoms';
+import { reasonById } from '#diagnosis/reasons/findReason';
 import { shapeText } from './describeTime';
 import type { CountedReason, DescribedFinding } from './model';
 import { cacheVerdictText } from './verdictText';

@@ -1,20 +1,20 @@
 /** Looks up the counters of a scrape in the table of reasons. */
-import { groupBy } from '../../common/groupBy';
-import { qualifiedName } from '../../common/groupResource';
-import { sum } from '../../common/sum';
-import type { Counter } from '../../engine/scrape/families';
-import { faultCounters } from '../../engine/scrape/faultCounters';
-import type { MetricRole } from '../../engine/scrape/metricRole';
-import type { ServerScrape } from '../../engine/scrape/model';
-import { nameResolver } from '../../engine/scrape/resourceNames';
-import { groupsOf } from '../questions/groups';
-import type { CountedRow } from '../questions/model';
-import { msPerRequest } from '../questions/rows';
-import { isFrequent } from '../questions/symptoms';
-import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS } from '../questions/tuning';
-import { stated } from '../reasons/findReason';
-import type { CounterRule, Reason, StatedReason } from '../reasons/model';
-import { REASONS } from '../reasons/reasons';
+import { groupBy } from '#common/groupBy';
+import { qualifiedName } from '#common/groupResource';
+import { sum } from '#common/sum';
+import type { Counter } from '#engine/scrape/families';
+import { faultCounters } from '#engine/scrape/faultCounters';
+import type { MetricRole } from '#engine/scrape/metricRole';
+import type { ServerScrape } from '#engine/scrape/model';
+import { nameResolver } from '#engine/scrape/resourceNames';
+import { groupsOf } from '#diagnosis/questions/groups';
+import type { CountedRow } from '#diagnosis/questions/model';
+import { msPerRequest } from '#diagnosis/questions/rows';
+import { isFrequent } from '#diagnosis/questions/symptoms';
+import { AFFECTED, MIN_SLOW_MS, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
+import { stated } from '#diagnosis/reasons/findReason';
+import type { CounterRule, Reason, StatedReason } from '#diagnosis/reasons/model';
+import { REASONS } from '#diagnosis/reasons/reasons';
 import type { ScrapedRequests } from './countedRequests';
 import type { CountedReason } from './model';
 

@@ -1,15 +1,15 @@
 /** The requests that API servers counted, by resource and verb, with the time that they waited. */
-import { groupBy } from '../../common/groupBy';
-import { qualifiedName } from '../../common/groupResource';
-import { sum } from '../../common/sum';
-import { BUCKET_SECONDS, type Counter } from '../../engine/scrape/families';
-import { countersOf, CounterTally } from '../../engine/scrape/listCounts';
-import type { MetricRole } from '../../engine/scrape/metricRole';
-import type { ServerScrape } from '../../engine/scrape/model';
-import { nameResolver } from '../../engine/scrape/resourceNames';
-import { webhookCalls, type WebhookCalls } from '../../engine/scrape/webhooks';
-import { groupsOf } from '../questions/groups';
-import type { TrafficKind } from '../questions/model';
+import { groupBy } from '#common/groupBy';
+import { qualifiedName } from '#common/groupResource';
+import { sum } from '#common/sum';
+import { BUCKET_SECONDS, type Counter } from '#engine/scrape/families';
+import { countersOf, CounterTally } from '#engine/scrape/listCounts';
+import type { MetricRole } from '#engine/scrape/metricRole';
+import type { ServerScrape } from '#engine/scrape/model';
+import { nameResolver } from '#engine/scrape/resourceNames';
+import { webhookCalls, type WebhookCalls } from '#engine/scrape/webhooks';
+import { groupsOf } from '#diagnosis/questions/groups';
+import type { TrafficKind } from '#diagnosis/questions/model';
 import { factsOf } from './typicalReads';
 
 export interface ScrapedRequests {

@@ -1,8 +1,8 @@
 /** The counters of the storage layer: one table for etcd, and one for the watch cache. */
-import { perSecondText, ratioText, shareText, workText } from '../../common/text/figures';
-import { roughBytes, thousands } from '../../common/text/numbers';
-import type { CounterSum } from '../../engine/scrape/listCounts';
-import type { Table } from '../../protocol/report';
+import { perSecondText, ratioText, shareText, workText } from '#common/text/figures';
+import { roughBytes, thousands } from '#common/text/numbers';
+import type { CounterSum } from '#engine/scrape/listCounts';
+import type { Table } from '#protocol/report';
 import {
   estimated,
   measured,
@@ -10,7 +10,7 @@ import {
   tableOf,
   textColumn,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import { ratio } from './verdict';
 import { CACHE_VERDICTS, ETCD_VERDICTS } from './verdictText';
 import type { CacheRow, EtcdRow, MetricsReport } from './reportModel';

@@ -1,14 +1,14 @@
 /** What the counters show of requests that repeat, and what to do about it. */
-import { figureText, ratioText, workText } from '../../common/text/figures';
-import { bytesText, counted, roughBytes, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import type { EtcdLists } from '../../engine/scrape/listCounts';
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import { ADVICE } from '../../explain/cost/commonAdvice';
-import { LEASES, type Traffic } from '../questions/model';
-import { countOf, meanMs } from '../questions/rows';
-import { CALM_MS, OBJECTIVE_MS } from '../questions/tuning';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
+import { figureText, ratioText, workText } from '#common/text/figures';
+import { bytesText, counted, roughBytes, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { EtcdLists } from '#engine/scrape/listCounts';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import { ADVICE } from '#explain/cost/commonAdvice';
+import { LEASES, type Traffic } from '#diagnosis/questions/model';
+import { countOf, meanMs } from '#diagnosis/questions/rows';
+import { CALM_MS, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { listWork } from './listWork';
 import type { DescribedFinding, ServerGroup } from './model';
 import { resourceCosts, type ResourceCosts } from './resourceRows';

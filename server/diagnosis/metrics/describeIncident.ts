@@ -1,15 +1,19 @@
 /** The words for an incident in a scrape: what suffered, what the server stated, and where the time went. */
-import { counted } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { duration } from '../../common/text/time';
-import { MAX_FIGURES } from '../../protocol/cardText';
-import type { Cause, ServerCause } from '../questions/causes';
-import { describeRestart, describeServerCause, isBarelySlow } from '../questions/describeCause';
-import { meanMs } from '../questions/rows';
-import { reasonOf } from '../questions/statedCauses';
-import type { Symptom } from '../questions/symptoms';
-import { reasonById, stated } from '../reasons/findReason';
-import type { StatedReason } from '../reasons/model';
+import { counted } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import { MAX_FIGURES } from '#protocol/cardText';
+import type { Cause, ServerCause } from '#diagnosis/questions/causes';
+import {
+  describeRestart,
+  describeServerCause,
+  isBarelySlow,
+} from '#diagnosis/questions/describeCause';
+import { meanMs } from '#diagnosis/questions/rows';
+import { reasonOf } from '#diagnosis/questions/statedCauses';
+import type { Symptom } from '#diagnosis/questions/symptoms';
+import { reasonById, stated } from '#diagnosis/reasons/findReason';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { meanEtcdMs } from './countedRequests';
 import { describeReason } from './describeReasons';
 import { describeSymptom } from './describeSymptom';

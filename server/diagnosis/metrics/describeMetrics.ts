@@ -1,9 +1,9 @@
 /** What the terminal and the page say about scrapes. */
-import { counted } from '../../common/text/numbers';
-import { elideMiddle } from '../../common/text/shorten';
-import { LINE_WIDTH } from '../../common/text/wrapText';
-import type { MetricsDescription } from '../../protocol/metrics';
-import { newerServerText } from '../../explain/facts/newerServer';
+import { counted } from '#common/text/numbers';
+import { elideMiddle } from '#common/text/shorten';
+import { LINE_WIDTH } from '#common/text/wrapText';
+import type { MetricsDescription } from '#protocol/metrics';
+import { newerServerText } from '#explain/facts/newerServer';
 import { counterTables } from './counterTables';
 import { MAX_SHOWN_FINDINGS } from './findings';
 import { memberTable } from './memberFindings';

@@ -1,10 +1,10 @@
 /** The findings that the counters of a scrape state, one for each fault. */
-import { counted, thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { duration } from '../../common/text/time';
-import { unavailableGroups } from '../../engine/scrape/faultCounters';
-import { reasonById, stated } from '../reasons/findReason';
-import type { StatedReason } from '../reasons/model';
+import { counted, thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import { unavailableGroups } from '#engine/scrape/faultCounters';
+import { reasonById, stated } from '#diagnosis/reasons/findReason';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { webhookText } from './countedFaults';
 import { isFinding } from './countedReasons';
 import type { CountedReason, Context, DescribedFinding, MetricsFindingKind } from './model';

@@ -1,17 +1,17 @@
 /** What samples of the requests in flight show. Time in a queue does not count. */
-import { sum } from '../../common/sum';
-import { counted, thousands } from '../../common/text/numbers';
+import { sum } from '#common/sum';
+import { counted, thousands } from '#common/text/numbers';
 import {
   DUMP_PATH,
   ruleText,
   type InFlight,
   type RequestSample,
   type SeenRequests,
-} from '../../engine/scrape/requestsInFlight';
-import { groupsOf } from '../questions/groups';
-import { listText } from '../questions/kindsText';
-import type { Traffic, TrafficKind } from '../questions/model';
-import { SAMPLED } from '../questions/tuning';
+} from '#engine/scrape/requestsInFlight';
+import { groupsOf } from '#diagnosis/questions/groups';
+import { listText } from '#diagnosis/questions/kindsText';
+import type { Traffic, TrafficKind } from '#diagnosis/questions/model';
+import { SAMPLED } from '#diagnosis/questions/tuning';
 import { REVIEWS } from './countedRequests';
 import { shapeText } from './describeTime';
 

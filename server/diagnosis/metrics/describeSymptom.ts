@@ -1,16 +1,16 @@
 /** Words a symptom with the server's own counts. The diagnosis gives every request the mean time. */
-import { sum } from '../../common/sum';
-import { thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
+import { sum } from '#common/sum';
+import { thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
 import {
   ERROR_VERBS,
   hasLists,
   MAX_RESOURCES,
   outcomeText,
   symptomText,
-} from '../questions/describeCause';
-import { kindsText, listText } from '../questions/kindsText';
-import { isFrequent, type Symptom } from '../questions/symptoms';
+} from '#diagnosis/questions/describeCause';
+import { kindsText, listText } from '#diagnosis/questions/kindsText';
+import { isFrequent, type Symptom } from '#diagnosis/questions/symptoms';
 import { countAll, countedRequests, countSlow, REVIEWS } from './countedRequests';
 import { NOUNS } from './describeTime';
 import type { Context } from './model';

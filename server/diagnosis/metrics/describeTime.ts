@@ -1,11 +1,11 @@
 /** Says which requests took the measured time. It accuses nobody, since victims take long too. */
-import { shareText } from '../../common/text/figures';
-import { counted } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { groupsOf } from '../questions/groups';
-import { kindsText, listText } from '../questions/kindsText';
-import type { Traffic } from '../questions/model';
-import { rowsOf, totalMs } from '../questions/rows';
+import { shareText } from '#common/text/figures';
+import { counted } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { groupsOf } from '#diagnosis/questions/groups';
+import { kindsText, listText } from '#diagnosis/questions/kindsText';
+import type { Traffic } from '#diagnosis/questions/model';
+import { rowsOf, totalMs } from '#diagnosis/questions/rows';
 import { REVIEWS } from './countedRequests';
 import type { TimeTaken } from './model';
 

@@ -1,19 +1,14 @@
 /** Explains one line of a scrape, with related numbers of the same scrape. */
-import { qualifiedName } from '../../common/groupResource';
-import { figureText, ratioText, workText } from '../../common/text/figures';
-import { bytesText } from '../../common/text/numbers';
-import { isOtherRequest, resourceOfLabels } from '../../engine/scrape/families';
-import type { ServerScrape } from '../../engine/scrape/model';
-import { ScrapeReader } from '../../engine/scrape/scrapeReader';
-import {
-  countFault,
-  SampleError,
-  SampleParser,
-  type Sample,
-} from '../../engine/scrape/sampleParser';
-import type { ApiRequests } from '../../engine/scrape/apiRequests';
-import type { CacheLists, EtcdLists } from '../../engine/scrape/listCounts';
-import { resourceLoads, type ResourceLoad } from '../../engine/scrape/resourceLoads';
+import { qualifiedName } from '#common/groupResource';
+import { figureText, ratioText, workText } from '#common/text/figures';
+import { bytesText } from '#common/text/numbers';
+import { isOtherRequest, resourceOfLabels } from '#engine/scrape/families';
+import type { ServerScrape } from '#engine/scrape/model';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { countFault, SampleError, SampleParser, type Sample } from '#engine/scrape/sampleParser';
+import type { ApiRequests } from '#engine/scrape/apiRequests';
+import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
+import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
 import { ratio } from './verdict';
 import { cacheVerdictText, judgeEtcdLists, type VerdictText } from './verdictText';
 

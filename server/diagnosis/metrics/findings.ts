@@ -2,24 +2,24 @@
  * The findings of scrapes. Counters have no time before them, so they cannot show what caused an
  * incident. They show that the server suffered, what it stated, and which requests took the time.
  */
-import { thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { utcClock } from '../../common/text/utcTime';
-import { webhookCalls } from '../../engine/scrape/webhooks';
-import { MAX_FIGURES } from '../../protocol/cardText';
-import type { HealthCheck } from '../../protocol/report';
-import { symptomsOf, type Cause } from '../questions/causes';
-import { checkHealth } from '../questions/checkHealth';
-import { diagnose } from '../questions/diagnose';
-import { groupsOf } from '../questions/groups';
-import { locate } from '../questions/locate';
-import type { CountedRow } from '../questions/model';
-import { countOf, rowsOf } from '../questions/rows';
-import type { SenderDemand } from '../questions/senderDemand';
-import { reasonOf } from '../questions/statedCauses';
-import { joinSymptoms } from '../questions/symptoms';
-import { MUCH_TIME, REPEATS } from '../questions/tuning';
-import { sortBySeverity } from '../questions/verdict';
+import { thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { utcClock } from '#common/text/utcTime';
+import { webhookCalls } from '#engine/scrape/webhooks';
+import { MAX_FIGURES } from '#protocol/cardText';
+import type { HealthCheck } from '#protocol/report';
+import { symptomsOf, type Cause } from '#diagnosis/questions/causes';
+import { checkHealth } from '#diagnosis/questions/checkHealth';
+import { diagnose } from '#diagnosis/questions/diagnose';
+import { groupsOf } from '#diagnosis/questions/groups';
+import { locate } from '#diagnosis/questions/locate';
+import type { CountedRow } from '#diagnosis/questions/model';
+import { countOf, rowsOf } from '#diagnosis/questions/rows';
+import type { SenderDemand } from '#diagnosis/questions/senderDemand';
+import { reasonOf } from '#diagnosis/questions/statedCauses';
+import { joinSymptoms } from '#diagnosis/questions/symptoms';
+import { MUCH_TIME, REPEATS } from '#diagnosis/questions/tuning';
+import { sortBySeverity } from '#diagnosis/questions/verdict';
 import { findConflicts, storageFaults } from './countedFaults';
 import { countedReasons } from './countedReasons';
 import { describeDemand, describeWaste, type DescribedDemand } from './describeDemand';

@@ -1,7 +1,7 @@
 /** What the reads of a whole resource cost a calm server, from what they fetched, scanned and sent. */
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import { fetchMs, MS_PER } from '../../explain/cost/workPrices';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import { fetchMs, MS_PER } from '#explain/cost/workPrices';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { watchReads } from './typicalReads';
 
 /** Mean seconds of a watch. An informer's lasts 5 to 10 minutes. */

@@ -1,20 +1,20 @@
 /** The findings that only a live server shows: failed checks, outages, and requests that do not end. */
-import { sum } from '../../common/sum';
-import { counted, thousands } from '../../common/text/numbers';
-import { asSentence, upperFirst } from '../../common/text/sentences';
-import { duration } from '../../common/text/time';
-import { utcClock } from '../../common/text/utcTime';
-import type { InFlight, RequestSample } from '../../engine/scrape/requestsInFlight';
+import { sum } from '#common/sum';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence, upperFirst } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import { utcClock } from '#common/text/utcTime';
+import type { InFlight, RequestSample } from '#engine/scrape/requestsInFlight';
 import type {
   ServerHealth,
   ServerOutage,
   ServerReadiness,
   SlowRequest,
-} from '../../engine/scrape/serverHealth';
-import type { HealthCheck } from '../../protocol/report';
-import { listText } from '../questions/kindsText';
-import { sortBySeverity } from '../questions/verdict';
-import { reasonOfCheck } from '../reasons/findReason';
+} from '#engine/scrape/serverHealth';
+import type { HealthCheck } from '#protocol/report';
+import { listText } from '#diagnosis/questions/kindsText';
+import { sortBySeverity } from '#diagnosis/questions/verdict';
+import { reasonOfCheck } from '#diagnosis/reasons/findReason';
 import { unknownReadiness } from './blindSpots';
 import { inFlightText, sampleText } from './describeSample';
 import { headlineOf } from './findings';

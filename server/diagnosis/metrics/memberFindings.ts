@@ -1,21 +1,21 @@
 /** Judges etcd's own metrics: a slow disk, slow peers, and changes of leader. */
-import { shareText } from '../../common/text/figures';
-import { counted, thousands } from '../../common/text/numbers';
-import { shortened } from '../../common/text/shorten';
-import { duration } from '../../common/text/time';
-import type { Histogram, ScrapedMember } from '../../engine/scrape/etcdMetrics';
-import type { Delay } from '../../engine/scrape/storageRoles';
-import type { ResourceItem } from '../../protocol/metrics';
-import type { Card, Table } from '../../protocol/report';
-import { sortBySeverity } from '../questions/verdict';
+import { shareText } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { shortened } from '#common/text/shorten';
+import { duration } from '#common/text/time';
+import type { Histogram, ScrapedMember } from '#engine/scrape/etcdMetrics';
+import type { Delay } from '#engine/scrape/storageRoles';
+import type { ResourceItem } from '#protocol/metrics';
+import type { Card, Table } from '#protocol/report';
+import { sortBySeverity } from '#diagnosis/questions/verdict';
 import {
   estimated,
   measured,
   numberColumn,
   tableOf,
   textColumn,
-} from '../../protocol/reportLayout/table';
-import { findTrouble, judgeRoom } from '../usage/describeTrouble';
+} from '#protocol/reportLayout/table';
+import { findTrouble, judgeRoom } from '#diagnosis/usage/describeTrouble';
 import type { MetricsFinding } from './model';
 
 interface Limit {

@@ -1,14 +1,14 @@
 /** What the steps from scrapes to findings pass to each other. */
-import type { ServerScrape } from '../../engine/scrape/model';
-import type { RequestSample } from '../../engine/scrape/requestsInFlight';
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import type { WebhookCalls } from '../../engine/scrape/webhooks';
-import type { Card } from '../../protocol/report';
-import type { Wording } from '../questions/describeCause';
-import type { Diagnosis } from '../questions/diagnose';
-import type { Traffic } from '../questions/model';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import type { CounterRule, StatedReason } from '../reasons/model';
+import type { ServerScrape } from '#engine/scrape/model';
+import type { RequestSample } from '#engine/scrape/requestsInFlight';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import type { WebhookCalls } from '#engine/scrape/webhooks';
+import type { Card } from '#protocol/report';
+import type { Wording } from '#diagnosis/questions/describeCause';
+import type { Diagnosis } from '#diagnosis/questions/diagnose';
+import type { Traffic } from '#diagnosis/questions/model';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { CounterRule, StatedReason } from '#diagnosis/reasons/model';
 import type { ScrapePeriod } from './period';
 
 /** Servers whose counters are summed. */

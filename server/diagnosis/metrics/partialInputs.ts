@@ -1,15 +1,15 @@
 /** Fits a report to an input that is not a whole scrape of an API server. */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
-import { perSecondText } from '../../common/text/figures';
-import { counted, thousands } from '../../common/text/numbers';
-import { shortened } from '../../common/text/shorten';
-import type { ScrapedMember } from '../../engine/scrape/etcdMetrics';
-import type { QueryGuess } from '../../engine/scrape/model';
-import { openWatches } from '../../engine/scrape/openWatches';
-import { totalsOf } from '../questions/groups';
-import { AFFECTED, WARM_UP_MS } from '../questions/tuning';
-import { sortBySeverity } from '../questions/verdict';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { perSecondText } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { shortened } from '#common/text/shorten';
+import type { ScrapedMember } from '#engine/scrape/etcdMetrics';
+import type { QueryGuess } from '#engine/scrape/model';
+import { openWatches } from '#engine/scrape/openWatches';
+import { totalsOf } from '#diagnosis/questions/groups';
+import { AFFECTED, WARM_UP_MS } from '#diagnosis/questions/tuning';
+import { sortBySeverity } from '#diagnosis/questions/verdict';
 import { countAll, countedRequests, type ScrapedRequests } from './countedRequests';
 import { NOUNS } from './describeTime';
 import { memberFindings, missingFigures } from './memberFindings';

@@ -1,8 +1,8 @@
 /** How much time the counters of a report cover. */
-import { sum } from '../../common/sum';
-import { duration } from '../../common/text/time';
-import type { ServerScrape } from '../../engine/scrape/model';
-import { SERVER_LEASES } from '../../engine/scrape/ownReads';
+import { sum } from '#common/sum';
+import { duration } from '#common/text/time';
+import type { ServerScrape } from '#engine/scrape/model';
+import { SERVER_LEASES } from '#engine/scrape/ownReads';
 
 export interface ScrapePeriod {
   readonly seconds: number;

@@ -1,15 +1,15 @@
 /** The report on scrapes, in display order. */
-import { ScrapeError } from '../../engine/scrape/errors';
-import { membersOf } from '../../engine/scrape/etcdMetrics';
-import { RATE_SECONDS } from '../../engine/scrape/queryResult';
-import type { Scrape, ServerScrape } from '../../engine/scrape/model';
-import type { RequestSample } from '../../engine/scrape/requestsInFlight';
-import type { ServerHealth } from '../../engine/scrape/serverHealth';
-import { serversOf } from '../../engine/scrape/servers';
-import { increases, uptime } from '../../engine/scrape/increases';
-import { presentRoles, resourceLoads } from '../../engine/scrape/resourceLoads';
-import { counted } from '../../common/text/numbers';
-import { quietVerdict, statusOf } from '../questions/verdict';
+import { ScrapeError } from '#engine/scrape/errors';
+import { membersOf } from '#engine/scrape/etcdMetrics';
+import { RATE_SECONDS } from '#engine/scrape/queryResult';
+import type { Scrape, ServerScrape } from '#engine/scrape/model';
+import type { RequestSample } from '#engine/scrape/requestsInFlight';
+import type { ServerHealth } from '#engine/scrape/serverHealth';
+import { serversOf } from '#engine/scrape/servers';
+import { increases, uptime } from '#engine/scrape/increases';
+import { presentRoles, resourceLoads } from '#engine/scrape/resourceLoads';
+import { counted } from '#common/text/numbers';
+import { quietVerdict, statusOf } from '#diagnosis/questions/verdict';
 import { findScrapeBlindSpots, skippedLines, unknownReadiness } from './blindSpots';
 import { checkReadiness, judgeWithoutCounters, withLiveFindings } from './liveFindings';
 import { findingsOf, headlineOf } from './findings';
@@ -20,7 +20,7 @@ import { byName, descending, rankResourceRows, resourceCosts } from './resourceR
 import type { MetricsSort } from './sorts';
 import { verdictNotes } from './verdictNotes';
 import { costsAmong } from './costs';
-import { newerServerText } from '../../explain/facts/newerServer';
+import { newerServerText } from '#explain/facts/newerServer';
 import { cacheVerdict, ratio, type EtcdListVerdict } from './verdict';
 import { cacheVerdictText, judgeEtcdLists } from './verdictText';
 import type { ServerGroup } from './model';

@@ -1,5 +1,5 @@
 /** The report as JSON. Unknown values and ratios to zero are null. */
-import type { ScrapedMember } from '../../engine/scrape/etcdMetrics';
+import type { ScrapedMember } from '#engine/scrape/etcdMetrics';
 import type { ResourceRow } from './resourceRows';
 import { ratio } from './verdict';
 import type { MetricsFinding } from './model';

@@ -1,12 +1,12 @@
 /** A finished report on scrapes, as data. */
-import type { ScrapedMember } from '../../engine/scrape/etcdMetrics';
-import type { Note, QueryGuess, ServerScrape } from '../../engine/scrape/model';
-import type { HealthCheck, Status } from '../../protocol/report';
+import type { ScrapedMember } from '#engine/scrape/etcdMetrics';
+import type { Note, QueryGuess, ServerScrape } from '#engine/scrape/model';
+import type { HealthCheck, Status } from '#protocol/report';
 import type { ScrapePeriod } from './period';
 import type { ResourceRow } from './resourceRows';
 import type { MetricsSort } from './sorts';
 import type { RankedCosts } from './costs';
-import type { CacheLists, EtcdLists } from '../../engine/scrape/listCounts';
+import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
 import type { CacheVerdict, EtcdListVerdict } from './verdict';
 import type { VerdictText } from './verdictText';
 import type { MetricsFinding, RequestRow } from './model';

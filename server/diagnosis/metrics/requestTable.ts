@@ -1,15 +1,15 @@
 /** The requests for each resource, as the evidence of a finding that is not about lists. */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
-import { perSecondText, shareText } from '../../common/text/figures';
-import { compactCount } from '../../common/text/numbers';
-import { shortened } from '../../common/text/shorten';
-import { duration } from '../../common/text/time';
-import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
-import type { Table } from '../../protocol/report';
-import type { CountedRow, Traffic, TrafficKind } from '../questions/model';
-import { countOf, meanMs } from '../questions/rows';
-import { measured, numberColumn, tableOf, textColumn } from '../../protocol/reportLayout/table';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { perSecondText, shareText } from '#common/text/figures';
+import { compactCount } from '#common/text/numbers';
+import { shortened } from '#common/text/shorten';
+import { duration } from '#common/text/time';
+import type { MetricsRead, ResourceItem } from '#protocol/metrics';
+import type { Table } from '#protocol/report';
+import type { CountedRow, Traffic, TrafficKind } from '#diagnosis/questions/model';
+import { countOf, meanMs } from '#diagnosis/questions/rows';
+import { measured, numberColumn, tableOf, textColumn } from '#protocol/reportLayout/table';
 import type { Context, MetricsFinding, MetricsFindingKind, RequestRow } from './model';
 import type { MetricsReport } from './reportModel';
 

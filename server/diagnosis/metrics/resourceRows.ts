@@ -1,7 +1,7 @@
 /** One row for each resource, with what its clients' lists cost. */
-import type { ApiRequests } from '../../engine/scrape/apiRequests';
-import { added, type CounterSum } from '../../engine/scrape/listCounts';
-import { isAnyPositive, type ResourceLoad } from '../../engine/scrape/resourceLoads';
+import type { ApiRequests } from '#engine/scrape/apiRequests';
+import { added, type CounterSum } from '#engine/scrape/listCounts';
+import { isAnyPositive, type ResourceLoad } from '#engine/scrape/resourceLoads';
 import type { MetricsSort } from './sorts';
 import { ratio } from './verdict';
 import type { MetricsFinding } from './model';

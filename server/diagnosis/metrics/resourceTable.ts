@@ -1,10 +1,10 @@
 /** What the lists of each resource cost. */
-import { workText } from '../../common/text/figures';
-import { bytesText, compactCount } from '../../common/text/numbers';
-import { shortened } from '../../common/text/shorten';
-import type { MetricsRead, ResourceItem } from '../../protocol/metrics';
-import type { Table } from '../../protocol/report';
-import { MS_PER } from '../../explain/cost/workPrices';
+import { workText } from '#common/text/figures';
+import { bytesText, compactCount } from '#common/text/numbers';
+import { shortened } from '#common/text/shorten';
+import type { MetricsRead, ResourceItem } from '#protocol/metrics';
+import type { Table } from '#protocol/report';
+import { MS_PER } from '#explain/cost/workPrices';
 import {
   estimated,
   measured,
@@ -12,7 +12,7 @@ import {
   tableOf,
   textColumn,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import { MAX_SHOWN_FINDINGS } from './findings';
 import { firstFigure, requestRanking } from './requestTable';
 import { allBytes, isUsed, type ResourceRow } from './resourceRows';

@@ -1,14 +1,14 @@
 /** A scrape, as a diagnosis reads it: one period, and one sender for each resource and kind of request. */
-import { groupBy } from '../../common/groupBy';
-import { sum } from '../../common/sum';
-import { countersOf, CounterTally } from '../../engine/scrape/listCounts';
-import type { ServerScrape } from '../../engine/scrape/model';
-import { addedWatches } from '../../engine/scrape/openWatches';
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
-import { MS_PER } from '../../explain/cost/workPrices';
-import { totalsOf } from '../questions/groups';
-import { isKubernetes } from '../questions/isKubernetes';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { countersOf, CounterTally } from '#engine/scrape/listCounts';
+import type { ServerScrape } from '#engine/scrape/model';
+import { addedWatches } from '#engine/scrape/openWatches';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import { REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
+import { MS_PER } from '#explain/cost/workPrices';
+import { totalsOf } from '#diagnosis/questions/groups';
+import { isKubernetes } from '#diagnosis/questions/isKubernetes';
 import {
   LEASES,
   type CountedInput,
@@ -17,10 +17,10 @@ import {
   type RequestOutcome,
   type Sender,
   type Traffic,
-} from '../questions/model';
-import { measureLatency } from '../questions/latency';
-import { countOf, meanMs, wasServed } from '../questions/rows';
-import { isFrequent } from '../questions/symptoms';
+} from '#diagnosis/questions/model';
+import { measureLatency } from '#diagnosis/questions/latency';
+import { countOf, meanMs, wasServed } from '#diagnosis/questions/rows';
+import { isFrequent } from '#diagnosis/questions/symptoms';
 import {
   AFFECTED,
   CALM_BEFORE_MS,
@@ -31,7 +31,7 @@ import {
   ROUTINE_RATE,
   TIME_SLACK_MS,
   WARM_UP_MS,
-} from '../questions/tuning';
+} from '#diagnosis/questions/tuning';
 import { explainAnswers } from './countedReasons';
 import { countAll, countedRequests, countSlow, type ScrapedRequests } from './countedRequests';
 import { listWork, SHORT_WATCH_SECONDS, watchStartWork } from './listWork';

@@ -1,10 +1,10 @@
 /** Asks the cost model about typical reads of a whole resource, since metrics show no request. */
-import type { ServerScrape } from '../../engine/scrape/model';
-import type { ResourceLoad } from '../../engine/scrape/resourceLoads';
-import { estimateCost } from '../../explain/cost/estimateCost';
-import type { ExplainRequest } from '../../explain/ways/explainRequest';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { gatherFacts } from '../../explain/facts/gatherFacts';
+import type { ServerScrape } from '#engine/scrape/model';
+import type { ResourceLoad } from '#engine/scrape/resourceLoads';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 
 /** The facts of the first server that shows its version. */
 export function factsOf(servers: readonly ServerScrape[]): ServerFacts {

@@ -1,5 +1,5 @@
 /** Judges the numbers of a resource. */
-import type { CacheLists, EtcdLists } from '../../engine/scrape/listCounts';
+import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
 
 /** Fetched per returned object from which a selector counts as wasteful. */
 export const MANY_FETCHED = 10;

@@ -1,7 +1,7 @@
 /** What a verdict leaves out. */
-import { counted, thousands } from '../../common/text/numbers';
-import type { Note } from '../../engine/scrape/model';
-import { presentRoles, type ResourceLoad } from '../../engine/scrape/resourceLoads';
+import { counted, thousands } from '#common/text/numbers';
+import type { Note } from '#engine/scrape/model';
+import { presentRoles, type ResourceLoad } from '#engine/scrape/resourceLoads';
 import { etcdListVerdict } from './verdict';
 import type { ServerGroup } from './model';
 

@@ -1,10 +1,10 @@
 /** Verdicts as sentences: what the numbers mean and what to try. */
-import { figureText, ratioText, shareText, workText } from '../../common/text/figures';
-import { counted } from '../../common/text/numbers';
-import { findResource } from '../../engine/kube/resources/resources';
-import type { ServerOwnReads } from '../../engine/scrape/ownReads';
-import type { CacheLists, EtcdLists } from '../../engine/scrape/listCounts';
-import { pluralOfPrefix } from '../../engine/scrape/resourceNames';
+import { figureText, ratioText, shareText, workText } from '#common/text/figures';
+import { counted } from '#common/text/numbers';
+import { findResource } from '#engine/kube/resources/resources';
+import type { ServerOwnReads } from '#engine/scrape/ownReads';
+import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
+import { pluralOfPrefix } from '#engine/scrape/resourceNames';
 import {
   cacheVerdict,
   etcdListVerdict,

@@ -2,14 +2,19 @@
  * Replaces the names in what an overview has read, before anything is worded. A text stays only if
  * its field or its value is listed here, so a new field cannot leak.
  */
-import { BUILT_IN } from '../../engine/kube/resources/resources';
-import { ROLES } from '../../engine/scrape/families';
-import type { ServerReading } from '../../engine/scrape/serverReading';
-import type { EtcdReading } from '../../protocol/overview';
-import { Anonymizer } from '../audit/anonymize';
-import { PUBLIC_GROUPS, PUBLIC_SUBRESOURCES, PUBLIC_USERS, words } from '../audit/publicNames';
-import { isKubernetes } from '../questions/isKubernetes';
-import { familyOf } from '../metrics/describeSample';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { ROLES } from '#engine/scrape/families';
+import type { ServerReading } from '#engine/scrape/serverReading';
+import type { EtcdReading } from '#protocol/overview';
+import { Anonymizer } from '#diagnosis/audit/anonymize';
+import {
+  PUBLIC_GROUPS,
+  PUBLIC_SUBRESOURCES,
+  PUBLIC_USERS,
+  words,
+} from '#diagnosis/audit/publicNames';
+import { isKubernetes } from '#diagnosis/questions/isKubernetes';
+import { familyOf } from '#diagnosis/metrics/describeSample';
 
 /** Fields and labels whose values Kubernetes or we choose, never a user. */
 const KEPT_FIELDS: ReadonlySet<string> = new Set(

@@ -1,15 +1,15 @@
 /** The pictures of an overview: who was seen in flight, the largest resources, and the database. */
-import { findLimit } from '../../common/databaseLimit';
-import { sum } from '../../common/sum';
-import { shareText } from '../../common/text/figures';
-import { bytesText, counted } from '../../common/text/numbers';
-import type { Watching } from '../../engine/scrape/serverReading';
-import type { ServerUsage } from '../../engine/scrape/serverUsage';
-import type { Cluster } from '../../protocol/etcdUsage';
-import type { Bars, Gauge } from '../../protocol/overview';
-import { rowBytes, type UsageReport } from '../../protocol/usage';
-import { estimated, measured, UNKNOWN_CELL } from '../../protocol/reportLayout/table';
-import { accountName, seenAccounts } from '../metrics/describeSample';
+import { findLimit } from '#common/databaseLimit';
+import { sum } from '#common/sum';
+import { shareText } from '#common/text/figures';
+import { bytesText, counted } from '#common/text/numbers';
+import type { Watching } from '#engine/scrape/serverReading';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { Cluster } from '#protocol/etcdUsage';
+import type { Bars, Gauge } from '#protocol/overview';
+import { rowBytes, type UsageReport } from '#protocol/usage';
+import { estimated, measured, UNKNOWN_CELL } from '#protocol/reportLayout/table';
+import { accountName, seenAccounts } from '#diagnosis/metrics/describeSample';
 
 export const MAX_BARS = 4;
 /** Fewer sightings neither fill a bar nor give a share, so that a stray request does not look like load. */

@@ -1,21 +1,21 @@
 /** Joins the answers of `metrics` and `usage`. They do the judging and the wording. */
-import { counted } from '../../common/text/numbers';
-import { DUMP_PATH, ruleText } from '../../engine/scrape/requestsInFlight';
-import type { LiveScrapes, ServerHealth } from '../../engine/scrape/serverHealth';
-import type { ServerReading, Watching } from '../../engine/scrape/serverReading';
-import type { EtcdReading, Overview, OverviewPart } from '../../protocol/overview';
-import type { Status } from '../../protocol/report';
-import type { UsageReport } from '../../protocol/usage';
-import { SEVERITY_RANKS } from '../questions/verdict';
-import { newerServerText } from '../../explain/facts/newerServer';
-import { describeMetrics } from '../metrics/describeMetrics';
-import { periodText } from '../metrics/period';
-import { metricsReport } from '../metrics/report';
-import type { MetricsReport } from '../metrics/reportModel';
-import { etcdReport } from '../usage/etcdReport';
-import { judgeEtcd } from '../usage/etcdVerdict';
-import { serverReport } from '../usage/serverReport';
-import { judgeServer } from '../usage/serverVerdict';
+import { counted } from '#common/text/numbers';
+import { DUMP_PATH, ruleText } from '#engine/scrape/requestsInFlight';
+import type { LiveScrapes, ServerHealth } from '#engine/scrape/serverHealth';
+import type { ServerReading, Watching } from '#engine/scrape/serverReading';
+import type { EtcdReading, Overview, OverviewPart } from '#protocol/overview';
+import type { Status } from '#protocol/report';
+import type { UsageReport } from '#protocol/usage';
+import { SEVERITY_RANKS } from '#diagnosis/questions/verdict';
+import { newerServerText } from '#explain/facts/newerServer';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { periodText } from '#diagnosis/metrics/period';
+import { metricsReport } from '#diagnosis/metrics/report';
+import type { MetricsReport } from '#diagnosis/metrics/reportModel';
+import { etcdReport } from '#diagnosis/usage/etcdReport';
+import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
+import { serverReport } from '#diagnosis/usage/serverReport';
+import { judgeServer } from '#diagnosis/usage/serverVerdict';
 import { accountBars, etcdGauge, MAX_BARS, resourceBars, serverGauge } from './overviewBars';
 
 /** What one question adds to an overview. */

@@ -1,10 +1,10 @@
 /** Lays an overview out for one screen of a terminal, in the order of its page. */
-import { cellText } from '../../common/text/escape';
-import { elideMiddle } from '../../common/text/shorten';
-import { alignRow, columnWidths } from '../../common/text/table';
-import { wrapText } from '../../common/text/wrapText';
-import { QUESTIONS, type Bars, type Overview, type OverviewPart } from '../../protocol/overview';
-import { healthLines, printReport } from '../../protocol/reportLayout/printReport';
+import { cellText } from '#common/text/escape';
+import { elideMiddle } from '#common/text/shorten';
+import { alignRow, columnWidths } from '#common/text/table';
+import { wrapText } from '#common/text/wrapText';
+import { QUESTIONS, type Bars, type Overview, type OverviewPart } from '#protocol/overview';
+import { healthLines, printReport } from '#protocol/reportLayout/printReport';
 
 const MAX_LINES = 30;
 const BAR_WIDTH = 20;

@@ -1,10 +1,10 @@
 /** Who loads the demo, according to its sample audit log. */
-import { measureText } from '../../protocol/auditMeasures';
-import type { OverviewPart } from '../../protocol/overview';
-import { auditLogs, type AuditOptions } from '../audit/auditLogs';
-import { findingOf } from '../audit/layOutAudit';
-import { gatherFacts } from '../../explain/facts/gatherFacts';
-import { estimated } from '../../protocol/reportLayout/table';
+import { measureText } from '#protocol/auditMeasures';
+import type { OverviewPart } from '#protocol/overview';
+import { auditLogs, type AuditOptions } from '#diagnosis/audit/auditLogs';
+import { findingOf } from '#diagnosis/audit/layOutAudit';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { estimated } from '#protocol/reportLayout/table';
 import { MAX_BARS } from './overviewBars';
 
 export async function sampleLoad(

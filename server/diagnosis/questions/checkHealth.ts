@@ -1,9 +1,9 @@
 /** How fast the server answered, and how many requests failed or were throttled. */
-import { shareText } from '../../common/text/figures';
-import { counted, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import type { HealthCheck } from '../../protocol/report';
-import { REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
+import { shareText } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { HealthCheck } from '#protocol/report';
+import { REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
 import { isOutage, symptomsOf, type Cause } from './causes';
 import { slowMeanMs } from './contrast';
 import type { CountedInput, CountedRow, Traffic } from './model';

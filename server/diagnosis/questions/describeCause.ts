@@ -1,10 +1,10 @@
 /** The words for symptoms, and for causes other than a client. `audit` and `metrics` share them. */
-import { counted, thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { duration } from '../../common/text/time';
-import type { Card, Severity } from '../../protocol/report';
-import { detailedTitle } from '../reasons/findReason';
-import type { ClientWords, Fault, Reason, StatedReason } from '../reasons/model';
+import { counted, thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import type { Card, Severity } from '#protocol/report';
+import { detailedTitle } from '#diagnosis/reasons/findReason';
+import type { ClientWords, Fault, Reason, StatedReason } from '#diagnosis/reasons/model';
 import { countSenders, type ServerCause } from './causes';
 import type { Contrast } from './contrast';
 import { isolatedAdvice, isolatedText, type TraitNamer } from './describeContrast';

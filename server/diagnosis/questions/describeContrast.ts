@@ -1,6 +1,6 @@
 /** The words for what sets the suffering requests apart. */
-import { counted, thousands } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
 import { isOfSender, type Contrast, type Trait } from './contrast';
 import { kindsText } from './kindsText';
 import type { TraitKind } from './model';

@@ -1,5 +1,5 @@
 /** Joins everything that went wrong at one time into one incident, and finds its causes. */
-import type { Fault } from '../reasons/model';
+import type { Fault } from '#diagnosis/reasons/model';
 import {
   countSenders,
   episodeOfCause,

@@ -1,7 +1,7 @@
 /** How a card names resources, and lists names. */
-import { qualifiedName } from '../../common/groupResource';
-import { pluralKind } from '../../engine/kube/resources/pluralKind';
-import { BUILT_IN } from '../../engine/kube/resources/resources';
+import { qualifiedName } from '#common/groupResource';
+import { pluralKind } from '#engine/kube/resources/pluralKind';
+import { BUILT_IN } from '#engine/kube/resources/resources';
 
 const KINDS: ReadonlyMap<string, string> = new Map(
   BUILT_IN.map((each) => [qualifiedName(each), each.kind]),

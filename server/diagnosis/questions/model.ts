@@ -3,7 +3,7 @@
  * A `Sender` has one `Traffic` for each request shape (verb, resource, scope and list options), and
  * each `Traffic` has `CountedRow`s over time.
  */
-import type { StatedReason } from '../reasons/model';
+import type { StatedReason } from '#diagnosis/reasons/model';
 
 /** `throttled` got 429, `refused` another 4xx, `failed` a 5xx at once. `lost` timed out, or has no end. */
 export const OUTCOMES = ['served', 'throttled', 'refused', 'failed', 'lost'] as const;

@@ -1,6 +1,6 @@
 /** Requests that end at the `timeout=` that their client sets. */
-import { duration } from '../../common/text/time';
-import { CUT_OFF_DELAY_MS, EARLIEST_END, REQUEST_TIMEOUT_MS } from '../audit/log/timeLimit';
+import { duration } from '#common/text/time';
+import { CUT_OFF_DELAY_MS, EARLIEST_END, REQUEST_TIMEOUT_MS } from '#diagnosis/audit/log/timeLimit';
 import type { CountedRow } from './model';
 import { countOf, hasFailed, msPerRequest } from './rows';
 import type { Affected } from './symptoms';

@@ -1,8 +1,8 @@
 /** Step 3 of a diagnosis: what does the server say? */
-import { groupBy } from '../../common/groupBy';
-import { FAILS_CLOSED, MAY_BE_OWN_TIMEOUT } from '../reasons/details';
-import type { Reason, StatedReason } from '../reasons/model';
-import { REASONS } from '../reasons/reasons';
+import { groupBy } from '#common/groupBy';
+import { FAILS_CLOSED, MAY_BE_OWN_TIMEOUT } from '#diagnosis/reasons/details';
+import type { Reason, StatedReason } from '#diagnosis/reasons/model';
+import { REASONS } from '#diagnosis/reasons/reasons';
 import { EpisodeIndex } from './episodeIndex';
 import { episodeOf, spanning, splitRows, type Episode } from './episodes';
 import { groupsOf } from './groups';

@@ -1,6 +1,6 @@
 /** Step 2 of a diagnosis: when did the server suffer? Each run of bad requests is a symptom of its own. */
-import { groupBy } from '../../common/groupBy';
-import type { Reason } from '../reasons/model';
+import { groupBy } from '#common/groupBy';
+import type { Reason } from '#diagnosis/reasons/model';
 import { episodeOf, findRises, splitAtPauses, type Episode } from './episodes';
 import { groupsOf, totalsOf, type NonEmpty } from './groups';
 import type { CountedInput, CountedRow, InputSpan, Period, Traffic } from './model';

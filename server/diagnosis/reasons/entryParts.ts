@@ -1,5 +1,5 @@
 /** What the files of the table of reasons share. */
-import type { Counter } from '../../engine/scrape/families';
+import type { Counter } from '#engine/scrape/families';
 import type { CounterRule } from './model';
 
 export const named = (kind: string, name: string): string =>

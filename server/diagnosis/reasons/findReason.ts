@@ -1,6 +1,6 @@
 /** Looks up the words of an input in the table of reasons. */
-import { BUILT_IN_GROUPS } from '../../engine/kube/resources/builtIn';
-import { withPlainCharacters } from '../../common/typography';
+import { BUILT_IN_GROUPS } from '#engine/kube/resources/builtIn';
+import { withPlainCharacters } from '#common/typography';
 import type { ClientWords, Reason, StatedReason } from './model';
 import { REASONS } from './reasons';
 

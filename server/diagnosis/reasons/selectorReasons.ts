@@ -1,5 +1,5 @@
 /** Errors that a selector causes, which `lint` can trace in the cluster. */
-import { ADVICE } from '../../selectors/language/advice';
+import { ADVICE } from '#selectors/language/advice';
 import type { Reason } from './model';
 
 const LINT_NAMESPACE = '"etcd-list lint --context . -n NAMESPACE"';

@@ -1,10 +1,10 @@
 /** Puts a cause into words: what takes the space and who writes it, and what to do about it. */
-import { plainText } from '../../common/text/escape';
-import { shareText } from '../../common/text/figures';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { lowerFirst } from '../../common/text/sentences';
-import { BUILT_IN, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
-import { qualifiedName } from '../../common/groupResource';
+import { plainText } from '#common/text/escape';
+import { shareText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { lowerFirst } from '#common/text/sentences';
+import { BUILT_IN, KNOWN_ROOTS } from '#engine/kube/resources/resources';
+import { qualifiedName } from '#common/groupResource';
 import type {
   DatabaseUsage,
   EtcdUsage,
@@ -14,8 +14,8 @@ import type {
   RewrittenObject,
   UsedKey,
   KeyTotals,
-} from '../../protocol/etcdUsage';
-import type { Card } from '../../protocol/report';
+} from '#protocol/etcdUsage';
+import type { Card } from '#protocol/report';
 import { oldWrites, type UsageCause, type ManyHistories } from './findCauses';
 
 export interface CauseText extends Pick<Card, 'figures' | 'nextStep'> {

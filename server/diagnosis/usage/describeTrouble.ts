@@ -7,16 +7,16 @@ import {
   NEARLY_FULL,
   shareOfLimit,
   type Provider,
-} from '../../common/databaseLimit';
-import { shareText } from '../../common/text/figures';
-import { bytesText } from '../../common/text/numbers';
+} from '#common/databaseLimit';
+import { shareText } from '#common/text/figures';
+import { bytesText } from '#common/text/numbers';
 import {
   hasAlarm,
   type Cluster,
   type ClusterMember,
   type DatabaseUsage,
-} from '../../protocol/etcdUsage';
-import type { Card, HealthCheck, Severity } from '../../protocol/report';
+} from '#protocol/etcdUsage';
+import type { Card, HealthCheck, Severity } from '#protocol/report';
 
 /** `partial`: the members that we read have room, and the others may have none. */
 type Room = 'tight' | 'unknown' | 'partial' | 'enough';

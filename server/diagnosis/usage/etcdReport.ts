@@ -1,9 +1,9 @@
 /** The report on an etcd or a snapshot: the verdict, the tables that prove it, and what helps. */
-import { shareText } from '../../common/text/figures';
-import { bytesText, counted } from '../../common/text/numbers';
-import type { DatabaseUsage, EtcdUsage } from '../../protocol/etcdUsage';
-import type { Table } from '../../protocol/report';
-import type { DatabaseSize, UsageItem, UsageReport } from '../../protocol/usage';
+import { shareText } from '#common/text/figures';
+import { bytesText, counted } from '#common/text/numbers';
+import type { DatabaseUsage, EtcdUsage } from '#protocol/etcdUsage';
+import type { Table } from '#protocol/report';
+import type { DatabaseSize, UsageItem, UsageReport } from '#protocol/usage';
 import {
   objectRows,
   objectTables,

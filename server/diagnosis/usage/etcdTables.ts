@@ -1,10 +1,10 @@
 /** The tables of a report on an etcd. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { marginText, shareText } from '../../common/text/figures';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { joined } from '../../common/text/sentences';
-import { elideMiddle } from '../../common/text/shorten';
-import { isPrefix } from '../../engine/lists/request';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { marginText, shareText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
+import { elideMiddle } from '#common/text/shorten';
+import { isPrefix } from '#engine/lists/request';
 import {
   totalOf,
   type EtcdUsage,
@@ -14,9 +14,9 @@ import {
   type RewrittenObject,
   type UsedKey,
   type Usage,
-} from '../../protocol/etcdUsage';
-import type { Cell, Row, Table } from '../../protocol/report';
-import type { UsageItem } from '../../protocol/usage';
+} from '#protocol/etcdUsage';
+import type { Cell, Row, Table } from '#protocol/report';
+import type { UsageItem } from '#protocol/usage';
 import {
   estimated,
   measured,
@@ -25,7 +25,7 @@ import {
   textCell,
   textColumn,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 
 /** A resource, a namespace, a prefix outside of the root, or an object. Absent figures are unknown. */
 interface Part extends Partial<Usage>, Omit<UsageItem, 'bar'> {

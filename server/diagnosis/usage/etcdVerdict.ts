@@ -1,9 +1,9 @@
 /** What fills an etcd, and the steps that help. */
-import { sum } from '../../common/sum';
-import { plainText } from '../../common/text/escape';
-import { asSentence } from '../../common/text/sentences';
-import { hasAlarm, type EtcdUsage } from '../../protocol/etcdUsage';
-import type { Advice, Finding, HealthCheck, Status } from '../../protocol/report';
+import { sum } from '#common/sum';
+import { plainText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
+import { hasAlarm, type EtcdUsage } from '#protocol/etcdUsage';
+import type { Advice, Finding, HealthCheck, Status } from '#protocol/report';
 import { describeCause, shareOfData, type CauseText } from './describeCause';
 import {
   checkCluster,

@@ -1,13 +1,13 @@
 /** Reasons to read all values: checks a sample against itself, and against the space in use. */
-import { marginText } from '../../common/text/figures';
-import { bytesText } from '../../common/text/numbers';
-import { joined } from '../../common/text/sentences';
+import { marginText } from '#common/text/figures';
+import { bytesText } from '#common/text/numbers';
+import { joined } from '#common/text/sentences';
 import {
   spaceInUse,
   type MeasuredUsage,
   type ResourceUsage,
   type Usage,
-} from '../../protocol/etcdUsage';
+} from '#protocol/etcdUsage';
 
 /** Pages are partly empty: real clusters use 1.1 to 1.4 times the bytes of their revisions. */
 const PAGE_OVERHEAD = 0.15;

@@ -1,14 +1,9 @@
 /** The etcdctl commands that free space and allow writes again, for the user's shell. */
-import { programWord } from '../../common/shellWord';
-import { duration } from '../../common/text/time';
-import { userShell } from '../../common/userShell';
-import {
-  hasAlarm,
-  type Cluster,
-  type ClusterMember,
-  type EtcdUsage,
-} from '../../protocol/etcdUsage';
-import type { Advice } from '../../protocol/report';
+import { programWord } from '#common/shellWord';
+import { duration } from '#common/text/time';
+import { userShell } from '#common/userShell';
+import { hasAlarm, type Cluster, type ClusterMember, type EtcdUsage } from '#protocol/etcdUsage';
+import type { Advice } from '#protocol/report';
 import { isUnread, judgeRoom } from './describeTrouble';
 
 interface Needs {

@@ -1,9 +1,9 @@
 /** Judges the files of etcd's members, from `etcdctl endpoint status` or etcd's own metrics. */
-import { shareText } from '../../common/text/figures';
-import { bytesText } from '../../common/text/numbers';
-import { asSentence } from '../../common/text/sentences';
-import type { Cluster } from '../../protocol/etcdUsage';
-import type { Advice, Finding, HealthCheck, Status } from '../../protocol/report';
+import { shareText } from '#common/text/figures';
+import { bytesText } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import type { Cluster } from '#protocol/etcdUsage';
+import type { Advice, Finding, HealthCheck, Status } from '#protocol/report';
 import { describeFreeSpace } from './describeCause';
 import { checkCluster, findTrouble, judgeRoom } from './describeTrouble';
 import { findFreeSpace } from './findCauses';

@@ -1,13 +1,9 @@
 /** The report on what an API server says about its etcd. */
-import { perSecondText, shareText } from '../../common/text/figures';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import type {
-  ReportedResource,
-  ResourceWrites,
-  ServerUsage,
-} from '../../engine/scrape/serverUsage';
-import type { Table } from '../../protocol/report';
-import type { UsageItem, UsageReport } from '../../protocol/usage';
+import { perSecondText, shareText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import type { ReportedResource, ResourceWrites, ServerUsage } from '#engine/scrape/serverUsage';
+import type { Table } from '#protocol/report';
+import type { UsageItem, UsageReport } from '#protocol/usage';
 import {
   estimated,
   measured,
@@ -15,7 +11,7 @@ import {
   tableOf,
   textColumn,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import { describeDatabase, type Top } from './etcdReport';
 import { commandsNote } from './maintenance';
 import {

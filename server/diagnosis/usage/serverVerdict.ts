@@ -5,22 +5,22 @@ import {
   findNearLimit,
   PROVIDER_LIMITS,
   shareOfLimit,
-} from '../../common/databaseLimit';
-import { cellText } from '../../common/text/escape';
-import { perSecondText, shareText } from '../../common/text/figures';
-import { bytesText, counted, roughBytes, thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { shortened } from '../../common/text/shorten';
-import { duration } from '../../common/text/time';
+} from '#common/databaseLimit';
+import { cellText } from '#common/text/escape';
+import { perSecondText, shareText } from '#common/text/figures';
+import { bytesText, counted, roughBytes, thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { shortened } from '#common/text/shorten';
+import { duration } from '#common/text/time';
 import {
   MAX_STARTING_S,
   type ReportedResource,
   type ResourceWrites,
   type ServerUsage,
-} from '../../engine/scrape/serverUsage';
-import { MAX_FIGURES } from '../../protocol/cardText';
-import type { Card, Finding, HealthCheck, Status } from '../../protocol/report';
-import { newerServerText } from '../../explain/facts/newerServer';
+} from '#engine/scrape/serverUsage';
+import { MAX_FIGURES } from '#protocol/cardText';
+import type { Card, Finding, HealthCheck, Status } from '#protocol/report';
+import { newerServerText } from '#explain/facts/newerServer';
 import { CLEAN_UP } from './describeCause';
 import { checkFile, hasKnownLimit, severityOfShare } from './describeTrouble';
 import { judgeMembers } from './memberVerdict';

@@ -1,7 +1,7 @@
 /** Opens a connection: configuration in, the read-only interface out. */
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
-import { systemClock, type Clock } from '../../common/clock';
-import { silentLog, type Log } from '../../common/log';
+import { systemClock, type Clock } from '#common/clock';
+import { silentLog, type Log } from '#common/log';
 import type { AuthConfig } from './authenticator';
 import { openLane, type Keepalive } from './client';
 import { ConnectionConfigError } from './configError';

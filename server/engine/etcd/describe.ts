@@ -1,6 +1,6 @@
 /** Transport failures in one sentence for a person: what happened, where, what to do. */
 import { ConnectionConfigError } from './configError';
-import { utf8Lossy } from '../../common/bytes';
+import { utf8Lossy } from '#common/bytes';
 import {
   errorText,
   EtcdError,

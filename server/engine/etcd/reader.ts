@@ -1,5 +1,5 @@
 /** The read-only interface over a session: plain requests in, plain data out. */
-import type { Log } from '../../common/log';
+import type { Log } from '#common/log';
 import type { Attempt } from './attempt';
 import { withDeniedRead } from './denied';
 import type {

@@ -1,8 +1,8 @@
 /** Failover and authentication around each call. */
 import { setMaxListeners } from 'node:events';
 import { status } from '@grpc/grpc-js';
-import type { Clock } from '../../common/clock';
-import type { Log } from '../../common/log';
+import type { Clock } from '#common/clock';
+import type { Log } from '#common/log';
 import { MAX_TIMER_MS } from './limits';
 import type { ReadMethod } from './allowList';
 import { attemptError, cancelledError, deadlineError, isStopped, type Attempt } from './attempt';

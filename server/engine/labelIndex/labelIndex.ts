@@ -2,7 +2,7 @@
  * Labels and selectable fields of stored objects of one resource: which there are, how many objects
  * have them, and how many a selector matches. Made by `LabelIndexBuilder`, never changed.
  */
-import { isAscii } from '../../common/bytes';
+import { isAscii } from '#common/bytes';
 import {
   matchesNothing,
   requirementMatcher,
@@ -10,8 +10,8 @@ import {
   type FieldTransform,
   type LabelRequirement,
   type Operator,
-} from '../kube/selectors';
-import type { Predicate, ObjectAttributes } from '../store/interfaces';
+} from '#engine/kube/selectors/index';
+import type { Predicate, ObjectAttributes } from '#engine/store/interfaces';
 import { CountedTexts } from './countedTexts';
 import type { ResourceNoun } from './resourceNoun';
 

@@ -1,5 +1,5 @@
 /** Names and numbers of objects in messages: `4,210 Pods`. */
-import { counted } from '../../common/text/numbers';
+import { counted } from '#common/text/numbers';
 
 export interface ResourceNoun {
   readonly singular: string;

@@ -1,6 +1,6 @@
 /** Errors of a list. `describeFailure` has their messages. */
-import type { SelectorError } from '../kube/selectors';
-import type { RequestProblem } from '../store/requestOptions';
+import type { SelectorError } from '#engine/kube/selectors/index';
+import type { RequestProblem } from '#engine/store/requestOptions';
 import type { EmptyRoot } from './targets/storedKeys';
 
 export type RequestFault =

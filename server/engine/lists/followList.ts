@@ -1,12 +1,17 @@
 /** Keeps a list current on any source: watches it, and lists again if the watch expires (rule W8). */
-import { systemClock } from '../../common/clock';
-import { noneUnsearched, type Unsearched } from '../kube/search/textSearch';
-import { escapeFieldValue } from '../kube/selectors';
-import { asError, isStoreError, type StoreErrorCode, type UnreadableObject } from '../store/errors';
-import type { ListItem } from '../store/interfaces';
-import { Backoff, systemTiming, type RetryTiming } from '../store/watchBackoff';
-import type { Interruption } from '../store/watchInterfaces';
-import type { ListChange, ListWatchEvent, ListWatchOptions } from '../store/watchList';
+import { systemClock } from '#common/clock';
+import { noneUnsearched, type Unsearched } from '#engine/kube/search/textSearch';
+import { escapeFieldValue } from '#engine/kube/selectors/index';
+import {
+  asError,
+  isStoreError,
+  type StoreErrorCode,
+  type UnreadableObject,
+} from '#engine/store/errors';
+import type { ListItem } from '#engine/store/interfaces';
+import { Backoff, systemTiming, type RetryTiming } from '#engine/store/watchBackoff';
+import type { Interruption } from '#engine/store/watchInterfaces';
+import type { ListChange, ListWatchEvent, ListWatchOptions } from '#engine/store/watchList';
 import type { ListNotice } from './notices';
 import { nextOptions } from './pages';
 import type { ListEngine, PreparedList } from './prepare';

@@ -1,9 +1,9 @@
 /** Notes and warnings about a list, as data. `notices/noticeText.ts` has their wording. */
-import type { Unsearched } from '../kube/search/textSearch';
-import { continuesAtLatest } from '../store/continueToken';
-import type { ListOptions } from '../store/interfaces';
-import { isUnfiltered } from '../store/predicate';
-import { mayStream } from '../store/streamRule';
+import type { Unsearched } from '#engine/kube/search/textSearch';
+import { continuesAtLatest } from '#engine/store/continueToken';
+import type { ListOptions } from '#engine/store/interfaces';
+import { isUnfiltered } from '#engine/store/predicate';
+import { mayStream } from '#engine/store/streamRule';
 import type { TokenEffect } from './pages';
 import type { MisplacedNote, StorageNote, UnconvertedNote } from './targets/itemNotes';
 import type { LookupNotice } from './targets/lookupNotice';

@@ -1,7 +1,7 @@
 /** Reads a list page by page through its continue tokens. */
-import { compareBytes } from '../../common/bytes';
-import { decodeContinue, tokenCarriesKey } from '../store/continueToken';
-import { asError } from '../store/errors';
+import { compareBytes } from '#common/bytes';
+import { decodeContinue, tokenCarriesKey } from '#engine/store/continueToken';
+import { asError } from '#engine/store/errors';
 import {
   ListFailedError,
   type ListHooks,
@@ -9,7 +9,7 @@ import {
   type ListOptions,
   type ListResult,
   type Receipt,
-} from '../store/interfaces';
+} from '#engine/store/interfaces';
 import { TokenLoopError } from './errors';
 import { Totals } from './totals';
 

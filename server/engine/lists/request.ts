@@ -1,14 +1,14 @@
 /** A list request, from flags, the query bar or a query file. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { FILTERS, type Filter, type Filters } from '../../common/listFilters';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { FILTERS, type Filter, type Filters } from '#common/listFilters';
 import {
   parseFieldSelector,
   parseLabelSelector,
   SelectorError,
   type FieldTransform,
-} from '../kube/selectors';
-import type { Selectors, StreamMode } from '../store/interfaces';
-import { requestProblems } from '../store/requestOptions';
+} from '#engine/kube/selectors/index';
+import type { Selectors, StreamMode } from '#engine/store/interfaces';
+import { requestProblems } from '#engine/store/requestOptions';
 import { RequestError } from './errors';
 
 export interface ListRequest extends Filters {

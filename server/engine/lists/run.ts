@@ -1,6 +1,6 @@
 /** Runs a list for the command line, the panel or a query file. */
-import type { EtcdReader } from '../etcd/interfaces';
-import type { ListItem, RangeMeasure, RequestRecord } from '../store/interfaces';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { ListItem, RangeMeasure, RequestRecord } from '#engine/store/interfaces';
 import { MisplacedNotes, StorageNotes, UnconvertedNotes } from './targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
 import { wantedForm, type StoredValue } from './targets/target';

@@ -1,7 +1,7 @@
 /** Sums the receipts of a list that is followed through its continue tokens. */
-import { addReceipts } from '../../common/text/addReceipts';
-import { addSamples, sampleCost } from '../../common/text/ownReads';
-import type { RequestRecord, TotalRecord } from '../store/interfaces';
+import { addReceipts } from '#common/text/addReceipts';
+import { addSamples, sampleCost } from '#common/text/ownReads';
+import type { RequestRecord, TotalRecord } from '#engine/store/interfaces';
 
 export interface CommandError {
   readonly code: string;

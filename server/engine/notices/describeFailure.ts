@@ -1,18 +1,18 @@
 /** The error catalogue of both front ends: a code, a sentence and data for any error. */
-import { ClusterError } from '../sources/apiServer/client/errors';
-import { upperFirst } from '../../common/text/sentences';
-import { ConnectionConfigError } from '../etcd/configError';
-import { EtcdError } from '../etcd/errors';
-import { DecodeError, TransformError } from '../kube/decode/errors';
-import { SelectorError } from '../kube/selectors/types';
-import { NotFoundError, RequestError, TokenLoopError } from '../lists/errors';
-import { ScrapeError } from '../scrape/errors';
-import type { Failure } from '../../protocol/failure';
-import { NoHistoryError } from '../sources/history/errors';
-import { BoltError, SnapshotFileError } from '../sources/snapshot/errors';
-import { StoreError } from '../store/errors';
-import { ListFailedError } from '../store/interfaces';
-import { TargetError } from '../lists/targets/errors';
+import { ClusterError } from '#engine/sources/apiServer/client/errors';
+import { upperFirst } from '#common/text/sentences';
+import { ConnectionConfigError } from '#engine/etcd/configError';
+import { EtcdError } from '#engine/etcd/errors';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { SelectorError } from '#engine/kube/selectors/types';
+import { NotFoundError, RequestError, TokenLoopError } from '#engine/lists/errors';
+import { ScrapeError } from '#engine/scrape/errors';
+import type { Failure } from '#protocol/failure';
+import { NoHistoryError } from '#engine/sources/history/errors';
+import { BoltError, SnapshotFileError } from '#engine/sources/snapshot/errors';
+import { StoreError } from '#engine/store/errors';
+import { ListFailedError } from '#engine/store/interfaces';
+import { TargetError } from '#engine/lists/targets/errors';
 import { messageText, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import {

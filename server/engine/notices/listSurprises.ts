@@ -1,8 +1,8 @@
 /** What surprises people about a list, one line each, for `get`, `explain` and the panel. */
-import { FILTERS, type FilterName } from '../../common/listFilters';
-import { UNCOUNTED_REST } from '../../common/text/laterPages';
-import { findResource } from '../kube/resources/resources';
-import type { ListRequest } from '../lists/request';
+import { FILTERS, type FilterName } from '#common/listFilters';
+import { UNCOUNTED_REST } from '#common/text/laterPages';
+import { findResource } from '#engine/kube/resources/resources';
+import type { ListRequest } from '#engine/lists/request';
 
 type List = Pick<ListRequest, 'resource' | FilterName | 'limit' | 'toEnd'>;
 

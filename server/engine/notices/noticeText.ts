@@ -1,12 +1,12 @@
 /** The wording of a list's notices, shared by the command line and the editor. */
-import { utf8Lossy } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { counted, thousands } from '../../common/text/numbers';
-import { keyText } from '../kube/print/keyText';
-import type { Unsearched } from '../kube/search/textSearch';
-import type { ListNotice } from '../lists/notices';
-import type { StorageNote } from '../lists/targets/itemNotes';
-import type { LookupNotice, SomeDefinitions } from '../lists/targets/lookupNotice';
+import { utf8Lossy } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { keyText } from '#engine/kube/print/keyText';
+import type { Unsearched } from '#engine/kube/search/textSearch';
+import type { ListNotice } from '#engine/lists/notices';
+import type { StorageNote } from '#engine/lists/targets/itemNotes';
+import type { LookupNotice, SomeDefinitions } from '#engine/lists/targets/lookupNotice';
 
 export interface NoticeAdvice {
   /** A sentence: how to read encrypted objects. */

@@ -1,4 +1,4 @@
-import type { TlsFault } from '../etcd/errors';
+import type { TlsFault } from '#engine/etcd/errors';
 
 /**
  * What to do about an error, in the flags or settings of one front end. Each text ends a sentence:

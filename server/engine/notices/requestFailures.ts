@@ -1,10 +1,10 @@
 /** The wording of requests that are wrong, or that name something that is not there. */
-import { keyText } from '../kube/print/keyText';
-import { normalizeRoot } from '../kube/resources/resources';
-import type { SelectorError } from '../kube/selectors/types';
-import type { NotFoundError, RequestFault, TokenLoopError } from '../lists/errors';
-import type { TargetError } from '../lists/targets/errors';
-import type { EmptyRoot } from '../lists/targets/storedKeys';
+import { keyText } from '#engine/kube/print/keyText';
+import { normalizeRoot } from '#engine/kube/resources/resources';
+import type { SelectorError } from '#engine/kube/selectors/types';
+import type { NotFoundError, RequestFault, TokenLoopError } from '#engine/lists/errors';
+import type { TargetError } from '#engine/lists/targets/errors';
+import type { EmptyRoot } from '#engine/lists/targets/storedKeys';
 import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 

@@ -1,8 +1,8 @@
 /** How old and how whole a snapshot is. Each text is the inside of a sentence. */
-import { counted } from '../../common/text/numbers';
-import { duration } from '../../common/text/time';
-import { utcClock, utcDay } from '../../common/text/utcTime';
-import type { LostRevisions, SnapshotDamage, SnapshotHealth } from '../../protocol/snapshotHealth';
+import { counted } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { utcClock, utcDay } from '#common/text/utcTime';
+import type { LostRevisions, SnapshotDamage, SnapshotHealth } from '#protocol/snapshotHealth';
 import { plainMessage } from './failureText';
 
 const MAX_RANGES = 5;

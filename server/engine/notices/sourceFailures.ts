@@ -5,15 +5,20 @@ import {
   StatusError,
   type ClusterError,
   type ClusterErrorKind,
-} from '../sources/apiServer/client/errors';
-import { nearest } from '../../common/nearest';
-import { bytesText } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import type { ConnectionConfigError } from '../etcd/configError';
-import { CHECK_TUNNEL, etcdErrorParts } from '../etcd/describe';
-import { isEtcdError, type EtcdError, type EtcdErrorCode, type ReplySize } from '../etcd/errors';
-import type { FailureCode } from '../../protocol/failure';
-import { BoltError, UnusableSnapshotError } from '../sources/snapshot/errors';
+} from '#engine/sources/apiServer/client/errors';
+import { nearest } from '#common/nearest';
+import { bytesText } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import type { ConnectionConfigError } from '#engine/etcd/configError';
+import { CHECK_TUNNEL, etcdErrorParts } from '#engine/etcd/describe';
+import {
+  isEtcdError,
+  type EtcdError,
+  type EtcdErrorCode,
+  type ReplySize,
+} from '#engine/etcd/errors';
+import type { FailureCode } from '#protocol/failure';
+import { BoltError, UnusableSnapshotError } from '#engine/sources/snapshot/errors';
 import { plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { whyUnreadable } from './unreadableFile';

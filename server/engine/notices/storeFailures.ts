@@ -2,15 +2,15 @@
  * The wording of the engine's errors. Lists on an API server or a snapshot fail with some of them
  * too, so only errors that need a running etcd may name it.
  */
-import { bytesText, thousands } from '../../common/text/numbers';
-import { upperFirst } from '../../common/text/sentences';
-import { EtcdError } from '../etcd/errors';
-import { TransformError } from '../kube/decode/errors';
-import { keyText } from '../kube/print/keyText';
-import type { FailureCode } from '../../protocol/failure';
-import type { StoreError, StoreErrorCode } from '../store/errors';
-import { oversizeSubject } from '../store/errorTexts';
-import { ListFailedError } from '../store/interfaces';
+import { bytesText, thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { EtcdError } from '#engine/etcd/errors';
+import { TransformError } from '#engine/kube/decode/errors';
+import { keyText } from '#engine/kube/print/keyText';
+import type { FailureCode } from '#protocol/failure';
+import type { StoreError, StoreErrorCode } from '#engine/store/errors';
+import { oversizeSubject } from '#engine/store/errorTexts';
+import { ListFailedError } from '#engine/store/interfaces';
 import { messageText, plainMessage, type FailureText } from './failureText';
 import type { Remedies } from './remedies';
 import { etcdFailure, heldRevisions } from './sourceFailures';

@@ -3,11 +3,11 @@
  * keys and draws some at random, because neighbours have similar labels. A range with too many keys
  * for that is read at a few places, which is not fair.
  */
-import { copyBytes, nextKey } from '../../common/bytes';
-import { seededRandom } from '../../common/seededRandom';
-import { isEtcdError } from '../etcd/errors';
-import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '../etcd/interfaces';
-import { readKeyPages } from '../store/readPages';
+import { copyBytes, nextKey } from '#common/bytes';
+import { seededRandom } from '#common/seededRandom';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import { readKeyPages } from '#engine/store/readPages';
 import { FIRST_PAGE_SIZE, MAX_PLACES, SampleBudget } from './sampleBudget';
 import { findSplitKeys, type RankedKey } from './samplePlaces';
 

@@ -1,8 +1,8 @@
 /** Estimates the number, size and match rate of a range's keys from a sample. */
-import type { KeyValue } from '../etcd/interfaces';
-import { DecodeError, TransformError } from '../kube/decode/errors';
-import type { ItemDecoder, Selectors } from '../store/interfaces';
-import { isUnfiltered, selects } from '../store/predicate';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import type { ItemDecoder, Selectors } from '#engine/store/interfaces';
+import { isUnfiltered, selects } from '#engine/store/predicate';
 import { sampleRange, type RangeSample, type RangeToSample } from './sampleRange';
 
 export interface SampledRange<T> extends RangeToSample {

@@ -1,5 +1,5 @@
 /** The increase of counters between two scrapes of the same API servers. */
-import { counted } from '../../common/text/numbers';
+import { counted } from '#common/text/numbers';
 import type { Counter } from './families';
 import type { Note, ServerScrape } from './model';
 import { ScrapeError } from './errors';

@@ -1,7 +1,7 @@
 /** Explains why a text has no metrics of lists. */
-import { cellText } from '../../common/text/escape';
-import { thousands } from '../../common/text/numbers';
-import { shortened } from '../../common/text/shorten';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { shortened } from '#common/text/shorten';
 import { membersOf } from './etcdMetrics';
 import type { Scrape } from './model';
 import { openWatches } from './openWatches';

@@ -1,5 +1,5 @@
 /** Parses the JSON of a query result one series at a time, so memory does not grow with the text. */
-import { mebibytes } from '../../common/text/numbers';
+import { mebibytes } from '#common/text/numbers';
 import { ScrapeError } from './errors';
 
 /** Characters of one series, or of all that surrounds them: about a million samples. */

@@ -1,4 +1,4 @@
-import { thousands } from '../../common/text/numbers';
+import { thousands } from '#common/text/numbers';
 import type { Scrape } from './model';
 
 const MAX_REPORTED_LINES = 5;

@@ -1,26 +1,26 @@
 /** Counts the objects of a resource by stored version and encryption key. Reads every value. */
-import { utf8Lossy } from '../../common/bytes';
-import { qualifiedName } from '../../common/groupResource';
-import type { KeyValue } from '../etcd/interfaces';
-import { encryptionKeyOf } from '../kube/decode/encoding';
-import { DecodeError, TransformError } from '../kube/decode/errors';
-import { NameEndings } from '../kube/decode/keyName';
-import { decodeObject } from '../kube/decode/object';
-import { readByKey } from '../kube/encryption/encryption';
-import { metadataFields } from '../kube/fields/selectableFields';
-import { keyText } from '../kube/print/keyText';
+import { utf8Lossy } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { encryptionKeyOf } from '#engine/kube/decode/encoding';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { NameEndings } from '#engine/kube/decode/keyName';
+import { decodeObject } from '#engine/kube/decode/object';
+import { readByKey } from '#engine/kube/encryption/encryption';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { keyText } from '#engine/kube/print/keyText';
 import {
   itemTypeOf,
   normalizeRoot,
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
-} from '../kube/resources/resources';
-import { readDefinition, type StorageRead } from '../lists/targets/definitions';
-import { rangeOfPrefix, type StoredPrefix } from '../lists/targets/discover';
-import type { StoredForm } from '../lists/targets/storedForm';
-import { requireVersion } from '../lists/targets/target';
-import { readValuePages } from '../store/readPages';
+} from '#engine/kube/resources/resources';
+import { readDefinition, type StorageRead } from '#engine/lists/targets/definitions';
+import { rangeOfPrefix, type StoredPrefix } from '#engine/lists/targets/discover';
+import type { StoredForm } from '#engine/lists/targets/storedForm';
+import { requireVersion } from '#engine/lists/targets/target';
+import { readValuePages } from '#engine/store/readPages';
 
 export const MAX_NAMED_KEYS = 1000;
 const MAX_PAGE = 5000;

@@ -1,27 +1,31 @@
 /** Lists with our own engine. A snapshot and the demo are read like any other etcd. */
-import { concatBytes, prefixEnd, utf8, utf8Lossy, utf8Strict } from '../../common/bytes';
-import { systemClock } from '../../common/clock';
-import { qualifiedName } from '../../common/groupResource';
-import { silentLog } from '../../common/log';
-import { isEtcdError } from '../etcd/errors';
-import { createFeatureChecker } from '../etcd/features';
-import { BUILT_IN, rootBytes } from '../kube/resources/resources';
+import { concatBytes, prefixEnd, utf8, utf8Lossy, utf8Strict } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { qualifiedName } from '#common/groupResource';
+import { silentLog } from '#common/log';
+import { isEtcdError } from '#engine/etcd/errors';
+import { createFeatureChecker } from '#engine/etcd/features';
+import { BUILT_IN, rootBytes } from '#engine/kube/resources/resources';
 import {
   findTarget,
   prepareList,
   storeConfig,
   type ListEngine,
   type NonObjectCounts,
-} from '../lists/prepare';
-import { createStoreMetrics } from '../ownMetrics/storeMetrics';
-import type { Cannot } from '../../protocol/sources';
-import { isStoreError } from '../store/errors';
-import { createStore } from '../store/list';
-import { isRetryable } from '../store/watchErrors';
-import { definitionNames, MAX_DEFINITIONS, type StorageRead } from '../lists/targets/definitions';
-import { discoverPrefixes } from '../lists/targets/discover';
-import { toDiscoveredResource } from '../lists/targets/storedKeys';
-import { checkTokenOnEtcd } from '../lists/targets/tokenOnEtcd';
+} from '#engine/lists/prepare';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { Cannot } from '#protocol/sources';
+import { isStoreError } from '#engine/store/errors';
+import { createStore } from '#engine/store/list';
+import { isRetryable } from '#engine/store/watchErrors';
+import {
+  definitionNames,
+  MAX_DEFINITIONS,
+  type StorageRead,
+} from '#engine/lists/targets/definitions';
+import { discoverPrefixes } from '#engine/lists/targets/discover';
+import { toDiscoveredResource } from '#engine/lists/targets/storedKeys';
+import { checkTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 import { RecentLists } from './recentLists';
 import {
   MAX_NAMESPACES,

@@ -1,16 +1,16 @@
 /** Watches a list in etcd, or in a snapshot. */
-import { prefixEnd } from '../../common/bytes';
-import { isEtcdError } from '../etcd/errors';
-import type { EtcdReader } from '../etcd/interfaces';
-import { MAX_TIMER_MS } from '../etcd/limits';
-import type { PreparedList } from '../lists/prepare';
-import type { StoredValue } from '../lists/targets/target';
-import { watchExpired } from '../store/errorTexts';
-import type { StoreConfig } from '../store/list';
-import type { ProgressSupport } from '../store/watch';
-import { systemTiming } from '../store/watchBackoff';
-import { watchError } from '../store/watchErrors';
-import { watchList, type ListWatchEvent, type ListWatchOptions } from '../store/watchList';
+import { prefixEnd } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { MAX_TIMER_MS } from '#engine/etcd/limits';
+import type { PreparedList } from '#engine/lists/prepare';
+import type { StoredValue } from '#engine/lists/targets/target';
+import { watchExpired } from '#engine/store/errorTexts';
+import type { StoreConfig } from '#engine/store/list';
+import type { ProgressSupport } from '#engine/store/watch';
+import { systemTiming } from '#engine/store/watchBackoff';
+import { watchError } from '#engine/store/watchErrors';
+import { watchList, type ListWatchEvent, type ListWatchOptions } from '#engine/store/watchList';
 
 export async function* watchEtcd(
   config: StoreConfig<StoredValue> & { readonly progressSupport: ProgressSupport },

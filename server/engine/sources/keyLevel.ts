@@ -1,9 +1,9 @@
 /** Reads one level of the keys outside the storage root, like a directory. Reads no values. */
-import { prefixEnd, prefixStart, nextKey, startsWithBytes, compareBytes } from '../../common/bytes';
-import { rawPrefixWord } from '../../common/rawPrefix';
-import { rootBytes } from '../kube/resources/resources';
-import type { StorageRead } from '../lists/targets/definitions';
-import { MAX_LEVEL_ENTRIES, type KeyEntry, type KeyLevel } from '../../protocol/explorer';
+import { prefixEnd, prefixStart, nextKey, startsWithBytes, compareBytes } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
+import { rootBytes } from '#engine/kube/resources/resources';
+import type { StorageRead } from '#engine/lists/targets/definitions';
+import { MAX_LEVEL_ENTRIES, type KeyEntry, type KeyLevel } from '#protocol/explorer';
 
 const KEYS_PER_READ = 100n;
 const SLASH = 0x2f;

@@ -1,8 +1,8 @@
 /** Finds out where Kubernetes keeps keys in an etcd, with keys-only reads of one key. */
-import { prefixEnd, utf8 } from '../../common/bytes';
-import { isEtcdError } from '../etcd/errors';
-import type { EtcdReader, RangeRequest } from '../etcd/interfaces';
-import { KNOWN_ROOTS, normalizeRoot } from '../kube/resources/resources';
+import { prefixEnd, utf8 } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { KNOWN_ROOTS, normalizeRoot } from '#engine/kube/resources/resources';
 
 type Reader = Pick<EtcdReader, 'range'>;
 

@@ -1,9 +1,9 @@
 /** Opens a source. Each kind is imported lazily: loading gRPC takes longer than most commands. */
 import type { ClientOptions } from './apiServer/client/contextClient';
-import type { Clock } from '../../common/clock';
-import type { Log } from '../../common/log';
-import type { ConnectionConfig } from '../etcd/connect';
-import { createFeatureChecker } from '../etcd/features';
+import type { Clock } from '#common/clock';
+import type { Log } from '#common/log';
+import type { ConnectionConfig } from '#engine/etcd/connect';
+import { createFeatureChecker } from '#engine/etcd/features';
 import type { ReadState } from './snapshot/storedState';
 import type { ApiServerSource } from './apiServer/apiServerSource';
 import { etcdSource, type EtcdSource } from './etcdSource';
@@ -60,7 +60,7 @@ export async function etcdOpener(
   { config, root, encryption }: EtcdAddress,
   { clock, log }: SourceServices,
 ): Promise<() => EtcdSource> {
-  const { connect } = await import('../etcd/connect');
+  const { connect } = await import('#engine/etcd/connect');
   return () => {
     const features = createFeatureChecker(clock, log);
     return etcdSource({ reader: connect(config), root, encryption, features });

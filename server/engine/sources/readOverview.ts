@@ -1,12 +1,12 @@
 /** Reads what `usage` and `metrics` need of a source, as far as it can answer. */
-import type { Clock } from '../../common/clock';
-import { cellText } from '../../common/text/escape';
-import { bytesText } from '../../common/text/numbers';
-import { ScrapeError } from '../scrape/errors';
-import type { UnreadScrapes } from '../scrape/model';
-import { readScrape } from '../scrape/readScrape';
-import type { ServerReading } from '../scrape/serverReading';
-import type { EtcdReading } from '../../protocol/overview';
+import type { Clock } from '#common/clock';
+import { cellText } from '#common/text/escape';
+import { bytesText } from '#common/text/numbers';
+import { ScrapeError } from '#engine/scrape/errors';
+import type { UnreadScrapes } from '#engine/scrape/model';
+import { readScrape } from '#engine/scrape/readScrape';
+import type { ServerReading } from '#engine/scrape/serverReading';
+import type { EtcdReading } from '#protocol/overview';
 import { ClusterError, StatusError } from './apiServer/client/errors';
 import { isServerFault } from './apiServer/healthMonitor';
 import type { Source } from './source';

@@ -2,11 +2,11 @@
  * Remembers the revisions of recent lists of the latest state. A watch may follow them however busy
  * etcd is (rule W4): a new list would be as far behind, so the client would list for ever.
  */
-import type { Clock } from '../../common/clock';
-import { expired } from '../store/errorTexts';
-import type { ListOptions, ListStore } from '../store/interfaces';
-import { parseRequestedVersion } from '../store/resourceVersion';
-import type { FeedOptions } from '../store/watchInterfaces';
+import type { Clock } from '#common/clock';
+import { expired } from '#engine/store/errorTexts';
+import type { ListOptions, ListStore } from '#engine/store/interfaces';
+import { parseRequestedVersion } from '#engine/store/resourceVersion';
+import type { FeedOptions } from '#engine/store/watchInterfaces';
 
 export const RECENT_LIST_MS = 60_000;
 

@@ -1,25 +1,30 @@
 /** What both front ends read from: etcd (live, a snapshot or the demo) or an API server. */
 import type { ScrapeOptions } from './apiServer/scrapeServers';
 import type { ServerCost, UnknownCost } from './apiServer/serverCost';
-import type { FeatureChecker } from '../etcd/features';
-import type { KeyValue } from '../etcd/interfaces';
-import type { WatchableSource } from '../lists/followList';
-import type { ListConnection, ListEngine, PreparedList, PrepareOptions } from '../lists/prepare';
-import type { ListRequest } from '../lists/request';
-import type { SampleRequest, ServedSample } from '../lists/servedSample';
-import type { RunOptions } from '../lists/run';
-import type { LiveScrapes } from '../scrape/serverHealth';
-import type { ServerUsage } from '../scrape/serverUsage';
-import type { EtcdUsage, UsageScope } from '../../protocol/etcdUsage';
-import type { StoredResource } from '../../protocol/explorer';
-import type { ServedPage } from '../../protocol/served';
-import type { SnapshotHealth } from '../../protocol/snapshotHealth';
-import type { Cannot } from '../../protocol/sources';
-import type { ServerDescription } from '../store/cache/versions/serverDescription';
-import type { StoreConfig } from '../store/list';
-import type { DiscoveredResource } from '../lists/targets/storedKeys';
-import type { ListTarget, StoredValue } from '../lists/targets/target';
-import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../lists/targets/tokenOnEtcd';
+import type { FeatureChecker } from '#engine/etcd/features';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import type { WatchableSource } from '#engine/lists/followList';
+import type {
+  ListConnection,
+  ListEngine,
+  PreparedList,
+  PrepareOptions,
+} from '#engine/lists/prepare';
+import type { ListRequest } from '#engine/lists/request';
+import type { SampleRequest, ServedSample } from '#engine/lists/servedSample';
+import type { RunOptions } from '#engine/lists/run';
+import type { LiveScrapes } from '#engine/scrape/serverHealth';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { EtcdUsage, UsageScope } from '#protocol/etcdUsage';
+import type { StoredResource } from '#protocol/explorer';
+import type { ServedPage } from '#protocol/served';
+import type { SnapshotHealth } from '#protocol/snapshotHealth';
+import type { Cannot } from '#protocol/sources';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import type { StoreConfig } from '#engine/store/list';
+import type { DiscoveredResource } from '#engine/lists/targets/storedKeys';
+import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '#engine/lists/targets/tokenOnEtcd';
 import type { UsageOptions } from './usage/measureUsage';
 
 export const MAX_NAMESPACES = 2000;

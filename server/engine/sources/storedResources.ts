@@ -1,9 +1,9 @@
 /** Counts the keys below each prefix of an etcd. */
-import { utf8Lossy } from '../../common/bytes';
-import { qualifiedName } from '../../common/groupResource';
-import { resourceOfOwner, resourceOfPrefix, rootBytes } from '../kube/resources/resources';
-import { readDefinition, type StorageRead } from '../lists/targets/definitions';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../lists/targets/discover';
+import { utf8Lossy } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import { resourceOfOwner, resourceOfPrefix, rootBytes } from '#engine/kube/resources/resources';
+import { readDefinition, type StorageRead } from '#engine/lists/targets/definitions';
+import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '#engine/lists/targets/discover';
 import type { CountedResource, PrefixDetails, ResourceOptions } from './source';
 
 const MAX_PARALLEL_COUNTS = 8;

@@ -1,9 +1,9 @@
 /** Decoding and selecting the keys of one chunk. Upstream: `appendChunk`, `processListItem`. */
-import { copyBytes, utf8Lossy } from '../../common/bytes';
-import type { Clock } from '../../common/clock';
-import { Turns } from '../../common/turns';
-import type { KeyValue } from '../etcd/interfaces';
-import type { StoreMetrics } from '../ownMetrics/storeMetrics';
+import { copyBytes, utf8Lossy } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import { Turns } from '#common/turns';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { asError, StoreError } from './errors';
 import { storageErrorText } from './errorTexts';
 import type {

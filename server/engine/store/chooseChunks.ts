@@ -1,7 +1,7 @@
 /** Chooses a stream or pages (rules S1, S3). Upstream: `shouldStream` and `GetList`'s start. */
-import { qualifiedName } from '../../common/groupResource';
-import type { Log } from '../../common/log';
-import { isLearnerRefusal } from '../etcd/errors';
+import { qualifiedName } from '#common/groupResource';
+import type { Log } from '#common/log';
+import { isLearnerRefusal } from '#engine/etcd/errors';
 import type { ListChunk, ReadContext, ReadRange } from './chunks';
 import { StoreError } from './errors';
 import type { GroupResource, ListOptions, StreamMode, StreamSupport } from './interfaces';

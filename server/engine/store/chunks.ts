@@ -1,7 +1,7 @@
 /** Types and helpers shared by paged and streamed reads. */
-import type { Clock } from '../../common/clock';
-import type { EtcdReader, KeyValue } from '../etcd/interfaces';
-import type { StoreMetrics } from '../ownMetrics/storeMetrics';
+import type { Clock } from '#common/clock';
+import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { encodeContinue } from './continueToken';
 import type { GroupResource } from './interfaces';
 import type { OpenRequest, ReceiptBuilder } from './receipt';

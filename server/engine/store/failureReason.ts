@@ -1,4 +1,4 @@
-import { isEtcdError } from '../etcd/errors';
+import { isEtcdError } from '#engine/etcd/errors';
 
 /** gRPC's status codes by number, as Go names them. */
 const STATUS_NAMES = [

@@ -1,5 +1,5 @@
 /** Builds a finished list's token, receipt or error. Upstream: `finalizeList`. */
-import { naiveRequests } from '../../common/text/addReceipts';
+import { naiveRequests } from '#common/text/addReceipts';
 import type { ReadContext } from './chunks';
 import { NO_CONTINUE, prepareContinue, type PreparedContinue } from './continueToken';
 import { StoreError } from './errors';

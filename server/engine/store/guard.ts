@@ -2,8 +2,8 @@
  * Protects etcd and this process from one huge reply. Without a stream, a list without a limit
  * arrives in a single reply, so this counts the keys and samples their size first.
  */
-import { prefixEnd, prefixStart } from '../../common/bytes';
-import type { RangeReply } from '../etcd/interfaces';
+import { prefixEnd, prefixStart } from '#common/bytes';
+import type { RangeReply } from '#engine/etcd/interfaces';
 import type { ReadContext, ReadRange } from './chunks';
 import { StoreError } from './errors';
 import type { RangeMeasure } from './interfaces';

@@ -2,10 +2,10 @@
  * The LIST engine's contract. Rules and names follow `k8s.io/apiserver/pkg/storage`; sizes are
  * bytes, times milliseconds, revisions and counts int64 as bigint.
  */
-import type { GroupResource } from '../../common/groupResource';
-import type { SampleCost } from '../../common/text/ownReads';
-import type { SearchedValue, TextSearch } from '../kube/search/textSearch';
-import type { FieldSelector, LabelSelector, StringSet } from '../kube/selectors/types';
+import type { GroupResource } from '#common/groupResource';
+import type { SampleCost } from '#common/text/ownReads';
+import type { SearchedValue, TextSearch } from '#engine/kube/search/textSearch';
+import type { FieldSelector, LabelSelector, StringSet } from '#engine/kube/selectors/types';
 import type { StoreError, UnreadableObject } from './errors';
 
 export type { GroupResource };

@@ -3,9 +3,9 @@
  *
  * Upstream: `listItemErrors` and `corruptObjErrAggregator` in `pkg/storage/etcd3`.
  */
-import { qualifiedName } from '../../common/groupResource';
-import { copyBytes, utf8Lossy } from '../../common/bytes';
-import { DecodeError, TransformError } from '../kube/decode/errors';
+import { qualifiedName } from '#common/groupResource';
+import { copyBytes, utf8Lossy } from '#common/bytes';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
 import { StoreError, type StatusCause, type UnreadableObject } from './errors';
 import { storageErrorText, transformFailed } from './errorTexts';
 import type { GroupResource, UnreadablePolicy } from './interfaces';

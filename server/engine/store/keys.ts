@@ -1,7 +1,7 @@
 /** Storage keys (rules K1 to K3). Upstream: `storage.PrepareKey`, `store.prepareKey`, `etcd3.New`. */
-import { utf8 } from '../../common/bytes';
-import { goQuote } from '../../common/goText';
-import { normalizeRoot } from '../kube/resources/resources';
+import { utf8 } from '#common/bytes';
+import { goQuote } from '#common/goText';
+import { normalizeRoot } from '#engine/kube/resources/resources';
 import { StoreError } from './errors';
 
 function hasSegment(key: string, segment: string): boolean {

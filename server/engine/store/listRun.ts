@@ -1,9 +1,9 @@
 /** The state shared by the steps of a running list. */
-import { prefixStart } from '../../common/bytes';
-import type { Clock } from '../../common/clock';
-import type { Log } from '../../common/log';
-import type { EtcdReader } from '../etcd/interfaces';
-import type { StoreMetrics } from '../ownMetrics/storeMetrics';
+import { prefixStart } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import type { Log } from '#common/log';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { AppendContext, ListProgress } from './appendChunk';
 import type { ReadContext } from './chunks';
 import { encodeContinue, encodeRawContinue } from './continueToken';

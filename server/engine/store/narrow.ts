@@ -5,7 +5,7 @@
  *
  * Upstream: `ListPredicate` and the key functions in `pkg/registry/generic/registry/store.go`.
  */
-import { namespaceNameErrors, pathSegmentNameErrors } from '../kube/selectors';
+import { namespaceNameErrors, pathSegmentNameErrors } from '#engine/kube/selectors/index';
 import type { ListOptions, Predicate } from './interfaces';
 import { singleName, singleNamespace } from './predicate';
 

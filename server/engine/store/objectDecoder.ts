@@ -1,14 +1,19 @@
 /** Stored Kubernetes objects as the engine's items. */
-import { copyBytes } from '../../common/bytes';
-import type { ItemType } from '../kube/decode/envelope';
-import { inPlaceOf } from '../kube/decode/wireObject';
-import { prefilterFor } from '../kube/decode/prefilterPlan';
-import { attributesOf, type CheckScope, decodeObject, readFields } from '../kube/decode/object';
-import { readUnencrypted } from '../kube/decode/readUnencrypted';
-import type { SelectableFields } from '../kube/fields/selectableFields';
+import { copyBytes } from '#common/bytes';
+import type { ItemType } from '#engine/kube/decode/envelope';
+import { inPlaceOf } from '#engine/kube/decode/wireObject';
+import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
+import {
+  attributesOf,
+  type CheckScope,
+  decodeObject,
+  readFields,
+} from '#engine/kube/decode/object';
+import { readUnencrypted } from '#engine/kube/decode/readUnencrypted';
+import type { SelectableFields } from '#engine/kube/fields/selectableFields';
 import type { ItemDecoder, Rejects } from './interfaces';
 import { hasSelector } from './predicate';
-import type { StoredObject } from '../kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /**
  * Decodes type and metadata. With `readsFields` it also decodes the selectable fields, and damage

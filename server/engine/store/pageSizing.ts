@@ -1,5 +1,5 @@
 /** Chooses the size of a list's next page. `protocol/doublingPages.ts` says why upstream doubles it. */
-import { MAX_PAGE_SIZE, nextPageSize } from '../../protocol/doublingPages';
+import { MAX_PAGE_SIZE, nextPageSize } from '#protocol/doublingPages';
 import { AdaptivePages } from './adaptivePages';
 import type { PageSizing } from './interfaces';
 

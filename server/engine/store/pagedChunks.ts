@@ -1,6 +1,6 @@
 /** Reads a range in growing pages until the consumer stops (rules P1 to P5). */
-import { compareBytes, nextKey, prefixEnd, prefixStart } from '../../common/bytes';
-import { isEtcdError } from '../etcd/errors';
+import { compareBytes, nextKey, prefixEnd, prefixStart } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
 import type { ListChunk, ReadContext, ReadRange } from './chunks';
 import { inconsistentReply } from './errorTexts';
 import type { PageSizer } from './pageSizing';

@@ -1,6 +1,6 @@
 /** Matching one object against a list's selectors. Upstream: `storage.SelectionPredicate`. */
-import { TransformError } from '../kube/decode/errors';
-import type { FieldSelector, LabelSelector } from '../kube/selectors/types';
+import { TransformError } from '#engine/kube/decode/errors';
+import type { FieldSelector, LabelSelector } from '#engine/kube/selectors/types';
 import type { ItemDecoder, ListItem, ObjectAttributes, Predicate, Selectors } from './interfaces';
 
 /** True when the predicate filters nothing. */

@@ -2,7 +2,7 @@
  * Converts a failed etcd read to the list's error (rules E1, E2). Upstream:
  * `pkg/storage/etcd3/errors.go`.
  */
-import { isEtcdError, type EtcdError, type EtcdErrorCode } from '../etcd/errors';
+import { isEtcdError, type EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
 import type { ReadContext, ReadRange } from './chunks';
 import { encodeContinue } from './continueToken';
 import { readCurrentRevision } from './currentRevision';

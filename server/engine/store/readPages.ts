@@ -1,7 +1,7 @@
 /** Reads a range of keys page by page. */
-import { nextKey } from '../../common/bytes';
-import { isEtcdError } from '../etcd/errors';
-import type { EtcdReader, RangeReply } from '../etcd/interfaces';
+import { nextKey } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, RangeReply } from '#engine/etcd/interfaces';
 
 export interface KeyRange {
   readonly etcd: Pick<EtcdReader, 'range'>;

@@ -2,10 +2,10 @@
  * Builds a list's receipt: one record per etcd request, and the totals. All reported counts come
  * from it.
  */
-import type { Clock } from '../../common/clock';
-import { sampleCost } from '../../common/text/ownReads';
-import { errorText, isEtcdError, isLearnerRefusal } from '../etcd/errors';
-import type { KeyValue, RangeReply } from '../etcd/interfaces';
+import type { Clock } from '#common/clock';
+import { sampleCost } from '#common/text/ownReads';
+import { errorText, isEtcdError, isLearnerRefusal } from '#engine/etcd/errors';
+import type { KeyValue, RangeReply } from '#engine/etcd/interfaces';
 import { isStoreError } from './errors';
 import type { Receipt, RequestRecord, TotalRecord } from './interfaces';
 

@@ -1,5 +1,5 @@
 /** Items of an unfiltered list. It keeps every object, so items point into the reply. */
-import type { KeyValue } from '../etcd/interfaces';
+import type { KeyValue } from '#engine/etcd/interfaces';
 import type { InPlaceDecoder, ItemDecoder, ListItem } from './interfaces';
 
 /** The value's length in bytes, without creating a view of it. */

@@ -1,5 +1,5 @@
 /** One unary etcd read, recorded in the receipt and the metrics. */
-import type { RangeReply, RangeRequest } from '../etcd/interfaces';
+import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 import type { ReadContext } from './chunks';
 import { failureReason } from './failureReason';
 import type { Operation } from './interfaces';

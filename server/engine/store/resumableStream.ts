@@ -2,9 +2,9 @@
  * Not in upstream: if a member fails, the stream resumes on the next one, after the last key and at
  * the same revision.
  */
-import { nextKey } from '../../common/bytes';
-import { isEtcdError } from '../etcd/errors';
-import type { RangeRequest, RangeStreamChunk, RangeReply } from '../etcd/interfaces';
+import { nextKey } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { RangeRequest, RangeStreamChunk, RangeReply } from '#engine/etcd/interfaces';
 import type { ReadContext } from './chunks';
 import { checkPageAdvances, smallerLimit } from './pagedChunks';
 import type { OpenRequest, RequestStart } from './receipt';

@@ -1,7 +1,7 @@
 /** Reads a list as one RangeStream (rules S2, S3, S5). */
-import { prefixEnd, prefixStart } from '../../common/bytes';
-import { goQuote } from '../../common/goText';
-import type { RangeStreamChunk } from '../etcd/interfaces';
+import { prefixEnd, prefixStart } from '#common/bytes';
+import { goQuote } from '#common/goText';
+import type { RangeStreamChunk } from '#engine/etcd/interfaces';
 import type { ListChunk, ReadContext, ReadRange } from './chunks';
 import type { StoreError } from './errors';
 import { inconsistentReply } from './errorTexts';

@@ -1,5 +1,5 @@
 /** Recognizes the errors of a member that does not serve RangeStream. */
-import { isEtcdError, isLearnerRefusal } from '../etcd/errors';
+import { isEtcdError, isLearnerRefusal } from '#engine/etcd/errors';
 
 /** The number of gRPC's status Unimplemented. */
 const UNIMPLEMENTED = 12;

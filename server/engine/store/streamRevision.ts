@@ -1,6 +1,6 @@
 /** Recovers the revision of a broken stream. etcd sends it only in the last message. */
-import { isEtcdError } from '../etcd/errors';
-import type { RangeRequest } from '../etcd/interfaces';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { RangeRequest } from '#engine/etcd/interfaces';
 import type { ReadContext } from './chunks';
 import { readAndRecord } from './recordedRange';
 

@@ -3,9 +3,9 @@
  * null keeps the earlier value, and unknown fields are ignored. Syntax errors come before the first
  * type mismatch.
  */
-import { goUtf8 } from '../../common/goText';
-import type { Span } from '../../common/sourceText/span';
-import { parseInt64 } from '../kube/selectors/int64';
+import { goUtf8 } from '#common/goText';
+import type { Span } from '#common/sourceText/span';
+import { parseInt64 } from '#engine/kube/selectors/int64';
 import { checkGoJson } from './goJsonScanner';
 
 export interface TokenFields {

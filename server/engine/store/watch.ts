@@ -4,9 +4,9 @@
  *
  * Upstream: `watchChan` in `pkg/storage/etcd3/watcher.go`.
  */
-import { prefixStart } from '../../common/bytes';
-import { followSignal } from '../etcd/followSignal';
-import type { WatchBatch } from '../etcd/interfaces';
+import { prefixStart } from '#common/bytes';
+import { followSignal } from '#engine/etcd/followSignal';
+import type { WatchBatch } from '#engine/etcd/interfaces';
 import { ReceiptBuilder } from './receipt';
 import type { FeatureGates } from './interfaces';
 import { checkResourcePrefix, fullKey } from './keys';

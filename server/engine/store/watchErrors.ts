@@ -2,7 +2,7 @@
  * Classifies the errors of a watch. Upstream: `interpretWatchError`; etcd's client resumes by
  * itself.
  */
-import type { EtcdError } from '../etcd/errors';
+import type { EtcdError } from '#engine/etcd/errors';
 import { StoreError } from './errors';
 import { watchExpired } from './errorTexts';
 import { wrapEtcdError } from './readErrors';

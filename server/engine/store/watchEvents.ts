@@ -1,7 +1,7 @@
 /**
  * Converts etcd's watch events to changes. Upstream: `parseEvent` in `pkg/storage/etcd3/event.go`.
  */
-import type { KeyValue, WatchEvent } from '../etcd/interfaces';
+import type { KeyValue, WatchEvent } from '#engine/etcd/interfaces';
 import type { WatchChange, SyncedObject } from './watchInterfaces';
 
 export function syncedObject({ key, value, modRevision }: KeyValue): SyncedObject {

@@ -2,12 +2,12 @@
  * A watch that resumes when it breaks, after the last delivered revision (rule W2). Upstream:
  * `startWatching` in `pkg/storage/etcd3/watcher.go`, plus the retries of etcd's own client.
  */
-import { prefixEnd, prefixStart } from '../../common/bytes';
-import { qualifiedName } from '../../common/groupResource';
-import type { Log } from '../../common/log';
-import { isEtcdError } from '../etcd/errors';
-import type { OpenedWatch, WatchBatch, WatchStream } from '../etcd/interfaces';
-import { MAX_UNASKED_REPLAY } from '../../protocol/history';
+import { prefixEnd, prefixStart } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import type { Log } from '#common/log';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { OpenedWatch, WatchBatch, WatchStream } from '#engine/etcd/interfaces';
+import { MAX_UNASKED_REPLAY } from '#protocol/history';
 import type { ReadContext } from './chunks';
 import { historyChanged, tooLargeResourceVersion, watchTooFarBack } from './errorTexts';
 import { readAndRecord } from './recordedRange';

@@ -3,11 +3,11 @@
  * W1). Upstream: `sync`, `syncStreamRecursive` and `syncPaginated` in
  * `pkg/storage/etcd3/watcher.go`.
  */
-import { nextKey, prefixEnd } from '../../common/bytes';
-import type { Log } from '../../common/log';
-import { isEtcdError } from '../etcd/errors';
-import type { KeyValue } from '../etcd/interfaces';
-import { MAX_PAGE_SIZE } from '../../protocol/doublingPages';
+import { nextKey, prefixEnd } from '#common/bytes';
+import type { Log } from '#common/log';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { MAX_PAGE_SIZE } from '#protocol/doublingPages';
 import { markStreamUnsupported } from './chooseChunks';
 import type { ReadContext, ReadRange } from './chunks';
 import { emptyPage } from './errorTexts';

@@ -1,13 +1,13 @@
 /** Similar requests, how each would be served, and what the client gets. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
-import { activeFilters } from '../../engine/lists/request';
-import { likelyWay } from '../cost/plan';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
-import { exploreRequest } from '../ways/decide';
-import { likelyPath, type Alternative, type Trail } from '../ways/model';
-import { requestedResourceOf } from '../ways/parseRequest';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import { activeFilters } from '#engine/lists/request';
+import { likelyWay } from '#explain/cost/plan';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { exploreRequest } from '#explain/ways/decide';
+import { likelyPath, type Alternative, type Trail } from '#explain/ways/model';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
 
 /** Empty for a refused request. */
 export function alternativesOf(

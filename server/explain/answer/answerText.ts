@@ -1,23 +1,23 @@
 /** The first sentence of an explanation: who serves the request, and what it scans and sends. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import type { Figure } from '../../common/text/estimatedFigure';
-import { bytesText } from '../../common/text/numbers';
-import { asSentence } from '../../common/text/sentences';
-import { pluralKind } from '../../engine/kube/resources/pluralKind';
-import { findResource, KNOWN_ROOTS } from '../../engine/kube/resources/resources';
-import type { ServingWay } from '../../protocol/estimate';
-import type { RequestCost, RequestKind } from '../cost/model';
-import type { CostedPlan } from '../cost/plan';
-import { describeWork } from '../cost/rules';
-import { originText } from '../facts/origin';
-import type { ExplainRequest } from '../ways/explainRequest';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { Figure } from '#common/text/estimatedFigure';
+import { bytesText } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { pluralKind } from '#engine/kube/resources/pluralKind';
+import { findResource, KNOWN_ROOTS } from '#engine/kube/resources/resources';
+import type { ServingWay } from '#protocol/estimate';
+import type { RequestCost, RequestKind } from '#explain/cost/model';
+import type { CostedPlan } from '#explain/cost/plan';
+import { describeWork } from '#explain/cost/rules';
+import { originText } from '#explain/facts/origin';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { MAX_REPLY_BYTES } from './assumptions';
 import { whyNotCached } from './etcdVerdict';
-import type { ServerFacts } from '../facts/serverFacts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { refusalText } from './explanationText';
 import { countText, etcdFigures, numberText } from './figureText';
-import { contradictionOf } from '../ways/contradiction';
-import { likelyPath, waysOf, type Explanation } from '../ways/model';
+import { contradictionOf } from '#explain/ways/contradiction';
+import { likelyPath, waysOf, type Explanation } from '#explain/ways/model';
 
 export interface PricedRequest {
   readonly explanation: Explanation;

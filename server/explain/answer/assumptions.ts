@@ -1,9 +1,9 @@
 /** The assumptions of an estimate, as sentences. */
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { rateText } from '../../common/text/figures';
-import type { ListStart } from '../ways/explainRequest';
-import type { EstimateRow, Matches, StoredKeys } from '../cost/estimateModel';
-import { START } from '../cost/estimatePlacement';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { rateText } from '#common/text/figures';
+import type { ListStart } from '#explain/ways/explainRequest';
+import type { EstimateRow, Matches, StoredKeys } from '#explain/cost/estimateModel';
+import { START } from '#explain/cost/estimatePlacement';
 
 export function assumptionsOf(
   stored: StoredKeys,

@@ -1,13 +1,13 @@
 /** Joins what is known of a list's objects, and says where it came from. */
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { activeFilters } from '../../engine/lists/request';
-import { knownFromCounts } from '../cost/knownFromCounts';
-import { originName } from '../facts/origin';
-import type { StoredKeys } from '../cost/estimateModel';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { activeFilters } from '#engine/lists/request';
+import { knownFromCounts } from '#explain/cost/knownFromCounts';
+import { originName } from '#explain/facts/origin';
+import type { StoredKeys } from '#explain/cost/estimateModel';
 import { keysText, storedText } from './estimateText';
-import type { ServerFacts } from '../facts/serverFacts';
-import type { ExplainRequest } from '../ways/explainRequest';
-import { requestedResourceOf } from '../ways/parseRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
 import type { EstimateBasis } from './summary';
 
 /** `stored` takes precedence over the counts in `facts`. */

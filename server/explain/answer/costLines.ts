@@ -1,10 +1,10 @@
 /** The four costs of a request: for each, the rule in words and the figures that are known. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { bytesText, counted } from '../../common/text/numbers';
-import type { RequestCost, SentCost } from '../cost/model';
-import type { CostedPlan } from '../cost/plan';
-import { stopsAtLimit } from '../cost/rules';
-import type { ExplainRequest } from '../ways/explainRequest';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { bytesText, counted } from '#common/text/numbers';
+import type { RequestCost, SentCost } from '#explain/cost/model';
+import type { CostedPlan } from '#explain/cost/plan';
+import { stopsAtLimit } from '#explain/cost/rules';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { countText, etcdFigures, numberText, sizeText } from './figureText';
 
 export interface CostLine {

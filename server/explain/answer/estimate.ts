@@ -1,11 +1,11 @@
 /** Estimates what a list costs, as it would be served and in the other ways. Reads nothing. */
-import { exactly } from '../../common/text/estimatedFigure';
-import type { RowName } from '../../protocol/estimate';
-import { cacheLimit } from '../../engine/store/cache/firstSource';
-import { thousands } from '../../common/text/numbers';
-import { isUnfiltered } from '../../engine/store/predicate';
-import { mayStream } from '../../engine/store/streamRule';
-import type { ExplainRequest } from '../ways/explainRequest';
+import { exactly } from '#common/text/estimatedFigure';
+import type { RowName } from '#protocol/estimate';
+import { cacheLimit } from '#engine/store/cache/firstSource';
+import { thousands } from '#common/text/numbers';
+import { isUnfiltered } from '#engine/store/predicate';
+import { mayStream } from '#engine/store/streamRule';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import {
   cacheReading,
   keyReading,
@@ -13,12 +13,12 @@ import {
   streamReading,
   toEndReading,
   type Reading,
-} from '../cost/readings';
-import type { Estimate, EstimateRow, StoredKeys } from '../cost/estimateModel';
-import { doubling, naive } from '../cost/estimatePages';
+} from '#explain/cost/readings';
+import type { Estimate, EstimateRow, StoredKeys } from '#explain/cost/estimateModel';
+import { doubling, naive } from '#explain/cost/estimatePages';
 import { assumptionsOf } from './assumptions';
-import { likelyPath, type Explanation, type ServingOutcome } from '../ways/model';
-import { parseRequest } from '../ways/parseRequest';
+import { likelyPath, type Explanation, type ServingOutcome } from '#explain/ways/model';
+import { parseRequest } from '#explain/ways/parseRequest';
 
 /** Undefined for a refused request, and for a shard, which the engine cannot read. */
 export function estimateOf(

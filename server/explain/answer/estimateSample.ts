@@ -1,8 +1,8 @@
 /** Turns a sample into the input of an estimate. */
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import type { SpreadSample } from '../../engine/samples/spreadSample';
-import type { Matches, StoredKeys } from '../cost/estimateModel';
-import { meanOf, shareOf, shareRange } from '../cost/estimateShare';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import type { SpreadSample } from '#engine/samples/spreadSample';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
+import { meanOf, shareOf, shareRange } from '#explain/cost/estimateShare';
 
 export function measuredKeys(sampled: SpreadSample): StoredKeys {
   const { keys, places, at, isFair, unreadable, cost } = sampled;

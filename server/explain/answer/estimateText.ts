@@ -1,13 +1,13 @@
 /** An estimate as plain text: a table, its assumptions, and a chart of page sizes. */
-import { rangeText, type Figure } from '../../common/text/estimatedFigure';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { doubtText, withDoubt } from '../../common/text/sampleText';
-import { lowerFirst } from '../../common/text/sentences';
-import { alignTable } from '../../common/text/table';
-import { wrapText } from '../../common/text/wrapText';
-import { rateText } from '../../common/text/figures';
-import { verdictText, type ComparedFigure } from '../../protocol/compareWithReceipt';
-import type { PageRead, PageSeries } from '../../protocol/estimate';
+import { rangeText, type Figure } from '#common/text/estimatedFigure';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { doubtText, withDoubt } from '#common/text/sampleText';
+import { lowerFirst } from '#common/text/sentences';
+import { alignTable } from '#common/text/table';
+import { wrapText } from '#common/text/wrapText';
+import { rateText } from '#common/text/figures';
+import { verdictText, type ComparedFigure } from '#protocol/compareWithReceipt';
+import type { PageRead, PageSeries } from '#protocol/estimate';
 import {
   costColumns,
   rowTitle,
@@ -15,9 +15,9 @@ import {
   toleranceOf,
   WAY_NAMES,
   type CostColumn,
-} from '../../protocol/estimateNames';
-import type { Estimate, EstimateRow, StoredKeys } from '../cost/estimateModel';
-import { START } from '../cost/estimatePlacement';
+} from '#protocol/estimateNames';
+import type { Estimate, EstimateRow, StoredKeys } from '#explain/cost/estimateModel';
+import { START } from '#explain/cost/estimatePlacement';
 import { pageSizeChart } from './pageSizeChart';
 
 export function estimateText(estimate: Estimate, width?: number): string {

@@ -1,7 +1,7 @@
 /** Answers one question from an explanation: would an API server read etcd for this list, and when? */
-import { upperFirst } from '../../common/text/sentences';
-import type { ServingWay } from '../../protocol/estimate';
-import { isFork, likelyPath, waysOf, type Explanation, type Trail } from '../ways/model';
+import { upperFirst } from '#common/text/sentences';
+import type { ServingWay } from '#protocol/estimate';
+import { isFork, likelyPath, waysOf, type Explanation, type Trail } from '#explain/ways/model';
 
 export interface ReadsEtcdVerdict {
   /** A word or two, such as `Rarely.` */

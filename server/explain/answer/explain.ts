@@ -1,22 +1,22 @@
 /** Explains how an API server of one version would serve a request. Reads nothing. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import type { ServingWay } from '../../protocol/estimate';
-import { checkedRelease } from '../../engine/store/cache/versions/version';
-import { contradictionOf } from '../ways/contradiction';
-import { nextPage, type ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { ServingWay } from '#protocol/estimate';
+import { checkedRelease } from '#engine/store/cache/versions/version';
+import { contradictionOf } from '#explain/ways/contradiction';
+import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { alternativesOf } from './alternatives';
 import { isLoggedRange } from './costLines';
-import { exploreRequest } from '../ways/decide';
-import { decideFromEtcd } from '../ways/fromEtcd';
-import { getFromEtcd } from '../ways/get';
-import { explore } from '../ways/decisionTree';
-import { likelyPath, waysOf, type Explanation, type Trail } from '../ways/model';
-import { parseRequest, requestedResourceOf } from '../ways/parseRequest';
-import { requestLine } from '../ways/requestText';
-import { shardNote, withoutIgnoredShard } from '../ways/shards';
-import { excerpt } from '../ways/excerpt';
-import { nearestResources } from '../../engine/lists/targets/resolveResource';
+import { exploreRequest } from '#explain/ways/decide';
+import { decideFromEtcd } from '#explain/ways/fromEtcd';
+import { getFromEtcd } from '#explain/ways/get';
+import { explore } from '#explain/ways/decisionTree';
+import { likelyPath, waysOf, type Explanation, type Trail } from '#explain/ways/model';
+import { parseRequest, requestedResourceOf } from '#explain/ways/parseRequest';
+import { requestLine } from '#explain/ways/requestText';
+import { shardNote, withoutIgnoredShard } from '#explain/ways/shards';
+import { excerpt } from '#explain/ways/excerpt';
+import { nearestResources } from '#engine/lists/targets/resolveResource';
 
 export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
   const trail = exploreRequest(asked, facts);

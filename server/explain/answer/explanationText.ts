@@ -1,10 +1,10 @@
 /** An explanation as plain text, with all its steps. */
-import { cellText } from '../../common/text/escape';
-import { lowerFirst } from '../../common/text/sentences';
-import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
-import type { ServingWay } from '../../protocol/estimate';
-import type { Chain, ChainStep } from '../../protocol/explain';
-import type { Estimate } from '../cost/estimateModel';
+import { cellText } from '#common/text/escape';
+import { lowerFirst } from '#common/text/sentences';
+import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
+import type { ServingWay } from '#protocol/estimate';
+import type { Chain, ChainStep } from '#protocol/explain';
+import type { Estimate } from '#explain/cost/estimateModel';
 import { costSummary, estimateText } from './estimateText';
 import {
   isFork,
@@ -13,7 +13,7 @@ import {
   type Explanation,
   type ServingOutcome,
   type Trail,
-} from '../ways/model';
+} from '#explain/ways/model';
 
 const WAYS: Readonly<Record<ServingWay, string>> = {
   watchCache: 'by the watch cache',

@@ -1,8 +1,8 @@
 /** Figures of a cost as text, so that a reader can tell exact ones from estimates and bounds. */
-import type { Figure } from '../../common/text/estimatedFigure';
-import { counted, roughBytes, thousands } from '../../common/text/numbers';
-import { doubtText } from '../../common/text/sampleText';
-import type { RequestCost } from '../cost/model';
+import type { Figure } from '#common/text/estimatedFigure';
+import { counted, roughBytes, thousands } from '#common/text/numbers';
+import { doubtText } from '#common/text/sampleText';
+import type { RequestCost } from '#explain/cost/model';
 
 export const ESTIMATE_MARK = '~';
 

@@ -1,11 +1,11 @@
 /** What an informer would hold for a watch or for its first list, and the ways to hold less. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { cheaperWays } from '../cost/cheaperWays';
-import { estimateCost } from '../cost/estimateCost';
-import { estimateHeap } from '../cost/informerHeap';
-import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '../cost/model';
-import type { CostedPlan } from '../cost/plan';
-import type { ExplainRequest } from '../ways/explainRequest';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { cheaperWays } from '#explain/cost/cheaperWays';
+import { estimateCost } from '#explain/cost/estimateCost';
+import { estimateHeap } from '#explain/cost/informerHeap';
+import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
+import type { CostedPlan } from '#explain/cost/plan';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { CostLine } from './costLines';
 import { sizeText } from './figureText';
 

@@ -1,19 +1,19 @@
 /** Samples the stored keys of a list, for an estimate. */
-import { prefixEnd, prefixStart } from '../../common/bytes';
+import { prefixEnd, prefixStart } from '#common/bytes';
 import {
   prepareList,
   type ListConnection,
   type PrepareOptions,
   type PreparedList,
-} from '../../engine/lists/prepare';
-import { validateListOptions } from '../../engine/store/listOptions';
-import { spreadSample } from '../../engine/samples/spreadSample';
-import type { ListTarget } from '../../engine/lists/targets/target';
-import type { ExplainRequest } from '../ways/explainRequest';
+} from '#engine/lists/prepare';
+import { validateListOptions } from '#engine/store/listOptions';
+import { spreadSample } from '#engine/samples/spreadSample';
+import type { ListTarget } from '#engine/lists/targets/target';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { listShape } from './estimate';
-import type { StoredKeys } from '../cost/estimateModel';
+import type { StoredKeys } from '#explain/cost/estimateModel';
 import { measuredKeys } from './estimateSample';
-import { requestedResourceOf } from '../ways/parseRequest';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
 
 export interface SampledList {
   /** The request, with the full name and scope of a resource that was looked up. */

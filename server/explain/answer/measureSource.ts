@@ -1,21 +1,21 @@
 /** Measures the objects of a list on any source: etcd, a snapshot or an API server. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { prefixEnd } from '../../common/bytes';
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import { keyPrefixOf, type ListConnection, type PrepareOptions } from '../../engine/lists/prepare';
-import type { ListRequest } from '../../engine/lists/request';
-import type { SampleRequest, ServedSample, SizedPlace } from '../../engine/lists/servedSample';
-import type { ListTarget } from '../../engine/lists/targets/target';
-import { planRequest, type CostedPlan } from '../cost/plan';
-import { contradictionOf } from '../ways/contradiction';
-import { isGiven } from '../facts/origin';
-import type { StoredKeys } from '../cost/estimateModel';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { prefixEnd } from '#common/bytes';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import { keyPrefixOf, type ListConnection, type PrepareOptions } from '#engine/lists/prepare';
+import type { ListRequest } from '#engine/lists/request';
+import type { SampleRequest, ServedSample, SizedPlace } from '#engine/lists/servedSample';
+import type { ListTarget } from '#engine/lists/targets/target';
+import { planRequest, type CostedPlan } from '#explain/cost/plan';
+import { contradictionOf } from '#explain/ways/contradiction';
+import { isGiven } from '#explain/facts/origin';
+import type { StoredKeys } from '#explain/cost/estimateModel';
 import { indexedKeys } from './estimateSample';
-import { meanOf } from '../cost/estimateShare';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { meanOf } from '#explain/cost/estimateShare';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { measureList, ONE_KEY, withTarget, type SampledList } from './measure';
-import { parseRequest } from '../ways/parseRequest';
+import { parseRequest } from '#explain/ways/parseRequest';
 
 /** The part of `Source` that measuring needs. */
 export interface MeasuredSource {

@@ -1,11 +1,11 @@
 /** Input that looks like a list of stored objects and is none. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { maskMessage } from '../../common/maskSecrets';
-import { isNotStored } from '../../selectors/language/query/resolveResource';
-import type { ListRequest } from '../../engine/lists/request';
-import type { ServingWay } from '../../protocol/estimate';
-import { excerpt } from '../ways/excerpt';
-import type { Explanation } from '../ways/model';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { maskMessage } from '#common/maskSecrets';
+import { isNotStored } from '#selectors/language/query/resolveResource';
+import type { ListRequest } from '#engine/lists/request';
+import type { ServingWay } from '#protocol/estimate';
+import { excerpt } from '#explain/ways/excerpt';
+import type { Explanation } from '#explain/ways/model';
 
 /** Last labels of the domains that API groups use. */
 const DOMAIN = /\.(?:[a-z]{2}|com|org|net|dev|app|cloud|tech|local|internal|example)$/;

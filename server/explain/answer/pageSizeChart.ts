@@ -1,7 +1,7 @@
 /** Chart of page sizes by round trip: doubling pages, pages of the limit, and the chunks of a stream. */
-import type { PageSeries } from '../../protocol/estimate';
-import type { Estimate, EstimateRow } from '../cost/estimateModel';
-import { chunksOf } from '../cost/estimateStream';
+import type { PageSeries } from '#protocol/estimate';
+import type { Estimate, EstimateRow } from '#explain/cost/estimateModel';
+import { chunksOf } from '#explain/cost/estimateStream';
 
 /** One read needs no chart. Chunks are sized by their bytes, so a stream needs the object size. */
 export function pageSizeChart({ rows, stored }: Estimate): PageSeries[] {

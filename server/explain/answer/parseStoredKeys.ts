@@ -1,11 +1,11 @@
 /** Parses the numbers that the user gives for an estimate. */
-import { parseByteSize } from '../../common/byteSize';
-import { exactly } from '../../common/text/estimatedFigure';
-import type { GivenCost } from '../../protocol/explain';
-import type { Matches, StoredKeys } from '../cost/estimateModel';
-import { START, type Checkpoint } from '../cost/estimatePlacement';
+import { parseByteSize } from '#common/byteSize';
+import { exactly } from '#common/text/estimatedFigure';
+import type { GivenCost } from '#protocol/explain';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
+import { START, type Checkpoint } from '#explain/cost/estimatePlacement';
 import { indexedKeys } from './estimateSample';
-import { excerpt } from '../ways/excerpt';
+import { excerpt } from '#explain/ways/excerpt';
 
 export const MAX_KEYS = 1_000_000_000_000;
 

@@ -1,10 +1,10 @@
 /** Explains a query file's query that the API server would refuse. */
-import { cellText } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
-import type { Diagnostic } from '../../selectors/language/diagnostics';
-import type { Query } from '../../selectors/language/query/model';
-import { explainRequestOfQuery } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import type { Query } from '#selectors/language/query/model';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { explain } from './explain';
 import {
   likelyPath,
@@ -12,9 +12,9 @@ import {
   type Explanation,
   type ServingOutcome,
   type Step,
-} from '../ways/model';
+} from '#explain/ways/model';
 import { notAList } from './notAList';
-import { SOURCES } from '../ways/upstreamSources';
+import { SOURCES } from '#explain/ways/upstreamSources';
 
 export interface WrittenQuery extends Pick<Query, 'sent'> {
   readonly line: string;

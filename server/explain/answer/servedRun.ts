@@ -1,14 +1,14 @@
 /** What a list through an API server shows of its objects, and whether it contradicts the prediction. */
-import { exactly } from '../../common/text/estimatedFigure';
-import { counted } from '../../common/text/numbers';
-import { activeFilters } from '../../engine/lists/request';
-import type { ServedTotal, ServerCounts } from '../../protocol/served';
-import { planRequest, type CostedPlan } from '../cost/plan';
-import type { KnownObjects, RequestCost } from '../cost/model';
+import { exactly } from '#common/text/estimatedFigure';
+import { counted } from '#common/text/numbers';
+import { activeFilters } from '#engine/lists/request';
+import type { ServedTotal, ServerCounts } from '#protocol/served';
+import { planRequest, type CostedPlan } from '#explain/cost/plan';
+import type { KnownObjects, RequestCost } from '#explain/cost/model';
 import { findBasis } from './basis';
-import type { Matches, StoredKeys } from '../cost/estimateModel';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { EstimateBasis } from './summary';
 
 /** `run` is a finished list, from its first object on. `sample` adds the counts and sizes that the run does not show. */

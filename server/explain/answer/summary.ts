@@ -1,11 +1,11 @@
 /** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
-import { exactly } from '../../common/text/estimatedFigure';
-import { counted } from '../../common/text/numbers';
-import type { ServingWay } from '../../protocol/estimate';
-import { cheaperWays } from '../cost/cheaperWays';
-import { estimateCost } from '../cost/estimateCost';
-import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '../cost/model';
-import { planRequest, type CostedPlan } from '../cost/plan';
+import { exactly } from '#common/text/estimatedFigure';
+import { counted } from '#common/text/numbers';
+import type { ServingWay } from '#protocol/estimate';
+import { cheaperWays } from '#explain/cost/cheaperWays';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
+import { planRequest, type CostedPlan } from '#explain/cost/plan';
 import {
   answerText,
   loggedRangeText,
@@ -17,9 +17,9 @@ import { costLines, isLoggedRange, showsJsonEstimate, type CostLine } from './co
 import { ESTIMATE_MARK } from './figureText';
 import { explainInformer } from './informer';
 import { toTheEnd, type RunPace } from './toTheEnd';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
-import { likelyPath, type Explanation } from '../ways/model';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { likelyPath, type Explanation } from '#explain/ways/model';
 
 export interface EstimateBasis {
   readonly known: KnownObjects;

@@ -1,11 +1,11 @@
 /** A summary as lines for a terminal. */
-import { truncate } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
-import { elideMiddle } from '../../common/text/shorten';
-import { textWidth } from '../../common/text/width';
-import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
-import { withoutWebTokens } from '../../common/webTokens';
-import type { CheaperWay } from '../cost/model';
+import { truncate } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { elideMiddle } from '#common/text/shorten';
+import { textWidth } from '#common/text/width';
+import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
+import { withoutWebTokens } from '#common/webTokens';
+import type { CheaperWay } from '#explain/cost/model';
 import type { Summary } from './summary';
 
 export const MAX_SUMMARY_LINES = 20;

@@ -1,15 +1,10 @@
 /** Estimates what follows the first page of a list. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import type { Figure } from '../../common/text/estimatedFigure';
-import {
-  expiryTexts,
-  FOLLOWS,
-  readsEarlierState,
-  type PageCount,
-} from '../../common/text/laterPages';
-import { estimateCost } from '../cost/estimateCost';
-import type { KnownObjects, RequestCost } from '../cost/model';
-import type { CostedPlan } from '../cost/plan';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { Figure } from '#common/text/estimatedFigure';
+import { expiryTexts, FOLLOWS, readsEarlierState, type PageCount } from '#common/text/laterPages';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { KnownObjects, RequestCost } from '#explain/cost/model';
+import type { CostedPlan } from '#explain/cost/plan';
 import { countText } from './figureText';
 
 /** What a run from the first object on has measured. */

@@ -1,8 +1,8 @@
 /** Reads one list in several ways at one revision, and checks that their results are equal. */
-import type { PagedList } from '../../engine/lists/pages';
-import type { Totals } from '../../engine/lists/totals';
-import type { RequestRecord } from '../../engine/store/interfaces';
-import { asError, isStoreError } from '../../engine/store/errors';
+import type { PagedList } from '#engine/lists/pages';
+import type { Totals } from '#engine/lists/totals';
+import type { RequestRecord } from '#engine/store/interfaces';
+import { asError, isStoreError } from '#engine/store/errors';
 import { AnswerCheck, FirstAnswer, type AnsweredObject, type Stretch } from './answers';
 import { AnswersDifferError, findDifference } from './difference';
 import {

@@ -1,15 +1,15 @@
 /** What the terminal and the page say about a comparison that ran. */
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { asSentence } from '../../common/text/sentences';
-import { duration } from '../../common/text/time';
-import { wayTitles, type ComparisonDescription } from '../../protocol/compare';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { duration } from '#common/text/time';
+import { wayTitles, type ComparisonDescription } from '#protocol/compare';
 import {
   measured,
   numberColumn,
   tableOf,
   textColumn,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import { overFetched, type ComparedWay, type Comparison, type RunFigures } from './model';
 import { describeWay, isOurWay, NO_STREAM, samenessText, type ComparedSubject } from './words';
 

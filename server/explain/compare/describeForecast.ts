@@ -1,13 +1,13 @@
 /** What the terminal and the page say before a comparison reads anything. */
-import { exactly, rangeText, type Figure } from '../../common/text/estimatedFigure';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { wayTitles } from '../../protocol/compare';
-import type { EtcdCost } from '../../protocol/estimate';
-import type { Report } from '../../protocol/report';
-import type { StoredKeys } from '../cost/estimateModel';
-import { sumOf } from '../cost/figures';
-import { matchText, sourceTexts } from '../answer/assumptions';
-import { keysText, storedText } from '../answer/estimateText';
+import { exactly, rangeText, type Figure } from '#common/text/estimatedFigure';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { wayTitles } from '#protocol/compare';
+import type { EtcdCost } from '#protocol/estimate';
+import type { Report } from '#protocol/report';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { sumOf } from '#explain/cost/figures';
+import { matchText, sourceTexts } from '#explain/answer/assumptions';
+import { keysText, storedText } from '#explain/answer/estimateText';
 import {
   estimated,
   numberColumn,
@@ -15,7 +15,7 @@ import {
   textColumn,
   UNKNOWN_CELL,
   type ColumnOf,
-} from '../../protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 import type { Forecast, WayEstimate } from './forecast';
 import { isOurWay, NO_STREAM, type ComparedSubject } from './words';
 

@@ -1,12 +1,12 @@
 /** Estimates what each way would read, from the same sample and model as `explain`. */
-import { exactly } from '../../common/text/estimatedFigure';
-import { MAX_PAGE_KEYS } from '../../protocol/doublingPages';
-import type { EtcdCost } from '../../protocol/estimate';
-import { AdaptivePages } from '../../engine/store/adaptivePages';
-import type { StoredKeys } from '../cost/estimateModel';
-import { doubling, naive, type Pager } from '../cost/estimatePages';
-import { times } from '../cost/figures';
-import { pagesReading, streamReading, toEndReading } from '../cost/readings';
+import { exactly } from '#common/text/estimatedFigure';
+import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
+import type { EtcdCost } from '#protocol/estimate';
+import { AdaptivePages } from '#engine/store/adaptivePages';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { doubling, naive, type Pager } from '#explain/cost/estimatePages';
+import { times } from '#explain/cost/figures';
+import { pagesReading, streamReading, toEndReading } from '#explain/cost/readings';
 import type { WayName } from './model';
 
 export interface WayEstimate {

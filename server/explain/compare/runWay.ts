@@ -1,14 +1,14 @@
 /** Runs a list in one way, or follows it through its tokens, and sums what that took. */
-import { keyText } from '../../engine/kube/print/keyText';
-import { readPages, type PagedList } from '../../engine/lists/pages';
-import type { Totals } from '../../engine/lists/totals';
+import { keyText } from '#engine/kube/print/keyText';
+import { readPages, type PagedList } from '#engine/lists/pages';
+import type { Totals } from '#engine/lists/totals';
 import {
   ListFailedError,
   type ListItem,
   type RequestRecord,
   type ListHooks,
   type ListOptions,
-} from '../../engine/store/interfaces';
+} from '#engine/store/interfaces';
 import type { RunFigures, WayName } from './model';
 
 export type RequestState = 'started' | 'progress' | 'done';

@@ -1,6 +1,6 @@
 /** A comparison in sentences. */
-import { counted, thousands } from '../../common/text/numbers';
-import { isStoreError } from '../../engine/store/errors';
+import { counted, thousands } from '#common/text/numbers';
+import { isStoreError } from '#engine/store/errors';
 import { AnswersDifferError } from './difference';
 import type { ComparisonFailedError, Comparison, WayName } from './model';
 import { TokenLeadError } from './runWay';

@@ -1,10 +1,10 @@
 /** Similar requests that cost less: what each saves, and what it changes for the client. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import type { Figure } from '../../common/text/estimatedFigure';
-import { bytesText, counted } from '../../common/text/numbers';
-import { indexedFields } from '../../engine/store/cache/fieldIndex';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { Figure } from '#common/text/estimatedFigure';
+import { bytesText, counted } from '#common/text/numbers';
+import { indexedFields } from '#engine/store/cache/fieldIndex';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { estimateCost } from './estimateCost';
 import { resourceKeysOf } from './knownWork';
 import type { CheaperWay, Format, KnownObjects, RequestCost } from './model';

@@ -1,9 +1,9 @@
 /** Prices a request for one API server, from what is known of its objects. Reads nothing. */
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import type { EtcdCost } from '../../protocol/estimate';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import type { EtcdCost } from '#protocol/estimate';
 import { onlyKnown, plus, times } from './figures';
-import { nextPage, type ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { knownWork, resourceKeysOf, type KnownWork } from './knownWork';
 import type { CostFigures, KnownObjects, RequestCost, SentCost } from './model';
 import { hidesOptions, requestKind, planRequest, type CostedPlan } from './plan';

@@ -1,8 +1,8 @@
 /** The cost estimate of a list and its inputs, as plain data. */
-import type { Figure } from '../../common/text/estimatedFigure';
-import type { ServedSample } from '../../engine/lists/servedSample';
-import type { CostRow, PageRead } from '../../protocol/estimate';
-import type { SpreadSample } from '../../engine/samples/spreadSample';
+import type { Figure } from '#common/text/estimatedFigure';
+import type { ServedSample } from '#engine/lists/servedSample';
+import type { CostRow, PageRead } from '#protocol/estimate';
+import type { SpreadSample } from '#engine/samples/spreadSample';
 import type { Checkpoint } from './estimatePlacement';
 
 /** How the matches are distributed over the keys. */

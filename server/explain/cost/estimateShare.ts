@@ -1,6 +1,6 @@
 /** Estimates a selector's match rate from a sample, with a confidence interval. */
-import { countRange, wilson, Z95, type SampleCounts } from '../../common/text/countRange';
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import { countRange, wilson, Z95, type SampleCounts } from '#common/text/countRange';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
 
 /** Student's t for 95 % confidence, by degrees of freedom (places minus one). */
 const T95 = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];

@@ -1,5 +1,5 @@
 /** Arithmetic on figures. A result is unknown if one of its parts is. */
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
 
 type Maybe = Figure | undefined;
 

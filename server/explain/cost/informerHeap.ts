@@ -2,8 +2,8 @@
  * The live heap of an informer of client-go up to 0.37. Later ones share equal `managedFields`, and
  * need less. Measured with `test/programs/oracle/heap.go`: see docs/bench.md.
  */
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import type { ListedResource } from '../ways/parseRequest';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import type { ListedResource } from '#explain/ways/parseRequest';
 import { onlyKnown, plus, times } from './figures';
 import type { KnownObjects, InformerHeap } from './model';
 import { sizesOf } from './sizes';

@@ -1,8 +1,8 @@
 /** The work of a plan, as far as the known counts determine it. */
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import { withDoubt } from '../../common/text/sampleText';
-import { isUnfiltered } from '../../engine/store/predicate';
-import { shardShare } from '../ways/shards';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import { withDoubt } from '#common/text/sampleText';
+import { isUnfiltered } from '#engine/store/predicate';
+import { shardShare } from '#explain/ways/shards';
 import type { Matches } from './estimateModel';
 import type { KnownObjects } from './model';
 import type { CostedPlan } from './plan';

@@ -2,8 +2,8 @@
  * What one request costs etcd, the API server, the client and other clients. `estimateCost` prices a
  * request, and `cheaperWays` the similar ones that cost less. An unknown figure is absent, never 0.
  */
-import type { Figure } from '../../common/text/estimatedFigure';
-import type { EtcdCost, ServingWay } from '../../protocol/estimate';
+import type { Figure } from '#common/text/estimatedFigure';
+import type { EtcdCost, ServingWay } from '#protocol/estimate';
 import type { Matches, ResourceFacts } from './estimateModel';
 
 /** What is known of the stored objects; any part may be missing. `StoredKeys` fits. */

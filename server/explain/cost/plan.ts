@@ -6,21 +6,21 @@
  * condition. Each branch ends in a way, such as the watch cache or pages from etcd. The plan follows
  * the likely branches.
  */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { readsEarlierState } from '../../common/text/laterPages';
-import type { ServingWay } from '../../protocol/estimate';
-import { indexedFields } from '../../engine/store/cache/fieldIndex';
-import { rulesForVersion } from '../../engine/store/cache/versions/rulesByVersion';
-import { isAtLeast } from '../../engine/store/cache/versions/version';
-import { requestProblems } from '../../engine/store/requestOptions';
-import { exploreRequest } from '../ways/decide';
-import { nextPage, type ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
-import { isFork, likelyPath, type ServingBranch, type Trail } from '../ways/model';
-import { parseRequest, type ServedRequest } from '../ways/parseRequest';
-import { isFiltered } from '../ways/requestText';
-import { withoutIgnoredShard } from '../ways/shards';
-import { isCached } from '../ways/watchCache';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { readsEarlierState } from '#common/text/laterPages';
+import type { ServingWay } from '#protocol/estimate';
+import { indexedFields } from '#engine/store/cache/fieldIndex';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import { isAtLeast } from '#engine/store/cache/versions/version';
+import { requestProblems } from '#engine/store/requestOptions';
+import { exploreRequest } from '#explain/ways/decide';
+import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { isFork, likelyPath, type ServingBranch, type Trail } from '#explain/ways/model';
+import { parseRequest, type ServedRequest } from '#explain/ways/parseRequest';
+import { isFiltered } from '#explain/ways/requestText';
+import { withoutIgnoredShard } from '#explain/ways/shards';
+import { isCached } from '#explain/ways/watchCache';
 import type { RequestKind } from './model';
 
 export interface CostedPlan {

@@ -1,7 +1,7 @@
 /** The costs of a plan in words, which hold for any number of objects. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { counted, thousands } from '../../common/text/numbers';
-import { excerpt } from '../ways/excerpt';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { counted, thousands } from '#common/text/numbers';
+import { excerpt } from '#explain/ways/excerpt';
 import type { CostRules } from './model';
 import type { CostedPlan } from './plan';
 

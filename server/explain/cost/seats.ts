@@ -2,14 +2,14 @@
  * The seats of API Priority and Fairness that a request takes (rules A1 to A5).
  * Upstream: `width.go` and `list_work_estimator.go` in `pkg/util/flowcontrol/request`.
  */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { readsEarlierState } from '../../common/text/laterPages';
-import { exactly, type Figure } from '../../common/text/estimatedFigure';
-import { pathSegmentNameErrors } from '../../engine/kube/selectors';
-import { isAtLeast } from '../../engine/store/cache/versions/version';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { readsEarlierState } from '#common/text/laterPages';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
+import { isAtLeast } from '#engine/store/cache/versions/version';
 import { spanOf } from './figures';
-import type { ExplainRequest } from '../ways/explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { isWatch, type CostedPlan } from './plan';
 
 const OBJECTS_PER_SEAT = 100;

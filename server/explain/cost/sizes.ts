@@ -1,6 +1,6 @@
 /** The mean size of an object in each format, from whichever size is known. */
-import type { Figure } from '../../common/text/estimatedFigure';
-import type { ListedResource } from '../ways/parseRequest';
+import type { Figure } from '#common/text/estimatedFigure';
+import type { ListedResource } from '#explain/ways/parseRequest';
 import { spanOf, times } from './figures';
 import type { Format, KnownObjects } from './model';
 

@@ -5,9 +5,9 @@ import {
   gatesInVersion,
   gatesSetBy,
   type Gates,
-} from '../../engine/store/cache/versions/gates';
-import type { KubernetesVersion } from '../../engine/store/cache/versions/version';
-import { cellText } from '../../common/text/escape';
+} from '#engine/store/cache/versions/gates';
+import type { KubernetesVersion } from '#engine/store/cache/versions/version';
+import { cellText } from '#common/text/escape';
 import { behavesLike } from './chooseVersion';
 import type { Evidence } from './evidence';
 import { isGiven, type FactOrigin, type Origins } from './origin';

@@ -1,11 +1,11 @@
 /** Chooses the Kubernetes version to explain. */
-import { cellText } from '../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import {
   nearestVersion,
   NEWEST_VERSION,
   patchRelease,
   type KubernetesVersion,
-} from '../../engine/store/cache/versions/version';
+} from '#engine/store/cache/versions/version';
 import type { Evidence } from './evidence';
 import { ASSUMED, isGiven, originName, type FactOrigin } from './origin';
 

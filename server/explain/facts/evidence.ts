@@ -1,5 +1,5 @@
 /** The inputs of `gatherFacts`. */
-import type { ServerDescription } from '../../engine/store/cache/versions/serverDescription';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { FactOrigin } from './origin';
 
 export interface Evidence extends ServerDescription {

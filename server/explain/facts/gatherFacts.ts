@@ -1,8 +1,8 @@
 /** Joins what all inputs show of an API server. For each fact, the best input that has it counts. */
-import { COMPRESSIONS } from '../../engine/scrape/families';
-import { samplesNamed, type ServerScrape } from '../../engine/scrape/model';
-import type { StoredObjects } from '../../engine/scrape/storedCounts';
-import { slowWebhook } from '../../engine/scrape/webhooks';
+import { COMPRESSIONS } from '#engine/scrape/families';
+import { samplesNamed, type ServerScrape } from '#engine/scrape/model';
+import type { StoredObjects } from '#engine/scrape/storedCounts';
+import { slowWebhook } from '#engine/scrape/webhooks';
 import { UNKNOWN_SERVER, type CountedObjects, type ServerFacts } from './serverFacts';
 import { chooseGates } from './chooseGates';
 import { behavesLike, chooseVersion } from './chooseVersion';

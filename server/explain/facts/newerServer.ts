@@ -1,5 +1,5 @@
 /** The sentence with which every verdict names a server that is newer than we know. */
-import { NEWEST_VERSION } from '../../engine/store/cache/versions/version';
+import { NEWEST_VERSION } from '#engine/store/cache/versions/version';
 
 const minorOf = (version: string): number => Number(/^v?1\.(\d{1,4})/.exec(version.trim())?.[1]);
 

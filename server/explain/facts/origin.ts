@@ -1,6 +1,6 @@
 /** Where a fact about the API server came from. */
-import { cellText } from '../../common/text/escape';
-import type { Gates } from '../../engine/store/cache/versions/gates';
+import { cellText } from '#common/text/escape';
+import type { Gates } from '#engine/store/cache/versions/gates';
 
 /** Best first: of two origins that disagree, the earlier one counts. */
 export const ORIGIN_KINDS = [

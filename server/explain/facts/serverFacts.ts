@@ -1,9 +1,9 @@
 /** What is known of an API server. */
-import { defaultGates, type Gates } from '../../engine/store/cache/versions/gates';
-import { NEWEST_VERSION, type KubernetesVersion } from '../../engine/store/cache/versions/version';
-import type { Fact } from '../../engine/store/cache/versions/serverDescription';
-import type { ServerScrape } from '../../engine/scrape/model';
-import type { StoredObjects } from '../../engine/scrape/storedCounts';
+import { defaultGates, type Gates } from '#engine/store/cache/versions/gates';
+import { NEWEST_VERSION, type KubernetesVersion } from '#engine/store/cache/versions/version';
+import type { Fact } from '#engine/store/cache/versions/serverDescription';
+import type { ServerScrape } from '#engine/scrape/model';
+import type { StoredObjects } from '#engine/scrape/storedCounts';
 import type { CountedLists } from './countedLists';
 import { ASSUMED, type FactOrigin, type Origins } from './origin';
 

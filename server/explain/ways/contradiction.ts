@@ -1,8 +1,8 @@
 /** Checks a predicted list from the watch cache against the API server's own counters. */
-import { cellText } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
-import { originName } from '../facts/origin';
-import type { ServerFacts } from '../facts/serverFacts';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { originName } from '#explain/facts/origin';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { ExplainRequest } from './explainRequest';
 import { requestedResourceOf } from './parseRequest';
 

@@ -1,11 +1,11 @@
 /** Decides what serves a list or get, in upstream's order. */
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import type { VersionFacts } from '../../engine/store/cache/versions/rules';
-import { rulesForVersion } from '../../engine/store/cache/versions/rulesByVersion';
-import { isAtLeast } from '../../engine/store/cache/versions/version';
-import { StoreError } from '../../engine/store/errors';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import type { VersionFacts } from '#engine/store/cache/versions/rules';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import { isAtLeast } from '#engine/store/cache/versions/version';
+import { StoreError } from '#engine/store/errors';
 import type { ExplainRequest } from './explainRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { decideDelegation } from './delegate';
 import { decideFromEtcd, keyRangeText } from './fromEtcd';
 import { decideGet } from './get';

@@ -1,5 +1,5 @@
 /** Explores all outcomes of a decision that depends on unknown facts. */
-import { upperFirst } from '../../common/text/sentences';
+import { upperFirst } from '#common/text/sentences';
 import type { ServingBranch, ServingOutcome, Step, Trail } from './model';
 
 /** A fact that a decision depends on. */

@@ -1,10 +1,10 @@
 /** Decides whether the watch cache or etcd serves a list (rules C3, C4). */
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
-import { rulesForVersion } from '../../engine/store/cache/versions/rulesByVersion';
-import type { VersionDelegation, VersionFacts } from '../../engine/store/cache/versions/rules';
-import { isAtLeast } from '../../engine/store/cache/versions/version';
-import type { ReadPosition } from '../../engine/store/listOptions';
-import type { ServerFacts } from '../facts/serverFacts';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import type { VersionDelegation, VersionFacts } from '#engine/store/cache/versions/rules';
+import { isAtLeast } from '#engine/store/cache/versions/version';
+import type { ReadPosition } from '#engine/store/listOptions';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { CURRENT, decideFromCache, type Awaited } from './fromCache';
 import { decideFromEtcd } from './fromEtcd';
 import type { DecisionContext } from './decisionTree';

@@ -1,4 +1,4 @@
-import { cellText, truncate } from '../../common/text/escape';
+import { cellText, truncate } from '#common/text/escape';
 
 const MAX_VALUE_LENGTH = 120;
 

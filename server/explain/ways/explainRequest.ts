@@ -1,9 +1,9 @@
 /** The request to explain or to price. */
-import type { QueryRequest, RequestRemarks } from '../../selectors/language/query/model';
-import { RequestError } from '../../engine/lists/errors';
-import { READ_MODES, type ListRequest } from '../../engine/lists/request';
-import { findResource } from '../../engine/kube/resources/resources';
-import { escapeFieldValue } from '../../engine/kube/selectors';
+import type { QueryRequest, RequestRemarks } from '#selectors/language/query/model';
+import { RequestError } from '#engine/lists/errors';
+import { READ_MODES, type ListRequest } from '#engine/lists/request';
+import { findResource } from '#engine/kube/resources/resources';
+import { escapeFieldValue } from '#engine/kube/selectors/index';
 
 /** One request as a client sends it. */
 export interface ExplainRequest

@@ -1,12 +1,12 @@
 /** What the watch cache does with a list that it serves (rules C2, C4 to C6). */
-import { NOT_READY } from '../../engine/store/cache/firstSource';
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
-import { rulesForVersion } from '../../engine/store/cache/versions/rulesByVersion';
-import { isAtLeast, isEarlyPatch } from '../../engine/store/cache/versions/version';
-import type { Delegation } from '../../engine/store/cache/delegation';
-import { isUnfiltered } from '../../engine/store/predicate';
-import { counted } from '../../common/text/numbers';
-import type { ServerFacts } from '../facts/serverFacts';
+import { NOT_READY } from '#engine/store/cache/firstSource';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import { isAtLeast, isEarlyPatch } from '#engine/store/cache/versions/version';
+import type { Delegation } from '#engine/store/cache/delegation';
+import { isUnfiltered } from '#engine/store/predicate';
+import { counted } from '#common/text/numbers';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { decideFromEtcd } from './fromEtcd';
 import type { DecisionContext } from './decisionTree';
 import { refusedWith, type ServingOutcome } from './model';

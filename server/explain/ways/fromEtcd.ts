@@ -1,15 +1,15 @@
 /** How etcd serves a list (rules S1 to S3, P1 to P8, N2). */
-import { parseRawPrefix } from '../../common/rawPrefix';
-import { counted } from '../../common/text/numbers';
-import { mayStream } from '../../engine/store/streamRule';
-import { etcdKeyText, storePathPrefix } from '../../engine/store/keys';
-import type { ServerFacts } from '../facts/serverFacts';
+import { parseRawPrefix } from '#common/rawPrefix';
+import { counted } from '#common/text/numbers';
+import { mayStream } from '#engine/store/streamRule';
+import { etcdKeyText, storePathPrefix } from '#engine/store/keys';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { DecisionContext } from './decisionTree';
 import type { ServingOutcome } from './model';
 import { pinStep } from './position';
 import type { ServedRequest } from './parseRequest';
 import { sourcesOf } from './upstreamSources';
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
 import { isFiltered, selectorWords } from './requestText';
 import { excerpt } from './excerpt';
 

@@ -1,8 +1,8 @@
 /** What serves a get of one object. Upstream: `CacheDelegator.Get`. */
-import { gatesInVersion } from '../../engine/store/cache/versions/gates';
-import { rulesForVersion } from '../../engine/store/cache/versions/rulesByVersion';
-import { parseResourceVersion } from '../../engine/store/resourceVersion';
-import type { ServerFacts } from '../facts/serverFacts';
+import { gatesInVersion } from '#engine/store/cache/versions/gates';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import { parseResourceVersion } from '#engine/store/resourceVersion';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { asksProgress } from './delegate';
 import { afterTimeout, asksReady, becomesReady, catchesUp, CURRENT, tooLarge } from './fromCache';
 import { keyRangeText } from './fromEtcd';

@@ -1,17 +1,17 @@
 /** Parses the texts of a request, or returns the API server's refusal. */
-import { namespaceAsSelector } from '../../engine/lists/request';
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { qualifiedName } from '../../common/groupResource';
-import { utf8 } from '../../common/bytes';
-import { fieldTransformFor } from '../../engine/kube/fields/fieldLabels';
-import { findResource } from '../../engine/kube/resources/resources';
-import type { FieldTransform } from '../../engine/kube/selectors';
-import { RequestError } from '../../engine/lists/errors';
-import { optionProblems, parseFilters } from '../../engine/lists/request';
-import { encodeContinue } from '../../engine/store/continueToken';
-import type { Predicate } from '../../engine/store/interfaces';
-import { narrowList, type NarrowedList } from '../../engine/store/narrow';
-import { requestProblems, type RequestProblem } from '../../engine/store/requestOptions';
+import { namespaceAsSelector } from '#engine/lists/request';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { qualifiedName } from '#common/groupResource';
+import { utf8 } from '#common/bytes';
+import { fieldTransformFor } from '#engine/kube/fields/fieldLabels';
+import { findResource } from '#engine/kube/resources/resources';
+import type { FieldTransform } from '#engine/kube/selectors/index';
+import { RequestError } from '#engine/lists/errors';
+import { optionProblems, parseFilters } from '#engine/lists/request';
+import { encodeContinue } from '#engine/store/continueToken';
+import type { Predicate } from '#engine/store/interfaces';
+import { narrowList, type NarrowedList } from '#engine/store/narrow';
+import { requestProblems, type RequestProblem } from '#engine/store/requestOptions';
 import type { ExplainRequest, ListStart } from './explainRequest';
 import type { Refusal } from './model';
 

@@ -1,12 +1,12 @@
 /** Whether storage accepts the options, and at which revision it reads (rules O1 to O3). */
-import { utf8 } from '../../common/bytes';
-import { StoreError } from '../../engine/store/errors';
-import type { ListOptions } from '../../engine/store/interfaces';
-import { validateListOptions, type ReadPosition } from '../../engine/store/listOptions';
+import { utf8 } from '#common/bytes';
+import { StoreError } from '#engine/store/errors';
+import type { ListOptions } from '#engine/store/interfaces';
+import { validateListOptions, type ReadPosition } from '#engine/store/listOptions';
 import type { DecisionContext } from './decisionTree';
 import { refusedWith, type ServingOutcome } from './model';
 import type { ServedRequest } from './parseRequest';
-import type { ServerFacts } from '../facts/serverFacts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import { sourcesOf } from './upstreamSources';
 import { revisionWords } from './requestText';
 

@@ -1,5 +1,5 @@
 /** Lists and watches of one shard. Upstream: `pkg/sharding/parser.go`. */
-import type { ServerFacts } from '../facts/serverFacts';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { ExplainRequest } from './explainRequest';
 
 /** The request as the server understands it. */

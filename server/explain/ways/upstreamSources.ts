@@ -1,5 +1,5 @@
 /** Upstream's source of each rule: paths below `k8s.io/apiserver` of the checked release. */
-import { isAtLeast, type KubernetesVersion } from '../../engine/store/cache/versions/version';
+import { isAtLeast, type KubernetesVersion } from '#engine/store/cache/versions/version';
 
 export const SOURCES = {
   decode: 'pkg/endpoints/handlers/get.go listOpts',

@@ -1,7 +1,7 @@
 /** Whether a resource has a watch cache at all (rule C1). */
-import { isCachedByDefault } from '../../engine/store/cache/versions/serverDescription';
-import { isGiven, originName } from '../facts/origin';
-import type { ServerFacts } from '../facts/serverFacts';
+import { isCachedByDefault } from '#engine/store/cache/versions/serverDescription';
+import { isGiven, originName } from '#explain/facts/origin';
+import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { DecisionContext } from './decisionTree';
 import type { ListedResource } from './parseRequest';
 import { sourcesOf } from './upstreamSources';

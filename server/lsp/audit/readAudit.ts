@@ -1,31 +1,31 @@
 /** Makes the report of the audit page, as `etcd-list audit` does. */
 import { basename, dirname, relative } from 'node:path';
-import { clusterName } from '../../common/auditNames';
-import type { Clock } from '../../common/clock';
-import { cellText, plainText } from '../../common/text/escape';
-import { shareText } from '../../common/text/figures';
-import { bytesText, counted, thousands } from '../../common/text/numbers';
-import { asSentence } from '../../common/text/sentences';
-import { whyUnreadable } from '../../engine/notices/unreadableFile';
-import type { AuditPageReport, AuditParams, AuditRequestsParams } from '../../protocol/auditPage';
-import { sameSource, type SourceId } from '../../protocol/sources';
-import type { FactSources } from '../../diagnosis/audit/askFacts';
-import { auditLogs, isEmpty, logNamer, type AuditOfLogs } from '../../diagnosis/audit/auditLogs';
-import { pageReport } from '../../diagnosis/audit/layOutAudit';
-import { UnreadableLog } from '../../diagnosis/audit/log/logReport';
-import type { LogProgress } from '../../diagnosis/audit/log/readLogs';
+import { clusterName } from '#common/auditNames';
+import type { Clock } from '#common/clock';
+import { cellText, plainText } from '#common/text/escape';
+import { shareText } from '#common/text/figures';
+import { bytesText, counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
+import type { AuditPageReport, AuditParams, AuditRequestsParams } from '#protocol/auditPage';
+import { sameSource, type SourceId } from '#protocol/sources';
+import type { FactSources } from '#diagnosis/audit/askFacts';
+import { auditLogs, isEmpty, logNamer, type AuditOfLogs } from '#diagnosis/audit/auditLogs';
+import { pageReport } from '#diagnosis/audit/layOutAudit';
+import { UnreadableLog } from '#diagnosis/audit/log/logReport';
+import type { LogProgress } from '#diagnosis/audit/log/readLogs';
 import {
   COUNTED_ROWS,
   hasCountedRows,
   listRequests,
   type ListedRequest,
-} from '../../diagnosis/audit/requests/listRequests';
-import { requestTable } from '../../diagnosis/audit/requests/requestTable';
-import { measureSource } from '../../explain/answer/measureSource';
-import type { Evidence } from '../../explain/facts/evidence';
-import { gatherFacts } from '../../explain/facts/gatherFacts';
-import { sampleLogStream } from '../../engine/sources/demo/sampleAuditLog';
-import { countStored } from '../../engine/sources/usage/countStored';
+} from '#diagnosis/audit/requests/listRequests';
+import { requestTable } from '#diagnosis/audit/requests/requestTable';
+import { measureSource } from '#explain/answer/measureSource';
+import type { Evidence } from '#explain/facts/evidence';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
+import { countStored } from '#engine/sources/usage/countStored';
 import { connectionEvidence, settingsEvidence } from '../connectionFacts';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { onConnection } from '../connections/onConnection';

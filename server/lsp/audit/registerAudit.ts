@@ -15,9 +15,8 @@ export function registerAudit(router: Router, services: Services, notify: Notify
     return readRequests(params, services.clock, { signal, progress: progressOf(params.runId) });
   });
   router.handle('etcdList/auditQuery', async ({ engine, files }) => {
-    const { countingQuery, formWarning } =
-      await import('../../diagnosis/audit/query/countingQuery');
-    const { findLogForm } = await import('../../diagnosis/audit/query/logForm');
+    const { countingQuery, formWarning } = await import('#diagnosis/audit/query/countingQuery');
+    const { findLogForm } = await import('#diagnosis/audit/query/logForm');
     const form = await findLogForm(files ?? []);
     const text = countingQuery(engine, { files: files ?? [], form, now: services.clock.now() });
     return { text, warning: formWarning(engine, form) ?? null };

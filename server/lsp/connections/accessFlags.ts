@@ -1,8 +1,8 @@
 /** Flags and variables that connect etcdctl and etcd-list to the same etcd. */
-import { programWord } from '../../common/shellWord';
-import type { EtcdReader } from '../../engine/etcd/interfaces';
-import type { AccessVariables } from '../../protocol/model';
-import type { ConnectionSetting } from '../../protocol/settings';
+import { programWord } from '#common/shellWord';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { AccessVariables } from '#protocol/model';
+import type { ConnectionSetting } from '#protocol/settings';
 
 /** The connection settings needed to reach etcd. Holds no password. */
 export type Access = Pick<ConnectionSetting, 'endpoints' | 'tls' | 'user' | 'encryptionConfig'>;

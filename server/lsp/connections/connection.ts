@@ -1,11 +1,11 @@
 /** Requests about the connection: connect, demo, disconnect, status, probe, gate. */
 import { basename } from 'node:path';
-import { bytesText, thousands } from '../../common/text/numbers';
-import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
-import type { ConnectParams } from '../../protocol/model';
-import type { ConnectContextParams, ConnectSnapshotParams } from '../../protocol/sources';
-import type { Replacement } from '../../protocol/status';
-import { openSource, type EtcdAddress, type etcdOpener } from '../../engine/sources/openSource';
+import { bytesText, thousands } from '#common/text/numbers';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
+import type { ConnectParams } from '#protocol/model';
+import type { ConnectContextParams, ConnectSnapshotParams } from '#protocol/sources';
+import type { Replacement } from '#protocol/status';
+import { openSource, type EtcdAddress, type etcdOpener } from '#engine/sources/openSource';
 import { accessVariables } from './accessFlags';
 import { loadEncryptionFile, readerConfig, type ReadFile } from './connectionConfig';
 import type { Opening } from './connectionHolder';
@@ -17,7 +17,7 @@ import type { Progress, StartProgress } from '../progress';
 import type { Router } from '../router';
 import { SnapshotConnection } from './snapshotConnection';
 import { withTlsAdvice } from './tlsAdvice';
-import type { ConnectionConfig } from '../../engine/etcd/connect';
+import type { ConnectionConfig } from '#engine/etcd/connect';
 import type { Services } from '../services';
 
 export interface ConnectionDeps extends Services {

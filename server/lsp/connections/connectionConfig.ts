@@ -1,15 +1,15 @@
 /** Turns a connection setting into a reader's configuration. */
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { decodeText, toPlainUtf8, whyNotText } from '../../common/decodedText';
-import { plainMessage } from '../../engine/notices/failureText';
-import { EncryptionConfigError } from '../../engine/kube/encryption/configFile';
-import { Encryption } from '../../engine/kube/encryption/encryption';
-import { FailureError } from '../../protocol/errors';
-import type { ConnectParams } from '../../protocol/model';
+import { decodeText, toPlainUtf8, whyNotText } from '#common/decodedText';
+import { plainMessage } from '#engine/notices/failureText';
+import { EncryptionConfigError } from '#engine/kube/encryption/configFile';
+import { Encryption } from '#engine/kube/encryption/encryption';
+import { FailureError } from '#protocol/errors';
+import type { ConnectParams } from '#protocol/model';
 import { badRequest } from '../failures';
-import type { ConnectionConfig } from '../../engine/etcd/connect';
-import type { TlsConfig } from '../../engine/etcd/secureContext';
+import type { ConnectionConfig } from '#engine/etcd/connect';
+import type { TlsConfig } from '#engine/etcd/secureContext';
 import type { TlsSetting } from '../remedies';
 
 type TlsFiles = { -readonly [K in keyof TlsConfig]: TlsConfig[K] };

@@ -1,30 +1,27 @@
 /** Requests that help to describe a connection: imports, and the diagnosis of one that fails. */
-import type { Clock } from '../../common/clock';
-import { plainMessage } from '../../engine/notices/failureText';
+import type { Clock } from '#common/clock';
+import { plainMessage } from '#engine/notices/failureText';
 import {
   connectionFromCommand,
   connectionFromEnvironment,
-} from '../../engine/sources/import/fromEtcdctl';
-import { connectionFromPath } from '../../engine/sources/import/fromPath';
-import {
-  ImportError,
-  type ImportedConnection,
-} from '../../engine/sources/import/importedConnection';
-import { examineConnection } from '../../engine/sources/doctor/examineConnection';
-import type { ConnectionWords } from '../../engine/sources/doctor/model';
-import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
+} from '#engine/sources/import/fromEtcdctl';
+import { connectionFromPath } from '#engine/sources/import/fromPath';
+import { ImportError, type ImportedConnection } from '#engine/sources/import/importedConnection';
+import { examineConnection } from '#engine/sources/doctor/examineConnection';
+import type { ConnectionWords } from '#engine/sources/doctor/model';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import type {
   ConnectionField,
   DiagnosedEndpoint,
   ImportParams,
   ImportResult,
-} from '../../protocol/connections';
-import type { ConnectParams } from '../../protocol/model';
+} from '#protocol/connections';
+import type { ConnectParams } from '#protocol/model';
 import { ConnectionFileError, readerConfig, whyFileFails } from './connectionConfig';
 import { badRequest } from '../failures';
 import type { Router } from '../router';
 import type { Services } from '../services';
-import { readSmallFile } from '../../common/smallFile';
+import { readSmallFile } from '#common/smallFile';
 
 export function registerConnectionHelp(router: Router, { holder, clock }: Services): void {
   router.handle('etcdList/importConnection', async (params, { signal }) => {
@@ -108,7 +105,7 @@ async function diagnoseEndpoints(
   signal: AbortSignal,
 ): Promise<DiagnosedEndpoint[]> {
   const { endpoints, tls, auth } = await readerConfig(params, readSmallFile, signal);
-  const { connect: open } = await import('../../engine/etcd/connect');
+  const { connect: open } = await import('#engine/etcd/connect');
   const subject = {
     endpoints,
     tls,

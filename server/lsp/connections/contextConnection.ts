@@ -1,15 +1,15 @@
 /** An open kubeconfig context: whether its API server answers, its version, and whether it streams. */
-import { ClusterError, StatusError } from '../../engine/sources/apiServer/client/errors';
-import { plainMessage } from '../../engine/notices/failureText';
-import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '../../protocol/status';
-import type { ApiServerSource } from '../../engine/sources/apiServer/apiServerSource';
+import { ClusterError, StatusError } from '#engine/sources/apiServer/client/errors';
+import { plainMessage } from '#engine/notices/failureText';
+import type { Outage, OutageCause, ProbeCause, RangeStreamAnswer } from '#protocol/status';
+import type { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import {
   rangeStreamFrom,
   tooOldToStream,
   type ServerStreaming,
-} from '../../engine/sources/apiServer/serverStreaming';
-import { describeScrape } from '../../engine/sources/describe/describeScrape';
-import { readServerVersion } from '../../engine/sources/describe/readServerVersion';
+} from '#engine/sources/apiServer/serverStreaming';
+import { describeScrape } from '#engine/sources/describe/describeScrape';
+import { readServerVersion } from '#engine/sources/describe/readServerVersion';
 import type { ContextAccess } from './accessFlags';
 import { cancelled, failureOf, isUnreachable } from '../failures';
 import { OpenConnection, type ConnectionParts, type ConnectionHealth } from './openConnection';

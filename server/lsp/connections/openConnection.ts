@@ -1,24 +1,24 @@
 /** An open source and what we have learned about it. Each kind reports its own status. */
-import type { ClusterReader } from '../../selectors/checks/cluster/clusterReader';
-import type { StoredObjects } from '../../selectors/checks/cluster/storedObjects';
-import { equalBytes } from '../../common/bytes';
-import type { Clock } from '../../common/clock';
-import { asSentence } from '../../common/text/sentences';
-import { plainMessage } from '../../engine/notices/failureText';
-import { describeDamage } from '../../engine/notices/snapshotDamage';
-import { normalizeRoot } from '../../engine/kube/resources/resources';
-import type { Remedies } from '../../engine/notices/remedies';
-import type { Ability, SourceId } from '../../protocol/sources';
+import type { ClusterReader } from '#selectors/checks/cluster/clusterReader';
+import type { StoredObjects } from '#selectors/checks/cluster/storedObjects';
+import { equalBytes } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import { asSentence } from '#common/text/sentences';
+import { plainMessage } from '#engine/notices/failureText';
+import { describeDamage } from '#engine/notices/snapshotDamage';
+import { normalizeRoot } from '#engine/kube/resources/resources';
+import type { Remedies } from '#engine/notices/remedies';
+import type { Ability, SourceId } from '#protocol/sources';
 import type {
   ConnectionStatus,
   ProbeCause,
   RangeStreamAnswer,
   Replacement,
-} from '../../protocol/status';
-import type { EtcdAccess, Source } from '../../engine/sources/source';
-import type { ServerDescription } from '../../engine/store/cache/versions/serverDescription';
-import type { RangeMeasure, RequestRecord } from '../../engine/store/interfaces';
-import type { DiscoveredResource } from '../../engine/lists/targets/storedKeys';
+} from '#protocol/status';
+import type { EtcdAccess, Source } from '#engine/sources/source';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import type { RangeMeasure, RequestRecord } from '#engine/store/interfaces';
+import type { DiscoveredResource } from '#engine/lists/targets/storedKeys';
 import type { SourceAccess } from './accessFlags';
 import { badRequest } from '../failures';
 import { remediesFor } from '../remedies';

@@ -1,4 +1,4 @@
-import { counted } from '../../common/text/numbers';
+import { counted } from '#common/text/numbers';
 import { unlessAborted } from '../failures';
 
 /**

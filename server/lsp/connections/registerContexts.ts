@@ -1,12 +1,12 @@
 /** Requests about contexts that are not open. A kubeconfig can start programs, so they need trust. */
-import type { ClientOptions } from '../../engine/sources/apiServer/client/contextClient';
-import type { ShowLogin } from '../../engine/sources/apiServer/client/loginWait';
-import { plainMessage } from '../../engine/notices/failureText';
-import type { Scrape } from '../../engine/scrape/model';
-import { noListsText } from '../../engine/scrape/noListsText';
-import { readScrape } from '../../engine/scrape/readScrape';
-import type { MetricsRead } from '../../protocol/metrics';
-import { openSource } from '../../engine/sources/openSource';
+import type { ClientOptions } from '#engine/sources/apiServer/client/contextClient';
+import type { ShowLogin } from '#engine/sources/apiServer/client/loginWait';
+import { plainMessage } from '#engine/notices/failureText';
+import type { Scrape } from '#engine/scrape/model';
+import { noListsText } from '#engine/scrape/noListsText';
+import { readScrape } from '#engine/scrape/readScrape';
+import type { MetricsRead } from '#protocol/metrics';
+import { openSource } from '#engine/sources/openSource';
 import { badRequest, cancelled } from '../failures';
 import { metricsRead } from '../metrics/readMetrics';
 import type { RequestCall, Router } from '../router';
@@ -32,7 +32,7 @@ export function registerContexts(router: Router, services: Services, logins: Log
   }
   router.handle('etcdList/contexts', (_, call) =>
     run(call, async (client) =>
-      (await import('../../engine/sources/apiServer/client/contextClient')).contextNames(client),
+      (await import('#engine/sources/apiServer/client/contextClient')).contextNames(client),
     ),
   );
   router.handle('etcdList/contextMetrics', ({ context, name = context, seconds }, call) =>

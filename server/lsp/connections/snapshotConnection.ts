@@ -1,7 +1,7 @@
 /** An open snapshot file. It has no server, so its status never changes. */
-import { asSentence } from '../../common/text/sentences';
-import { describeWriteTime, NO_CHECKSUM } from '../../engine/notices/snapshotDamage';
-import type { RangeStreamAnswer } from '../../protocol/status';
+import { asSentence } from '#common/text/sentences';
+import { describeWriteTime, NO_CHECKSUM } from '#engine/notices/snapshotDamage';
+import type { RangeStreamAnswer } from '#protocol/status';
 import type { SnapshotAccess } from './accessFlags';
 import { OpenConnection, type ConnectionParts, type ConnectionHealth } from './openConnection';
 
@@ -17,7 +17,7 @@ export class SnapshotConnection extends OpenConnection {
 
   async requireAnswer(signal: AbortSignal): Promise<void> {
     this.serverDescription = await this.source.describeServer(signal);
-    const { findWriteTime } = await import('../../engine/sources/snapshot/writeTime');
+    const { findWriteTime } = await import('#engine/sources/snapshot/writeTime');
     this.writtenAt = await findWriteTime(this.source, signal);
   }
 

@@ -1,6 +1,6 @@
-import type { Log } from '../../common/log';
-import { plainMessage } from '../../engine/notices/failureText';
-import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '../../protocol/status';
+import type { Log } from '#common/log';
+import { plainMessage } from '#engine/notices/failureText';
+import type { ConnectionStatus, MemberInfo, RangeStreamAnswer } from '#protocol/status';
 
 /** Call with every status. Skips repeated lines. */
 export function statusLogger(log: Pick<Log, 'info'>): (status: ConnectionStatus) => void {

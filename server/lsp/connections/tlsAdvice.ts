@@ -1,8 +1,8 @@
 /** Advice for TLS errors that names the file and the setting at fault. */
-import { ConnectionConfigError, type TlsPart } from '../../engine/etcd/configError';
-import { isEtcdError } from '../../engine/etcd/errors';
-import { messageText, plainMessage } from '../../engine/notices/failureText';
-import { FailureError } from '../../protocol/errors';
+import { ConnectionConfigError, type TlsPart } from '#engine/etcd/configError';
+import { isEtcdError } from '#engine/etcd/errors';
+import { messageText, plainMessage } from '#engine/notices/failureText';
+import { FailureError } from '#protocol/errors';
 import { failureOf } from '../failures';
 import { remediesWithTls, type TlsSetting } from '../remedies';
 

@@ -1,17 +1,17 @@
 /** Label indexes of one connection, and the reads that fill them. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterReader } from '../../selectors/checks/cluster/clusterReader';
-import { namespaceNameErrors } from '../../engine/kube/selectors';
-import type { LabelIndex } from '../../engine/labelIndex/labelIndex';
-import type { DocumentVersion } from '../../selectors/language/stored/storedLabels';
-import type { KnownCustomResource } from '../../selectors/language/query/options';
-import type { ListPage } from '../../engine/lists/pages';
-import type { PreparedList } from '../../engine/lists/prepare';
-import type { ListTarget, StoredValue } from '../../engine/lists/targets/target';
+import type { ClusterReader } from '#selectors/checks/cluster/clusterReader';
+import { namespaceNameErrors } from '#engine/kube/selectors/index';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { DocumentVersion } from '#selectors/language/stored/storedLabels';
+import type { KnownCustomResource } from '#selectors/language/query/options';
+import type { ListPage } from '#engine/lists/pages';
+import type { PreparedList } from '#engine/lists/prepare';
+import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import {
   isCachedByDefault,
   type ServerDescription,
-} from '../../engine/store/cache/versions/serverDescription';
+} from '#engine/store/cache/versions/serverDescription';
 import { isEtcdFailure, failureOf } from '../failures';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
@@ -22,9 +22,9 @@ import type { IndexTarget } from './indexTarget';
 import { openReader } from './openReader';
 import type { Job } from './readQueue';
 import { RecentFailures } from './recentFailures';
-import { readServedIndex } from '../../engine/sources/sample/servedIndex';
-import { indexedResource, type IndexRequest } from '../../engine/sources/sample/indexRequest';
-import { readStoredIndex } from '../../engine/sources/sample/storedIndex';
+import { readServedIndex } from '#engine/sources/sample/servedIndex';
+import { indexedResource, type IndexRequest } from '#engine/sources/sample/indexRequest';
+import { readStoredIndex } from '#engine/sources/sample/storedIndex';
 import type { Services } from '../services';
 
 /** Where to look in one namespace, or in a resource without: names begin with a letter or digit. */

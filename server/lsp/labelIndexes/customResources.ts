@@ -1,9 +1,9 @@
 /** Custom resources as far as a connection knows them without asking etcd. */
-import { qualifiedName } from '../../common/groupResource';
-import { findResource } from '../../engine/kube/resources/resources';
-import type { KnownCustomResource } from '../../selectors/language/query/options';
-import type { CustomDefinition } from '../../engine/lists/targets/customDefinition';
-import { isPlainPath } from '../../engine/kube/fields/selectableFields';
+import { qualifiedName } from '#common/groupResource';
+import { findResource } from '#engine/kube/resources/resources';
+import type { KnownCustomResource } from '#selectors/language/query/options';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { isPlainPath } from '#engine/kube/fields/selectableFields';
 import type { OpenConnection } from '../connections/openConnection';
 
 export function customResourcesOf(connection: OpenConnection): KnownCustomResource[] {

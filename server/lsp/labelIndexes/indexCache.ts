@@ -1,6 +1,6 @@
 /** An LRU cache of label indexes. */
-import type { Clock } from '../../common/clock';
-import type { LabelIndex } from '../../engine/labelIndex/labelIndex';
+import type { Clock } from '#common/clock';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 
 interface Held {
   readonly index: LabelIndex;

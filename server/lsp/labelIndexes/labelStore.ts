@@ -2,14 +2,14 @@
  * Stored labels and fields, learned from small reads, one at a time. Needs trust and a connection,
  * and forgets them with it.
  */
-import type { LabelIndex } from '../../engine/labelIndex/labelIndex';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import type {
   DocumentVersion,
   StoredLabels,
   StoredLabelsState,
-} from '../../selectors/language/stored/storedLabels';
-import type { NamedCluster } from '../../selectors/language/model';
-import type { KnownCustomResource } from '../../selectors/language/query/options';
+} from '#selectors/language/stored/storedLabels';
+import type { NamedCluster } from '#selectors/language/model';
+import type { KnownCustomResource } from '#selectors/language/query/options';
 import type { OpenConnection } from '../connections/openConnection';
 import { ConnectionIndexes, SECRETS, type ReadObjects } from './connectionIndexes';
 import { indexTargetOf, type IndexTarget } from './indexTarget';

@@ -1,5 +1,5 @@
 /** The editor's reader of the objects that selectors are checked against. */
-import { ClusterReader, type ReaderOptions } from '../../selectors/checks/cluster/clusterReader';
+import { ClusterReader, type ReaderOptions } from '#selectors/checks/cluster/clusterReader';
 import type { OpenConnection } from '../connections/openConnection';
 
 /** Its lists wait for the user's own, and count as our samples do. */

@@ -1,14 +1,14 @@
 /** The analyses of open documents, one for each version. */
-import { checkFile } from '../../selectors/checks/checkFile';
-import type { ClusterView } from '../../selectors/checks/cluster/clusterView';
-import type { CheckedTemplate } from '../../selectors/helm/model';
-import type { IndexedPath } from '../../selectors/language/across/checkAcross';
+import { checkFile } from '#selectors/checks/checkFile';
+import type { ClusterView } from '#selectors/checks/cluster/clusterView';
+import type { CheckedTemplate } from '#selectors/helm/model';
+import type { IndexedPath } from '#selectors/language/across/checkAcross';
 import { withCountedSelectors } from './countedSelector';
 import type { DocumentWorker, HeldDocument, WorkerResult } from './documentWorker';
 import type { OpenCharts } from './openCharts';
 import type { OpenCluster } from './openCluster';
 import { WorkspaceObjects } from './workspaceObjects';
-import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 
 export type AnalysisResult = WorkerResult<'analyze'>;
 

@@ -1,11 +1,11 @@
 /** What the editor shows of a template's rendered selectors. */
 import { dirname, relative } from 'node:path';
-import { LineIndex } from '../../common/sourceText/lines';
-import { contains, type Span } from '../../common/sourceText/span';
-import type { CheckedTemplate, Finding, RenderedSelector } from '../../selectors/helm/model';
-import { ruleOf } from '../../selectors/language/rules';
-import { selectsText } from '../../selectors/language/stored/selectorHover';
-import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
+import { LineIndex } from '#common/sourceText/lines';
+import { contains, type Span } from '#common/sourceText/span';
+import type { CheckedTemplate, Finding, RenderedSelector } from '#selectors/helm/model';
+import { ruleOf } from '#selectors/language/rules';
+import { selectsText } from '#selectors/language/stored/selectorHover';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 
 /** Of the selectors that one line of a template renders. */
 const MAX_SHOWN = 5;

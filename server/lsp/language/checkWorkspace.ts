@@ -1,8 +1,8 @@
 /** "Check selectors in workspace": brings the problems of all files and charts up to date, and counts them. */
 import { basename } from 'node:path';
 import { DiagnosticSeverity } from 'vscode-languageserver/node';
-import { chartToRender, isTemplate } from '../../selectors/helm/find';
-import type { CheckedWorkspace } from '../../protocol/check';
+import { chartToRender, isTemplate } from '#selectors/helm/find';
+import type { CheckedWorkspace } from '#protocol/check';
 import { unlessAborted } from '../failures';
 import type { Progress, StartProgress } from '../progress';
 import type { Router } from '../router';

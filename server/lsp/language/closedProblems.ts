@@ -3,26 +3,26 @@ import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import type { Connection, Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPath } from '../../common/localPath';
-import { checkFile, withComments, type Known } from '../../selectors/checks/checkFile';
-import { isProjectFile, projectProblems } from '../../selectors/checks/project/projectFile';
+import { localPath } from '#common/localPath';
+import { checkFile, withComments, type Known } from '#selectors/checks/checkFile';
+import { isProjectFile, projectProblems } from '#selectors/checks/project/projectFile';
 import {
   chosenLevel,
   totalCount,
   withoutCodes,
   type Classified,
-} from '../../selectors/language/diagnostics';
-import { EMPTY_ANALYSIS, type DocumentAnalysis } from '../../selectors/language/documentAnalysis';
-import { withoutIgnored } from '../../selectors/language/ignoreComments';
-import { isKubeObject } from '../../selectors/language/manifest/prefilter';
-import { hasSelections } from '../../selectors/language/manifest/summary';
+} from '#selectors/language/diagnostics';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { isKubeObject } from '#selectors/language/manifest/prefilter';
+import { hasSelections } from '#selectors/language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import type { DocumentWorker, After } from './documentWorker';
 import type { OpenCharts } from './openCharts';
 import type { SeveritiesOf } from './projectSettings';
 import type { WorkspaceObjects } from './workspaceObjects';
-import { Turns } from '../../common/turns';
-import { systemClock } from '../../common/clock';
+import { Turns } from '#common/turns';
+import { systemClock } from '#common/clock';
 
 /** Longer than the usual delay of an open document, which comes first. */
 const DELAY_MS = 200;

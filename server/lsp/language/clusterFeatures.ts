@@ -1,18 +1,18 @@
 /** What a hover and a lens say about the connected cluster. */
-import type { Uncertainty } from '../../selectors/checks/cluster/appliedFiles';
-import { namespacesOf } from '../../selectors/checks/cluster/appliedIndex';
-import { unreadLines } from '../../selectors/checks/cluster/clusterText';
-import { ALL, type StoredObjects } from '../../selectors/checks/cluster/storedObjects';
-import { localPath } from '../../common/localPath';
-import { cellText } from '../../common/text/escape';
-import { thousands } from '../../common/text/numbers';
-import { storedName } from '../../selectors/language/across/places';
-import { isMet } from '../../selectors/language/across/search';
-import { foldOwned } from '../../selectors/language/manifest/foldOwned';
-import type { ObjectSummary } from '../../selectors/language/manifest/summary';
-import type { SelectorInfo } from '../../selectors/language/model';
-import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
-import { commands } from '../../protocol/names';
+import type { Uncertainty } from '#selectors/checks/cluster/appliedFiles';
+import { namespacesOf } from '#selectors/checks/cluster/appliedIndex';
+import { unreadLines } from '#selectors/checks/cluster/clusterText';
+import { ALL, type StoredObjects } from '#selectors/checks/cluster/storedObjects';
+import { localPath } from '#common/localPath';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { storedName } from '#selectors/language/across/places';
+import { isMet } from '#selectors/language/across/search';
+import { foldOwned } from '#selectors/language/manifest/foldOwned';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
+import type { SelectorInfo } from '#selectors/language/model';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import { commands } from '#protocol/names';
 import type { OpenCluster } from './openCluster';
 
 const MAX_OWNERS = 5;

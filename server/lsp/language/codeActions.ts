@@ -6,22 +6,18 @@ import {
   type Range,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { projectProblems } from '../../selectors/checks/project/projectFile';
-import { localPath } from '../../common/localPath';
-import type { Edit, Span } from '../../common/sourceText/span';
-import {
-  chosenLevel,
-  type Diagnostic,
-  type CodeAction,
-} from '../../selectors/language/diagnostics';
-import { shownMessage } from '../../selectors/language/firstSentence';
-import { ignoreAction, withoutIgnored } from '../../selectors/language/ignoreComments';
-import type { Builds } from '../../selectors/language/kustomize/builds';
-import { similarLabelFixes } from '../../selectors/language/stored/similarLabels';
-import { narrowestAt } from '../../selectors/language/manifest/selectorInfo';
-import type { SelectorInfo } from '../../selectors/language/model';
-import { copyChoices } from '../../selectors/language/selectors/copySelector';
-import { commands } from '../../protocol/names';
+import { projectProblems } from '#selectors/checks/project/projectFile';
+import { localPath } from '#common/localPath';
+import type { Edit, Span } from '#common/sourceText/span';
+import { chosenLevel, type Diagnostic, type CodeAction } from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { ignoreAction, withoutIgnored } from '#selectors/language/ignoreComments';
+import type { Builds } from '#selectors/language/kustomize/builds';
+import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
+import { narrowestAt } from '#selectors/language/manifest/selectorInfo';
+import type { SelectorInfo } from '#selectors/language/model';
+import { copyChoices } from '#selectors/language/selectors/copySelector';
+import { commands } from '#protocol/names';
 import { SOURCE } from './diagnosticsPublisher';
 import { diagnosticsAt, touches } from './documentDiagnostics';
 import type { SeveritiesOf } from './projectSettings';

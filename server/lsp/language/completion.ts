@@ -8,24 +8,21 @@ import {
   type Position,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { qualifiedName } from '../../common/groupResource';
-import type { IndexedPath } from '../../selectors/language/across/checkAcross';
-import { offeredLabels } from '../../selectors/language/across/offeredLabels';
-import { isReleaseLabel } from '../../selectors/language/manifest/checkVersionLabels';
-import type { ManifestCompletionContext } from '../../selectors/language/manifest/completion';
-import { isTarget } from '../../selectors/language/manifest/summary';
+import { qualifiedName } from '#common/groupResource';
+import type { IndexedPath } from '#selectors/language/across/checkAcross';
+import { offeredLabels } from '#selectors/language/across/offeredLabels';
+import { isReleaseLabel } from '#selectors/language/manifest/checkVersionLabels';
+import type { ManifestCompletionContext } from '#selectors/language/manifest/completion';
+import { isTarget } from '#selectors/language/manifest/summary';
 import {
   completionItems,
   filterCandidates,
   type StoredNames,
   type CompletionItem,
   type CompletionItems,
-} from '../../selectors/language/stored/completionItems';
-import {
-  isAboutOpenCluster,
-  type StoredLabels,
-} from '../../selectors/language/stored/storedLabels';
-import type { CompletionContext, CompletionKind } from '../../selectors/language/model';
+} from '#selectors/language/stored/completionItems';
+import { isAboutOpenCluster, type StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { CompletionContext, CompletionKind } from '#selectors/language/model';
 import type { AnalysisCache } from './analysisCache';
 import type { DocumentWorker } from './documentWorker';
 import { rangeOf } from './queryFeatures';

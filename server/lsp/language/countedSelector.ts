@@ -1,11 +1,11 @@
 /** Narrows a manifest's selector to the namespaces in which it selects, so that its counts are true. */
-import type { StoredObjects } from '../../selectors/checks/cluster/storedObjects';
-import type { IndexedPath } from '../../selectors/language/across/checkAcross';
-import { isMet } from '../../selectors/language/across/search';
-import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
-import { NAMESPACE_NAME_LABEL } from '../../selectors/language/manifest/roles';
-import { wantedValues } from '../../selectors/language/manifest/summary';
-import type { SelectorInfo } from '../../selectors/language/model';
+import type { StoredObjects } from '#selectors/checks/cluster/storedObjects';
+import type { IndexedPath } from '#selectors/language/across/checkAcross';
+import { isMet } from '#selectors/language/across/search';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { NAMESPACE_NAME_LABEL } from '#selectors/language/manifest/roles';
+import { wantedValues } from '#selectors/language/manifest/summary';
+import type { SelectorInfo } from '#selectors/language/model';
 import type { OpenCluster } from './openCluster';
 
 export function withCountedSelectors(

@@ -6,9 +6,9 @@ import {
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPath } from '../../common/localPath';
-import { withComments } from '../../selectors/checks/checkFile';
-import { projectProblems } from '../../selectors/checks/project/projectFile';
+import { localPath } from '#common/localPath';
+import { withComments } from '#selectors/checks/checkFile';
+import { projectProblems } from '#selectors/checks/project/projectFile';
 import {
   diagnostic,
   type Diagnostic,
@@ -21,10 +21,10 @@ import {
   limitDiagnostics,
   omittedText,
   type LimitedDiagnostics,
-} from '../../selectors/language/diagnostics';
-import { ruleOf } from '../../selectors/language/rules';
-import { shownMessage } from '../../selectors/language/firstSentence';
-import type { StoredLabels } from '../../selectors/language/stored/storedLabels';
+} from '#selectors/language/diagnostics';
+import { ruleOf } from '#selectors/language/rules';
+import { shownMessage } from '#selectors/language/firstSentence';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';

@@ -1,19 +1,19 @@
 /** The diagnostics of a document: those of its text, and selectors that match no stored object. */
-import type { Span } from '../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 import {
   diagnostic,
   type Diagnostic,
   type LimitedDiagnostics,
   type Severities,
-} from '../../selectors/language/diagnostics';
-import { isMissExplained } from '../../selectors/language/across/rules/probablyMisspelled';
-import type { StoredLabels } from '../../selectors/language/stored/storedLabels';
-import { whyNoMatch } from '../../selectors/language/stored/whyNoMatch';
-import type { SelectorInfo } from '../../selectors/language/model';
+} from '#selectors/language/diagnostics';
+import { isMissExplained } from '#selectors/language/across/rules/probablyMisspelled';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
+import type { SelectorInfo } from '#selectors/language/model';
 import type { AnalysisResult } from './analysisCache';
 import type { NoResultReason } from './documentWorker';
 import { storedIndex, type MatchCounts } from './matchCounts';
-import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 
 export const FIRST_CHARACTER: Span = { start: 0, end: 1 };
 

@@ -6,8 +6,8 @@ import type {
   WorkerMethod,
   WorkerRequests,
   ToWorker,
-} from '../../selectors/language/worker/messages';
-import type { KnownCustomResource, OpenContext } from '../../selectors/language/query/options';
+} from '#selectors/language/worker/messages';
+import type { KnownCustomResource, OpenContext } from '#selectors/language/query/options';
 
 /** The part of `TextDocument` that is used. Its text and version change as the user types. */
 export interface HeldDocument {

@@ -1,26 +1,23 @@
 /** Prepares a file's query for the Explain tab, and says in a hover how it would be served. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { isKeyPrefix } from '../../common/text/keyPrefix';
-import { explainRequestOfQuery, type ExplainRequest } from '../../explain/ways/explainRequest';
-import type { ServerFacts } from '../../explain/facts/serverFacts';
-import { withoutWebTokens } from '../../common/webTokens';
-import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
-import { findBasis } from '../../explain/answer/basis';
-import { indexedKeys, type Indexed } from '../../explain/answer/estimateSample';
-import { explain } from '../../explain/answer/explain';
-import { likelyPath, type Explanation } from '../../explain/ways/model';
-import { whyNotServed, whyNotStored } from '../../explain/answer/notAList';
-import { refusedQuery } from '../../explain/answer/refusedQuery';
-import { mostLikelyText } from '../../explain/answer/explanationText';
-import { summarize } from '../../explain/answer/summary';
-import {
-  isAboutOpenCluster,
-  type StoredLabels,
-} from '../../selectors/language/stored/storedLabels';
-import type { Query, QueryRequest } from '../../selectors/language/query/model';
-import { activeFilters } from '../../engine/lists/request';
-import type { HoverText, TextPosition } from '../../protocol/model';
-import type { QueryToExplain } from '../../protocol/queryToExplain';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { explainRequestOfQuery, type ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { withoutWebTokens } from '#common/webTokens';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import { findBasis } from '#explain/answer/basis';
+import { indexedKeys, type Indexed } from '#explain/answer/estimateSample';
+import { explain } from '#explain/answer/explain';
+import { likelyPath, type Explanation } from '#explain/ways/model';
+import { whyNotServed, whyNotStored } from '#explain/answer/notAList';
+import { refusedQuery } from '#explain/answer/refusedQuery';
+import { mostLikelyText } from '#explain/answer/explanationText';
+import { summarize } from '#explain/answer/summary';
+import { isAboutOpenCluster, type StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { Query, QueryRequest } from '#selectors/language/query/model';
+import { activeFilters } from '#engine/lists/request';
+import type { HoverText, TextPosition } from '#protocol/model';
+import type { QueryToExplain } from '#protocol/queryToExplain';
 import { badRequest } from '../failures';
 import type { HoverDocuments, HoverOther } from '../hover';
 import type { Router } from '../router';
@@ -28,9 +25,9 @@ import type { DocumentWorker } from './documentWorker';
 import { fileContextOf } from './fileContext';
 import { fileRequestOf, knownMatch } from './fileQueries';
 import { currentResult, hoverAt } from './queryFeatures';
-import { isError } from '../../selectors/language/diagnostics';
-import { contains } from '../../common/sourceText/span';
-import { countMatches } from '../../selectors/language/stored/selectorHover';
+import { isError } from '#selectors/language/diagnostics';
+import { contains } from '#common/sourceText/span';
+import { countMatches } from '#selectors/language/stored/selectorHover';
 
 export interface ExplainParts {
   /** False if the editor shows no Explain above a query. */

@@ -1,7 +1,7 @@
 /** Carries a query file's `{{name.continue}}` and watch through the panel to the explanation. */
-import type { ExplainRequest } from '../../explain/ways/explainRequest';
-import type { QueryRequest } from '../../selectors/language/query/model';
-import type { FileContext } from '../../protocol/queryToExplain';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { QueryRequest } from '#selectors/language/query/model';
+import type { FileContext } from '#protocol/queryToExplain';
 
 export function fileContextOf({ continue: from, watch }: QueryRequest): FileContext {
   return { continues: from.kind === 'query' ? from.name : null, isWatch: watch };

@@ -1,9 +1,9 @@
 /** The queries of an open document, for the extension to run. */
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { Query, QueryRequest } from '../../selectors/language/query/model';
-import { hasLimit } from '../../selectors/language/query/paging';
-import type { ListQuery } from '../../protocol/model';
-import type { FileQueries, FileQuery, FileRequest } from '../../protocol/queryFiles';
+import type { Query, QueryRequest } from '#selectors/language/query/model';
+import { hasLimit } from '#selectors/language/query/paging';
+import type { ListQuery } from '#protocol/model';
+import type { FileQueries, FileQuery, FileRequest } from '#protocol/queryFiles';
 import type { HoverDocuments } from '../hover';
 import type { Router } from '../router';
 import type { DocumentWorker } from './documentWorker';

@@ -3,18 +3,18 @@ import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { LocationLink, Range, type Location, type Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPath } from '../../common/localPath';
-import { type Span, contains } from '../../common/sourceText/span';
-import { findSelected } from '../../selectors/language/across/checkAcross';
-import { isKustomization } from '../../selectors/language/manifest/kubeObject';
-import { isTarget } from '../../selectors/language/manifest/summary';
-import type { RelatedPlace } from '../../selectors/language/diagnostics';
-import { objectUri } from '../../protocol/storedObject';
+import { localPath } from '#common/localPath';
+import { type Span, contains } from '#common/sourceText/span';
+import { findSelected } from '#selectors/language/across/checkAcross';
+import { isKustomization } from '#selectors/language/manifest/kubeObject';
+import { isTarget } from '#selectors/language/manifest/summary';
+import type { RelatedPlace } from '#selectors/language/diagnostics';
+import { objectUri } from '#protocol/storedObject';
 import { renderedAt } from './chartFeatures';
 import { rangeOf } from './queryFeatures';
 import { NO_PATH } from './workspaceObjects';
 import type { CompletionParts } from './completion';
-import { placeOfEntry } from '../../selectors/language/across/places';
+import { placeOfEntry } from '#selectors/language/across/places';
 
 export async function goToSelected(
   { analyses, readWorkspace }: Pick<CompletionParts, 'analyses' | 'readWorkspace'>,

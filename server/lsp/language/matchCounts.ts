@@ -1,14 +1,11 @@
 /** How many stored objects each selector matches. */
-import type { LabelIndex } from '../../engine/labelIndex/labelIndex';
-import { countMatches } from '../../selectors/language/stored/selectorHover';
-import {
-  isAboutOpenCluster,
-  type StoredLabels,
-} from '../../selectors/language/stored/storedLabels';
-import type { SelectorInfo, SelectorTarget } from '../../selectors/language/model';
-import { cached } from '../../selectors/language/cached';
-import { Turns } from '../../common/turns';
-import { systemClock } from '../../common/clock';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { countMatches } from '#selectors/language/stored/selectorHover';
+import { isAboutOpenCluster, type StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { SelectorInfo, SelectorTarget } from '#selectors/language/model';
+import { cached } from '#selectors/language/cached';
+import { Turns } from '#common/turns';
+import { systemClock } from '#common/clock';
 
 export class MatchCounts {
   /** Weak, so that an index can be collected once it is replaced. */

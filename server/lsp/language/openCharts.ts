@@ -4,18 +4,18 @@
  */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isBelow, localPath } from '../../common/localPath';
-import { atOrigins } from '../../selectors/helm/atOrigins';
-import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '../../selectors/helm/find';
-import { type CheckedChart, type CheckedTemplate, failedChart } from '../../selectors/helm/model';
-import type { IndexedPath } from '../../selectors/language/across/checkAcross';
-import { ObjectIndex } from '../../selectors/language/across/objectIndex';
-import { forAnyRelease } from '../../selectors/language/across/places';
-import type { DocumentAnalysis } from '../../selectors/language/documentAnalysis';
-import type { Settings } from '../../protocol/settings';
+import { isBelow, localPath } from '#common/localPath';
+import { atOrigins } from '#selectors/helm/atOrigins';
+import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '#selectors/helm/find';
+import { type CheckedChart, type CheckedTemplate, failedChart } from '#selectors/helm/model';
+import type { IndexedPath } from '#selectors/language/across/checkAcross';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { forAnyRelease } from '#selectors/language/across/places';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import type { Settings } from '#protocol/settings';
 import type { DocumentWorker, HeldDocument, After } from './documentWorker';
 import type { ProjectSettings } from './projectSettings';
-import { decodeText } from '../../common/decodedText';
+import { decodeText } from '#common/decodedText';
 
 const CHART_DELAY_MS = 500;
 
@@ -198,7 +198,7 @@ export class OpenCharts {
         path: name,
         text: unsaved.get(name) ?? decodeText(readFileSync(name)),
       }));
-    const { checkRelease } = await import('../../selectors/helm/checkRelease');
+    const { checkRelease } = await import('#selectors/helm/checkRelease');
     const analyze = (text: string): Promise<DocumentAnalysis> => this.analyze(text);
     const { env } = process;
     const release = setup?.release;

@@ -1,15 +1,15 @@
 /** Compares the open manifests with the connected cluster. An edit causes no request. */
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { appliedFiles, type AppliedFiles } from '../../selectors/checks/cluster/appliedFiles';
-import { namespacesOf } from '../../selectors/checks/cluster/appliedIndex';
-import { ClusterView, readCluster } from '../../selectors/checks/cluster/clusterView';
-import type { StoredObjects } from '../../selectors/checks/cluster/storedObjects';
-import { localPath } from '../../common/localPath';
-import { isTemplate } from '../../selectors/helm/find';
-import { nameStem, type ObjectIndex } from '../../selectors/language/across/objectIndex';
-import type { Overlays } from '../../selectors/language/kustomize/overlays';
-import { SERVER_KINDS } from '../../selectors/language/manifest/summarizeMonitoring';
+import { appliedFiles, type AppliedFiles } from '#selectors/checks/cluster/appliedFiles';
+import { namespacesOf } from '#selectors/checks/cluster/appliedIndex';
+import { ClusterView, readCluster } from '#selectors/checks/cluster/clusterView';
+import type { StoredObjects } from '#selectors/checks/cluster/storedObjects';
+import { localPath } from '#common/localPath';
+import { isTemplate } from '#selectors/helm/find';
+import { nameStem, type ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Overlays } from '#selectors/language/kustomize/overlays';
+import { SERVER_KINDS } from '#selectors/language/manifest/summarizeMonitoring';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { OpenCharts } from './openCharts';
 import type { WorkspaceObjects } from './workspaceObjects';

@@ -1,10 +1,10 @@
 /** Finds the list in a text that the user pasted into the panel. */
-import { maskSecrets } from '../../common/maskSecrets';
-import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '../../protocol/queryFiles';
+import { maskSecrets } from '#common/maskSecrets';
+import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '#protocol/queryFiles';
 import type { Router } from '../router';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 import { fileRequestOf } from './fileQueries';
-import { isError } from '../../selectors/language/diagnostics';
+import { isError } from '#selectors/language/diagnostics';
 
 export function registerPastedRequest(router: Router, worker: DocumentWorker): void {
   let count = 0;

@@ -1,8 +1,8 @@
 /** The workspace's project files, with the user's own settings over them. */
-import { ProjectFiles, type ProjectSearch } from '../../selectors/checks/project/projectFiles';
-import { isBelow, localPath } from '../../common/localPath';
-import type { DiagnosticCode, Severities } from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS, ruleOf } from '../../selectors/language/rules';
+import { ProjectFiles, type ProjectSearch } from '#selectors/checks/project/projectFiles';
+import { isBelow, localPath } from '#common/localPath';
+import type { DiagnosticCode, Severities } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS, ruleOf } from '#selectors/language/rules';
 
 const ALL_OFF: Severities = Object.fromEntries(
   Object.keys(DIAGNOSTICS).map((code) => [code, 'off']),

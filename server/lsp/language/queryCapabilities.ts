@@ -11,7 +11,7 @@ import {
   type Connection,
   type ServerCapabilities,
 } from 'vscode-languageserver/node';
-import { queryDocuments, queryLanguage } from '../../protocol/names';
+import { queryDocuments, queryLanguage } from '#protocol/names';
 import { semanticTokensLegend } from './queryFeatures';
 
 const semanticTokens = { legend: semanticTokensLegend, full: true };

@@ -9,11 +9,11 @@ import {
   type TextEdit,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { WorkerMethod, WorkerRequests } from '../../selectors/language/worker/messages';
-import type { Span } from '../../engine/kube/selectors';
-import type { SemanticTokenType } from '../../selectors/language/query/model';
+import type { WorkerMethod, WorkerRequests } from '#selectors/language/worker/messages';
+import type { Span } from '#engine/kube/selectors/index';
+import type { SemanticTokenType } from '#selectors/language/query/model';
 import type { DocumentWorker } from './documentWorker';
-import type { HoverText } from '../../protocol/hover';
+import type { HoverText } from '#protocol/hover';
 
 /** LSP's own names for them. */
 const tokenTypes: SemanticTokenType[] = [

@@ -1,8 +1,8 @@
 /** Code lenses above queries. */
 import type { CodeLens } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { commands } from '../../protocol/names';
-import type { QueryPlace } from '../../protocol/queryFiles';
+import { commands } from '#protocol/names';
+import type { QueryPlace } from '#protocol/queryFiles';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf } from './queryFeatures';
 

@@ -7,12 +7,12 @@ import type {
   TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { isProjectFile } from '../../selectors/checks/project/projectFile';
-import { NOT_READ } from '../../selectors/checks/project/projectFiles';
-import { HAS_FIELD_SELECTOR } from '../../selectors/language/knownResources';
-import { isKubeObject } from '../../selectors/language/manifest/prefilter';
-import type { Settings } from '../../protocol/settings';
-import type { ConnectionStatus } from '../../protocol/status';
+import { isProjectFile } from '#selectors/checks/project/projectFile';
+import { NOT_READ } from '#selectors/checks/project/projectFiles';
+import { HAS_FIELD_SELECTOR } from '#selectors/language/knownResources';
+import { isKubeObject } from '#selectors/language/manifest/prefilter';
+import type { Settings } from '#protocol/settings';
+import type { ConnectionStatus } from '#protocol/status';
 import type { Editor } from '../editor';
 import type { HoverOther } from '../hover';
 import type { LabelStore } from '../labelIndexes/labelStore';
@@ -24,7 +24,7 @@ import { ClosedProblems } from './closedProblems';
 import { ACTION_KINDS, codeActions } from './codeActions';
 import { complete, TRIGGERS, type CompletionParts, waitForWorkspace } from './completion';
 import { DiagnosticsPublisher } from './diagnosticsPublisher';
-import type { Severities } from '../../selectors/language/diagnostics';
+import type { Severities } from '#selectors/language/diagnostics';
 import { queryLenses } from './queryLenses';
 import { documentSymbols, foldingRanges, formatting, semanticTokens } from './queryFeatures';
 import { MatchCounts } from './matchCounts';

@@ -1,34 +1,34 @@
 /** Hovers, code lenses and inlay hints of selectors. */
 import type { CodeLens, Command, InlayHint, Position, Range } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { localPath } from '../../common/localPath';
-import type { Span } from '../../common/sourceText/span';
-import { duration } from '../../common/text/time';
-import { findSelected } from '../../selectors/language/across/checkAcross';
-import { isKustomization } from '../../selectors/language/manifest/kubeObject';
-import { isTarget } from '../../selectors/language/manifest/summary';
+import { localPath } from '#common/localPath';
+import type { Span } from '#common/sourceText/span';
+import { duration } from '#common/text/time';
+import { findSelected } from '#selectors/language/across/checkAcross';
+import { isKustomization } from '#selectors/language/manifest/kubeObject';
+import { isTarget } from '#selectors/language/manifest/summary';
 import {
   isPlainSelector,
   selectsText,
   selectorLensTitle,
   requirementInlayHint,
   selectorHover,
-} from '../../selectors/language/stored/selectorHover';
-import type { StoredLabels } from '../../selectors/language/stored/storedLabels';
-import type { SelectorInfo } from '../../selectors/language/model';
-import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
-import type { SelectedObjects } from '../../protocol/explorer';
-import type { HoverText } from '../../protocol/model';
-import { commands } from '../../protocol/names';
+} from '#selectors/language/stored/selectorHover';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { SelectorInfo } from '#selectors/language/model';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import type { SelectedObjects } from '#protocol/explorer';
+import type { HoverText } from '#protocol/model';
+import { commands } from '#protocol/names';
 import type { AnalysisCache, AnalysisResult } from './analysisCache';
 import { renderedHover } from './chartFeatures';
 import { clusterNote, ownersText } from './clusterFeatures';
-import { isMissExplained } from '../../selectors/language/across/rules/probablyMisspelled';
+import { isMissExplained } from '#selectors/language/across/rules/probablyMisspelled';
 import { touches } from './documentDiagnostics';
 import type { DocumentWorker } from './documentWorker';
 import { currentResult, rangeOf, hoverAt } from './queryFeatures';
 import { storedIndex, storedResource, type MatchCounts } from './matchCounts';
-import { placeOfEntry } from '../../selectors/language/across/places';
+import { placeOfEntry } from '#selectors/language/across/places';
 
 export interface SelectorParts {
   readonly worker: DocumentWorker;

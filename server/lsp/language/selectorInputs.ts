@@ -1,30 +1,30 @@
 /** The editor's checks and completion for the selector inputs of the panel. */
-import { qualifiedName } from '../../common/groupResource';
-import { findResource } from '../../engine/kube/resources/resources';
-import type { Diagnostic } from '../../selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../selectors/language/rules';
-import { shownMessage } from '../../selectors/language/firstSentence';
-import { isTarget } from '../../selectors/language/manifest/summary';
-import type { SelectorInfo, SelectorTarget } from '../../selectors/language/model';
-import { completionContext } from '../../selectors/language/query/completion';
+import { qualifiedName } from '#common/groupResource';
+import { findResource } from '#engine/kube/resources/resources';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { isTarget } from '#selectors/language/manifest/summary';
+import type { SelectorInfo, SelectorTarget } from '#selectors/language/model';
+import { completionContext } from '#selectors/language/query/completion';
 import {
   checkSelectorText,
   type CheckedSelector,
-} from '../../selectors/language/selectors/checkSelector';
+} from '#selectors/language/selectors/checkSelector';
 import {
   builtInSelectableFields,
   type KnownSelectableFields,
-} from '../../selectors/language/selectors/selectableFields';
-import { whyNoMatch } from '../../selectors/language/stored/whyNoMatch';
-import { applyEdits, verbatimText } from '../../common/sourceText/mappedText';
+} from '#selectors/language/selectors/selectableFields';
+import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
+import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 import {
   selectorFields,
   type QueryProblem,
   type SelectorCompletions,
   type SelectorField,
   type SelectorPosition,
-} from '../../protocol/check';
-import type { ListQuery } from '../../protocol/model';
+} from '#protocol/check';
+import type { ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import type { LabelStore } from '../labelIndexes/labelStore';

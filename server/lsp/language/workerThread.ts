@@ -1,6 +1,6 @@
 /** Starts the worker thread that analyzes documents. */
 import { Worker } from 'node:worker_threads';
-import type { FromWorker, WorkerData } from '../../selectors/language/worker/messages';
+import type { FromWorker, WorkerData } from '#selectors/language/worker/messages';
 import type { StartThread, ThreadEnd, ThreadHooks, WorkerThread } from './documentWorker';
 
 /** Memory of the thread, for all documents and their analyses. */

@@ -7,12 +7,12 @@ import {
   coverSelectors,
   foundByParents,
   type CoveredSelector,
-} from '../../selectors/checks/coverage';
-import { systemClock } from '../../common/clock';
-import { localPath } from '../../common/localPath';
-import type { Coverage } from '../../common/text/coverageText';
-import { Turns } from '../../common/turns';
-import { withoutIgnored } from '../../selectors/language/ignoreComments';
+} from '#selectors/checks/coverage';
+import { systemClock } from '#common/clock';
+import { localPath } from '#common/localPath';
+import type { Coverage } from '#common/text/coverageText';
+import { Turns } from '#common/turns';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
 import type { AnalysisCache } from './analysisCache';
 import type { ClosedProblems } from './closedProblems';
 import type { OpenCharts } from './openCharts';

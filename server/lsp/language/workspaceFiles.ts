@@ -2,16 +2,16 @@
 import { lstat } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeText, encodingOf } from '../../common/decodedText';
+import { decodeText, encodingOf } from '#common/decodedText';
 import {
   hasManifestExtension,
   manifestFiles,
   readAtOnce,
   SKIPPED_FOLDERS,
-} from '../../common/manifestFiles';
-import type { FileSummary } from '../../selectors/language/manifest/summary';
-import { HAS_DEFINITION, mergeDefinitions } from '../../selectors/language/knownResources';
-import type { KnownCustomResource } from '../../selectors/language/query/options';
+} from '#common/manifestFiles';
+import type { FileSummary } from '#selectors/language/manifest/summary';
+import { HAS_DEFINITION, mergeDefinitions } from '#selectors/language/knownResources';
+import type { KnownCustomResource } from '#selectors/language/query/options';
 import type { FileTest } from './neededFirst';
 
 const MIB = 1024 * 1024;

@@ -1,21 +1,21 @@
 /** The index of the workspace's objects, in which open documents replace their saved files. */
 import { isDeepStrictEqual } from 'node:util';
-import { localPath } from '../../common/localPath';
-import type { Known } from '../../selectors/checks/checkFile';
-import { indexAlone, type IndexedPath } from '../../selectors/language/across/checkAcross';
-import { compareWithWorkspace } from '../../selectors/language/across/rules/probablyMisspelled';
-import { ObjectIndex } from '../../selectors/language/across/objectIndex';
+import { localPath } from '#common/localPath';
+import type { Known } from '#selectors/checks/checkFile';
+import { indexAlone, type IndexedPath } from '#selectors/language/across/checkAcross';
+import { compareWithWorkspace } from '#selectors/language/across/rules/probablyMisspelled';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import {
   hasSelections,
   type FileSummary,
   type ObjectSummary,
-} from '../../selectors/language/manifest/summary';
-import { isKustomization } from '../../selectors/language/manifest/kubeObject';
-import { Builds } from '../../selectors/language/kustomize/builds';
-import { KustomizeContext } from '../../selectors/language/kustomize/kustomizeContext';
-import type { SelectorInfo } from '../../selectors/language/model';
+} from '#selectors/language/manifest/summary';
+import { isKustomization } from '#selectors/language/manifest/kubeObject';
+import { Builds } from '#selectors/language/kustomize/builds';
+import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
+import type { SelectorInfo } from '#selectors/language/model';
 import { neededFirst, wordsOf, type FileTest } from './neededFirst';
-import type { WorkspaceVerdicts } from '../../selectors/language/documentAnalysis';
+import type { WorkspaceVerdicts } from '#selectors/language/documentAnalysis';
 
 /** Stands for a document that is not a file, such as an untitled one or one side of a diff. */
 export const NO_PATH = '/';

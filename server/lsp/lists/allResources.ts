@@ -1,8 +1,8 @@
 /** kubectl's `all` is no resource, but one list of the storage root finds all objects. */
-import { cellText } from '../../common/text/escape';
-import { DEFAULT_ROOT, normalizeRoot } from '../../engine/kube/resources/resources';
-import type { CheckResult, QueryProblem } from '../../protocol/check';
-import type { ListQuery } from '../../protocol/model';
+import { cellText } from '#common/text/escape';
+import { DEFAULT_ROOT, normalizeRoot } from '#engine/kube/resources/resources';
+import type { CheckResult, QueryProblem } from '#protocol/check';
+import type { ListQuery } from '#protocol/model';
 import type { OpenConnection } from '../connections/openConnection';
 
 /** If the resource is `all`, replaces its problem with one that offers that list. */

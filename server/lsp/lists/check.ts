@@ -1,19 +1,19 @@
 /** Checks a query as the user types, without contacting the cluster. */
-import { cellText } from '../../common/text/escape';
-import { pastedToken } from '../../selectors/language/continueTokens';
+import { cellText } from '#common/text/escape';
+import { pastedToken } from '#selectors/language/continueTokens';
 import {
   checkListOptions,
   plainProblem,
   type OptionProblem,
-} from '../../selectors/language/query/checkListOptions';
-import type { CacheStatus } from '../../engine/store/cache/interfaces';
-import { nearestText } from '../../engine/kube/resources/suggest';
-import { RequestError } from '../../engine/lists/errors';
-import { listForTarget } from '../../engine/lists/prepare';
-import { FailureError } from '../../protocol/errors';
-import type { CheckResult, QueryField, QueryProblem } from '../../protocol/check';
-import type { ListQuery } from '../../protocol/model';
-import { StoreError } from '../../engine/store/errors';
+} from '#selectors/language/query/checkListOptions';
+import type { CacheStatus } from '#engine/store/cache/interfaces';
+import { nearestText } from '#engine/kube/resources/suggest';
+import { RequestError } from '#engine/lists/errors';
+import { listForTarget } from '#engine/lists/prepare';
+import { FailureError } from '#protocol/errors';
+import type { CheckResult, QueryField, QueryProblem } from '#protocol/check';
+import type { ListQuery } from '#protocol/model';
+import { StoreError } from '#engine/store/errors';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import { checkSelectorInput } from '../language/selectorInputs';

@@ -1,16 +1,16 @@
 /** Writes a query as kubectl, API path, etcdctl and etcd-list commands, and for a query file. */
-import { prefixEnd, utf8Lossy, utf8Strict } from '../../common/bytes';
-import { keepSlashes, programWord, untrustedShellWord } from '../../common/shellWord';
-import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
-import { keyPrefixOf } from '../../engine/lists/prepare';
-import { filterArgs, readingFlags } from '../../engine/lists/request';
-import type { ListQuery, QueryCommands } from '../../protocol/model';
-import { selectionText } from '../../protocol/queryText';
-import { StoreError } from '../../engine/store/errors';
-import type { ListOptions } from '../../engine/store/interfaces';
-import { etcdKey, prepareKey, storePathPrefix } from '../../engine/store/keys';
-import { validateListOptions } from '../../engine/store/listOptions';
-import type { ListTarget } from '../../engine/lists/targets/target';
+import { prefixEnd, utf8Lossy, utf8Strict } from '#common/bytes';
+import { keepSlashes, programWord, untrustedShellWord } from '#common/shellWord';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
+import { keyPrefixOf } from '#engine/lists/prepare';
+import { filterArgs, readingFlags } from '#engine/lists/request';
+import type { ListQuery, QueryCommands } from '#protocol/model';
+import { selectionText } from '#protocol/queryText';
+import { StoreError } from '#engine/store/errors';
+import type { ListOptions } from '#engine/store/interfaces';
+import { etcdKey, prepareKey, storePathPrefix } from '#engine/store/keys';
+import { validateListOptions } from '#engine/store/listOptions';
+import type { ListTarget } from '#engine/lists/targets/target';
 import {
   accessFlags,
   accessNote,

@@ -1,8 +1,8 @@
-import { truncate } from '../../common/text/escape';
-import type { PreparedList } from '../../engine/lists/prepare';
-import type { StoredValue } from '../../engine/lists/targets/target';
-import type { ListRow } from '../../protocol/model';
-import type { ListItem } from '../../engine/store/interfaces';
+import { truncate } from '#common/text/escape';
+import type { PreparedList } from '#engine/lists/prepare';
+import type { StoredValue } from '#engine/lists/targets/target';
+import type { ListRow } from '#protocol/model';
+import type { ListItem } from '#engine/store/interfaces';
 import { MAX_CELL_LENGTH } from './rows';
 
 /** If the list is a search, names the field in which the row's object has the text. */

@@ -1,8 +1,8 @@
 /** The past of objects, as the commands `history` and `recover` read it. */
-import { systemClock } from '../../common/clock';
-import { bytesText } from '../../common/text/numbers';
-import { defaultQuery } from '../../protocol/model';
-import type { HistoryOptions } from '../../engine/sources/history/search';
+import { systemClock } from '#common/clock';
+import { bytesText } from '#common/text/numbers';
+import { defaultQuery } from '#protocol/model';
+import type { HistoryOptions } from '#engine/sources/history/search';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
@@ -38,7 +38,7 @@ export function registerHistory(
     const query = { ...defaultQuery, resource, namespace: subject.namespace ?? '' };
     const { source } = connection;
     return withProgress(connection, call.signal, async ({ signal, ...progress }) => {
-      const { readHistory } = await import('../../engine/sources/history/readHistory');
+      const { readHistory } = await import('#engine/sources/history/readHistory');
       const list = await source.prepare(toListRequest(query), { signal, notice: () => undefined });
       return readHistory(
         source,

@@ -2,9 +2,9 @@
  * Sends a list's events in order, numbered without gaps. Batches them, because thousands of short
  * requests would flood the client and delay a stop.
  */
-import type { Clock } from '../../common/clock';
-import { plainMessage } from '../../engine/notices/failureText';
-import { FailureError } from '../../protocol/errors';
+import type { Clock } from '#common/clock';
+import { plainMessage } from '#engine/notices/failureText';
+import { FailureError } from '#protocol/errors';
 import type {
   ListColumns,
   ListEvent,
@@ -12,8 +12,8 @@ import type {
   RequestDetails,
   RequestEntry,
   ListRow,
-} from '../../protocol/model';
-import type { ServedPage } from '../../protocol/served';
+} from '#protocol/model';
+import type { ServedPage } from '#protocol/served';
 
 export const MAX_BATCH_ROWS = 500;
 /** Maximum row text per batch, in UTF-16 units. A longer row gets its own batch. */

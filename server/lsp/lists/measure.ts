@@ -1,15 +1,15 @@
 /** Measures a list without a limit, paged or streamed, before the user confirms it. */
-import { meanItemBytes } from '../../engine/store/cache/sizeCheck';
-import { prefixEnd, prefixStart } from '../../common/bytes';
-import type { Clock } from '../../common/clock';
-import { keyPrefixOf, listForTarget, type PreparedList } from '../../engine/lists/prepare';
-import { activeFilters, plainRequest } from '../../engine/lists/request';
-import type { StoreMetrics } from '../../engine/ownMetrics/storeMetrics';
-import type { ListQuery, Measure } from '../../protocol/model';
-import type { Source } from '../../engine/sources/source';
-import { estimatedBytes, readSample } from '../../engine/store/guard';
-import type { RequestRecord } from '../../engine/store/interfaces';
-import { ReceiptBuilder } from '../../engine/store/receipt';
+import { meanItemBytes } from '#engine/store/cache/sizeCheck';
+import { prefixEnd, prefixStart } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import { keyPrefixOf, listForTarget, type PreparedList } from '#engine/lists/prepare';
+import { activeFilters, plainRequest } from '#engine/lists/request';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { ListQuery, Measure } from '#protocol/model';
+import type { Source } from '#engine/sources/source';
+import { estimatedBytes, readSample } from '#engine/store/guard';
+import type { RequestRecord } from '#engine/store/interfaces';
+import { ReceiptBuilder } from '#engine/store/receipt';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { onConnection } from '../connections/onConnection';

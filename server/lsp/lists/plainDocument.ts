@@ -1,7 +1,7 @@
 /** Shows a value that another program stored, as JSON or as text. */
-import { utf8Strict } from '../../common/bytes';
-import { detectEncoding } from '../../engine/kube/decode/encoding';
-import type { OpenedObject } from '../../protocol/model';
+import { utf8Strict } from '#common/bytes';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import type { OpenedObject } from '#protocol/model';
 
 /** Longer JSON stays as it is stored: indenting deep nesting multiplies its size. */
 const MAX_INDENTED_LENGTH = 20_000;

@@ -1,8 +1,8 @@
 /** Converts the query bar's inputs to a list request. */
-import { plainMessage } from '../../engine/notices/failureText';
-import { parseInt64, unescapeFieldValue } from '../../engine/kube/selectors';
-import { activeFilters, READ_MODES, withName, type ListRequest } from '../../engine/lists/request';
-import type { ListParams, ListQuery } from '../../protocol/model';
+import { plainMessage } from '#engine/notices/failureText';
+import { parseInt64, unescapeFieldValue } from '#engine/kube/selectors/index';
+import { activeFilters, READ_MODES, withName, type ListRequest } from '#engine/lists/request';
+import type { ListParams, ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 

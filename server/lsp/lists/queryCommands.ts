@@ -1,7 +1,7 @@
 /** Handles `etcdList/commands`. Reads a custom resource's definition if there is a connection. */
-import { listForTarget } from '../../engine/lists/prepare';
-import type { ListQuery, QueryCommands } from '../../protocol/model';
-import type { ListTarget } from '../../engine/lists/targets/target';
+import { listForTarget } from '#engine/lists/prepare';
+import type { ListQuery, QueryCommands } from '#protocol/model';
+import type { ListTarget } from '#engine/lists/targets/target';
 import { commandTexts } from './commandTexts';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';

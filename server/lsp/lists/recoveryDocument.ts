@@ -1,14 +1,14 @@
 /** What `etcd-list recover` prints, as one text with the account in comments. */
-import { latin1 } from '../../common/bytes';
-import { cellText } from '../../common/text/escape';
-import { EtcdError } from '../../engine/etcd/errors';
-import { mayReplay } from '../../protocol/history';
-import type { RecoveryDocument, RecoverySubject } from '../../protocol/historyParams';
-import { accountLines } from '../../recover/account';
-import type { RecoveryQuery } from '../../recover/found';
-import { recover } from '../../recover/recover';
-import { NoHistoryError } from '../../engine/sources/history/errors';
-import { KeyPlaces } from '../../engine/sources/history/keyPlaces';
+import { latin1 } from '#common/bytes';
+import { cellText } from '#common/text/escape';
+import { EtcdError } from '#engine/etcd/errors';
+import { mayReplay } from '#protocol/history';
+import type { RecoveryDocument, RecoverySubject } from '#protocol/historyParams';
+import { accountLines } from '#recover/account';
+import type { RecoveryQuery } from '#recover/found';
+import { recover } from '#recover/recover';
+import { NoHistoryError } from '#engine/sources/history/errors';
+import { KeyPlaces } from '#engine/sources/history/keyPlaces';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
 import { parseKey } from './openObject';

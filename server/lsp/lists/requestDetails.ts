@@ -1,6 +1,6 @@
 /** Derives the details of requests from their updates, which the panel gets only in batches. */
-import type { RequestDetails } from '../../protocol/model';
-import type { RequestRecord } from '../../engine/store/interfaces';
+import type { RequestDetails } from '#protocol/model';
+import type { RequestRecord } from '#engine/store/interfaces';
 
 /** Call the result with every update of a list's requests, in order. */
 export function trackRequestDetails(): (record: RequestRecord) => RequestDetails | undefined {

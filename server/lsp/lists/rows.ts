@@ -1,25 +1,20 @@
 /** Converts the engine's items to rows of the grid. */
-import { toHex, utf8Strict } from '../../common/bytes';
-import { truncate } from '../../common/text/escape';
-import { detectEncoding } from '../../engine/kube/decode/encoding';
-import { keyText } from '../../engine/kube/print/keyText';
-import {
-  hasMaskedColumns,
-  isMasked,
-  MASK,
-  withoutSecretData,
-} from '../../engine/kube/print/printable';
-import { mayBeSecret } from '../../engine/kube/print/secrets';
-import { findColumns } from '../../engine/kube/columns/builtInColumns';
-import { parseLayout } from '../../engine/kube/columns/resourceColumns';
-import type { TableColumns } from '../../engine/kube/columns/tableColumns';
-import type { ListRow, KindNames } from '../../protocol/model';
-import type { ListItem } from '../../engine/store/interfaces';
-import { storageCells } from '../../engine/lists/targets/storedForm';
-import type { StoredValue, ListTarget } from '../../engine/lists/targets/target';
-import { pluralKind } from '../../engine/kube/resources/pluralKind';
-import { findResource } from '../../engine/kube/resources/resources';
-import type { StoredObject } from '../../engine/kube/decode/storedObject';
+import { toHex, utf8Strict } from '#common/bytes';
+import { truncate } from '#common/text/escape';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import { keyText } from '#engine/kube/print/keyText';
+import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kube/print/printable';
+import { mayBeSecret } from '#engine/kube/print/secrets';
+import { findColumns } from '#engine/kube/columns/builtInColumns';
+import { parseLayout } from '#engine/kube/columns/resourceColumns';
+import type { TableColumns } from '#engine/kube/columns/tableColumns';
+import type { ListRow, KindNames } from '#protocol/model';
+import type { ListItem } from '#engine/store/interfaces';
+import { storageCells } from '#engine/lists/targets/storedForm';
+import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
+import { pluralKind } from '#engine/kube/resources/pluralKind';
+import { findResource } from '#engine/kube/resources/resources';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** The table cells of an object. Empty for values that are not objects. */
 export type CellReader = (object: StoredObject) => readonly string[];

@@ -5,13 +5,13 @@ import {
   printedValueAt,
   selectorObjectAt,
   textsAt,
-} from '../../engine/kube/columns/values';
-import { EMPTY_BUDGET_KEY } from '../../engine/kube/convert/betaKinds';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { labelSelectorOfObject, SelectorError } from '../../engine/kube/selectors';
-import type { LabelSelectorObject } from '../../engine/kube/selectors';
-import { findKind, type SelectorRule } from '../../selectors/language/manifest/selectorFields';
-import { textAt } from '../../engine/lists/targets/jsonFields';
+} from '#engine/kube/columns/values';
+import { EMPTY_BUDGET_KEY } from '#engine/kube/convert/betaKinds';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { labelSelectorOfObject, SelectorError } from '#engine/kube/selectors/index';
+import type { LabelSelectorObject } from '#engine/kube/selectors/index';
+import { findKind, type SelectorRule } from '#selectors/language/manifest/selectorFields';
+import { textAt } from '#engine/lists/targets/jsonFields';
 
 /** Cilium derives these labels, so no Pod has them. */
 const CILIUM_KEY = /^io\.(?:kubernetes\.pod\.namespace$|cilium\.k8s\.)/;

@@ -1,14 +1,14 @@
 /** Handles `etcdList/serve`: answers kubectl from the open connection, and reports its lists. */
 import { once } from 'node:events';
-import { plainText } from '../../common/text/escape';
-import { asSentence } from '../../common/text/sentences';
-import { headAndTail } from '../../protocol/keptRequests';
-import { defaultQuery, queryMembers, type HistoryEntry } from '../../protocol/model';
-import { valueIfValid } from '../../protocol/schema';
-import { MAX_CLIENT_LISTS, type ServeParams } from '../../protocol/serve';
-import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '../../serve/kubeconfig';
-import type { ClientList } from '../../serve/model';
-import { requestToJson, totalToJson } from '../../engine/store/receiptForm';
+import { plainText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
+import { headAndTail } from '#protocol/keptRequests';
+import { defaultQuery, queryMembers, type HistoryEntry } from '#protocol/model';
+import { valueIfValid } from '#protocol/schema';
+import { MAX_CLIENT_LISTS, type ServeParams } from '#protocol/serve';
+import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '#serve/kubeconfig';
+import type { ClientList } from '#serve/model';
+import { requestToJson, totalToJson } from '#engine/store/receiptForm';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
@@ -44,8 +44,8 @@ async function serve(
   notify: Notify,
   signal: AbortSignal,
 ): Promise<void> {
-  const { startServer } = await import('../../serve/startServer');
-  const { snapshotNotes } = await import('../../serve/snapshotNotes');
+  const { startServer } = await import('#serve/startServer');
+  const { snapshotNotes } = await import('#serve/snapshotNotes');
   const notes = await snapshotNotes({ source: connection.source }, clock.now(), signal);
   const server = await startServer({
     source: connection.source,

@@ -1,9 +1,9 @@
 /** Sums the pages of a list through an API server, and adds the server's own counters. */
-import { toServerCounts } from '../../engine/sources/apiServer/serverCost';
-import type { Page } from '../../engine/lists/run';
-import type { Failure } from '../../protocol/failure';
-import type { ServedPage, ServedTotal } from '../../protocol/served';
-import type { ServerCounters } from '../../engine/sources/source';
+import { toServerCounts } from '#engine/sources/apiServer/serverCost';
+import type { Page } from '#engine/lists/run';
+import type { Failure } from '#protocol/failure';
+import type { ServedPage, ServedTotal } from '#protocol/served';
+import type { ServerCounters } from '#engine/sources/source';
 
 export class ServedTotals {
   private sum: ServedTotal | undefined;

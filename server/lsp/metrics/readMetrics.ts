@@ -1,28 +1,28 @@
 /** Scrapes of API servers as tables, text and hovers. */
-import type { Clock } from '../../common/clock';
-import { cellText } from '../../common/text/escape';
-import { asSentence } from '../../common/text/sentences';
-import { escapeMarkdown } from '../../selectors/language/tokenMarkdown';
-import { ScrapeError } from '../../engine/scrape/errors';
-import { skippedLines } from '../../engine/scrape/skippedLines';
-import { explainLine } from '../../diagnosis/metrics/explainLine';
-import type { ClusterScrapes, Scrape } from '../../engine/scrape/model';
-import type { ServerHealth } from '../../engine/scrape/serverHealth';
-import { metricsReport } from '../../diagnosis/metrics/report';
-import { describeMetrics } from '../../diagnosis/metrics/describeMetrics';
-import { rankingOf } from '../../diagnosis/metrics/resourceTable';
-import { printReport } from '../../protocol/reportLayout/printReport';
-import type { StoreMetrics } from '../../engine/ownMetrics/storeMetrics';
+import type { Clock } from '#common/clock';
+import { cellText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
+import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
+import { ScrapeError } from '#engine/scrape/errors';
+import { skippedLines } from '#engine/scrape/skippedLines';
+import { explainLine } from '#diagnosis/metrics/explainLine';
+import type { ClusterScrapes, Scrape } from '#engine/scrape/model';
+import type { ServerHealth } from '#engine/scrape/serverHealth';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { rankingOf } from '#diagnosis/metrics/resourceTable';
+import { printReport } from '#protocol/reportLayout/printReport';
+import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type {
   HoverMetricParams,
   MetricsRead,
   ReadMetricsParams,
   ScrapeSource,
-} from '../../protocol/metrics';
+} from '#protocol/metrics';
 import { cancelled, badRequest } from '../failures';
 import type { Router } from '../router';
 import { Scrapes } from './scrapes';
-import type { MetricsReport } from '../../diagnosis/metrics/reportModel';
+import type { MetricsReport } from '#diagnosis/metrics/reportModel';
 
 export function registerMetrics(router: Router, clock: Clock, { registry }: StoreMetrics): void {
   const scrapes = new Scrapes(clock);

@@ -1,19 +1,19 @@
 /** Requests about continue tokens: decode, encode, hover. */
-import { parseRawPrefix } from '../../common/rawPrefix';
-import { equalBytes } from '../../common/bytes';
-import { plainMessage } from '../../engine/notices/failureText';
-import { hasWebToken } from '../../common/webTokens';
+import { parseRawPrefix } from '#common/rawPrefix';
+import { equalBytes } from '#common/bytes';
+import { plainMessage } from '#engine/notices/failureText';
+import { hasWebToken } from '#common/webTokens';
 import {
   pastedToken,
   resourceBeforeToken,
   type FoundToken,
-} from '../../selectors/language/continueTokens';
+} from '#selectors/language/continueTokens';
 import {
   encodeTokenFields,
   explainToken,
   unescapeTokenText,
-} from '../../selectors/language/explainContinueToken';
-import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '../../protocol/token';
+} from '#selectors/language/explainContinueToken';
+import type { DecodeTokenParams, EncodeTokenParams, TokenFacts } from '#protocol/token';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import type { OpenConnection } from '../connections/openConnection';

@@ -1,6 +1,6 @@
 /** The hover of a continue token. */
-import { findWebTokens, WEB_TOKEN_WARNING } from '../../common/webTokens';
-import { findResource } from '../../engine/kube/resources/resources';
+import { findWebTokens, WEB_TOKEN_WARNING } from '#common/webTokens';
+import { findResource } from '#engine/kube/resources/resources';
 import {
   findCutTokens,
   listKindIn,
@@ -9,15 +9,15 @@ import {
   tokenAt,
   type FoundToken,
   type TokenResource,
-} from '../../selectors/language/continueTokens';
-import { explainToken } from '../../selectors/language/explainContinueToken';
+} from '#selectors/language/continueTokens';
+import { explainToken } from '#selectors/language/explainContinueToken';
 import {
   cutTokenMarkdown,
   tokenMarkdown,
   type TokenContext,
-} from '../../selectors/language/tokenMarkdown';
-import * as names from '../../protocol/names';
-import type { HoverToken, HoverTokenParams, TokenOrigin } from '../../protocol/token';
+} from '#selectors/language/tokenMarkdown';
+import * as names from '#protocol/names';
+import type { HoverToken, HoverTokenParams, TokenOrigin } from '#protocol/token';
 import type { OpenConnection } from '../connections/openConnection';
 import {
   fitsScope,

@@ -1,9 +1,9 @@
 /** The list that a continue token is used in, and whether the token fits its scope. */
-import { DEFAULT_ROOT } from '../../engine/kube/resources/resources';
-import { keyPrefixOf } from '../../engine/lists/prepare';
-import { StoreError } from '../../engine/store/errors';
-import { prefixTarget, type ListTarget } from '../../engine/lists/targets/target';
-import { lastKeyOf } from '../../engine/lists/targets/tokenOnEtcd';
+import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
+import { keyPrefixOf } from '#engine/lists/prepare';
+import { StoreError } from '#engine/store/errors';
+import { prefixTarget, type ListTarget } from '#engine/lists/targets/target';
+import { lastKeyOf } from '#engine/lists/targets/tokenOnEtcd';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
 

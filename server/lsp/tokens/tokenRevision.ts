@@ -1,11 +1,11 @@
 /** Asks the open connection about a continue token, for the hover and the inspector. */
-import type { RevisionCheck } from '../../protocol/token';
+import type { RevisionCheck } from '#protocol/token';
 import {
   describeTokenOnEtcd,
   type TokenOnEtcd,
   type TokenPosition,
   type TokenSearch,
-} from '../../engine/lists/targets/tokenOnEtcd';
+} from '#engine/lists/targets/tokenOnEtcd';
 import { failureOf } from '../failures';
 import type { OpenConnection } from '../connections/openConnection';
 

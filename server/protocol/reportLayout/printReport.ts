@@ -1,10 +1,10 @@
 /** Lays a report out for a terminal. It escapes every text, since names in it are untrusted. */
-import { cellText } from '../../common/text/escape';
-import { counted } from '../../common/text/numbers';
-import { elideMiddle } from '../../common/text/shorten';
-import { alignRow, columnWidths } from '../../common/text/table';
-import { textWidth } from '../../common/text/width';
-import { LINE_WIDTH, wrapText } from '../../common/text/wrapText';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import { elideMiddle } from '#common/text/shorten';
+import { alignRow, columnWidths } from '#common/text/table';
+import { textWidth } from '#common/text/width';
+import { LINE_WIDTH, wrapText } from '#common/text/wrapText';
 import { MARKS, whenAndBasis } from '../../protocol/cardText';
 import type { Advice, Card, Finding, HealthCheck, Report, Row, Table } from '../../protocol/report';
 

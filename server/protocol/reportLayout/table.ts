@@ -1,5 +1,5 @@
 /** Makes the cells and tables of a report. */
-import { UNKNOWN } from '../../common/text/figures';
+import { UNKNOWN } from '#common/text/figures';
 import type { Cell, Column, Row, Table } from '../../protocol/report';
 
 type Known = number | null | undefined;

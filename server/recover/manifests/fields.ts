@@ -1,8 +1,8 @@
 /** Reads and removes the members of a manifest. */
-import { edit, objectOf, objectsOf } from '../../engine/kube/convert/edit';
-import type { Conversion } from '../../engine/kube/convert/edit';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { valueAt } from '../../engine/lists/targets/jsonFields';
+import { edit, objectOf, objectsOf } from '#engine/kube/convert/edit';
+import type { Conversion } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { valueAt } from '#engine/lists/targets/jsonFields';
 
 /** The random end of a generated name. Upstream: `apimachinery/pkg/util/rand`. */
 const RANDOM_END = /^[bcdfghjklmnpqrstvwxz2456789]{5}$/;

@@ -1,9 +1,9 @@
 /** Turns a stored object into a manifest whose creation deletes nothing and runs no Job. */
 import { isDeepStrictEqual } from 'node:util';
-import { defined, edit, objectsOf, unlessEmpty } from '../../engine/kube/convert/edit';
-import type { Conversion } from '../../engine/kube/convert/edit';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { textAt, valueAt } from '../../engine/lists/targets/jsonFields';
+import { defined, edit, objectsOf, unlessEmpty } from '#engine/kube/convert/edit';
+import type { Conversion } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import {
   isGeneratedName,
   isGeneratedToken,

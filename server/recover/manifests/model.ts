@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import type { FoundObject, ObjectName } from '../found';
 
 /** Why an object is left out. */

@@ -1,6 +1,6 @@
-import { annotationsOf } from '../../engine/kube/convert/edit';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { textAt } from '../../engine/lists/targets/jsonFields';
+import { annotationsOf } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import type { FoundObject } from '../found';
 import { isGeneratedToken, LAST_APPLIED, objectAt, objectsAt, TOKEN_TYPE, without } from './fields';
 import type { Reason } from './model';

@@ -1,8 +1,8 @@
 /** Finds the claims of a workload, and the volume of a claim. */
-import { utf8 } from '../../common/bytes';
-import type { JsonObject } from '../../engine/kube/decode/jsonValue';
-import { listAt, textAt, valueAt } from '../../engine/lists/targets/jsonFields';
-import type { RawKey } from '../../engine/sources/history/keyPlaces';
+import { utf8 } from '#common/bytes';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { RawKey } from '#engine/sources/history/keyPlaces';
 import type { FoundObject } from '../found';
 import { podVolumes } from '../manifests/fields';
 import type { State, StateFinder } from './stateFinder';

@@ -1,5 +1,5 @@
 /** Names the deleted objects that a recovery leaves out, so that the user can go further back. */
-import type { RawKey } from '../../engine/sources/history/keyPlaces';
+import type { RawKey } from '#engine/sources/history/keyPlaces';
 import type { EarlierDeletion, FoundObject, FoundObjects } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
 import { CLAIMS, VOLUMES } from './claims';

@@ -1,8 +1,8 @@
 /** Chooses the one revision at which a namespace is recovered, and reads it. */
-import { concatBytes, latin1, utf8 } from '../../common/bytes';
-import type { KeyValue } from '../../engine/etcd/interfaces';
-import { discoverPrefixes } from '../../engine/lists/targets/discover';
-import { keyBytes, type RawKey } from '../../engine/sources/history/keyPlaces';
+import { concatBytes, latin1, utf8 } from '#common/bytes';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { discoverPrefixes } from '#engine/lists/targets/discover';
+import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
 import { keyOf } from './claims';
 import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';

@@ -1,17 +1,17 @@
 /** Decodes a stored state whole, or says why it cannot be created again. */
-import type { KeyValue } from '../../engine/etcd/interfaces';
-import { DecodeError, TransformError } from '../../engine/kube/decode/errors';
-import { isObject } from '../../engine/kube/decode/jsonText';
-import type { JsonObject, JsonValue } from '../../engine/kube/decode/jsonValue';
-import { decodeObject } from '../../engine/kube/decode/object';
-import { readByKey, type EncryptedStorage } from '../../engine/kube/encryption/encryption';
-import { metadataFields } from '../../engine/kube/fields/selectableFields';
-import { UNDECODED } from '../../engine/kube/kinds/draft';
-import { isMasked, toPrintable } from '../../engine/kube/print/printable';
-import { isSecret } from '../../engine/kube/print/secrets';
-import { itemTypeOf, type Resource } from '../../engine/kube/resources/resources';
-import { listAt, textAt } from '../../engine/lists/targets/jsonFields';
-import type { ListTarget } from '../../engine/lists/targets/target';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { isObject } from '#engine/kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { decodeObject } from '#engine/kube/decode/object';
+import { readByKey, type EncryptedStorage } from '#engine/kube/encryption/encryption';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { UNDECODED } from '#engine/kube/kinds/draft';
+import { isMasked, toPrintable } from '#engine/kube/print/printable';
+import { isSecret } from '#engine/kube/print/secrets';
+import { itemTypeOf, type Resource } from '#engine/kube/resources/resources';
+import { listAt, textAt } from '#engine/lists/targets/jsonFields';
+import type { ListTarget } from '#engine/lists/targets/target';
 import type { FoundObject } from '../found';
 
 export type Content = Pick<FoundObject, 'kind' | 'value' | 'unreadable' | 'isSecret'>;

@@ -1,19 +1,19 @@
 /** Finds the state that an object had before its deletion began, and notes what is missing. */
 import { isDeepStrictEqual } from 'node:util';
-import type { KeyValue } from '../../engine/etcd/interfaces';
+import type { KeyValue } from '#engine/etcd/interfaces';
 import {
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
   type Resource,
-} from '../../engine/kube/resources/resources';
-import type { ListTarget } from '../../engine/lists/targets/target';
-import type { Unsearched } from '../../protocol/history';
-import { withObject } from '../../engine/sources/history/compareStates';
-import { KeyPlaces, type RawKey } from '../../engine/sources/history/keyPlaces';
-import type { RevisionWindow } from '../../engine/sources/history/pastReader';
-import type { Write } from '../../engine/sources/history/search';
-import type { EtcdAccess } from '../../engine/sources/source';
+} from '#engine/kube/resources/resources';
+import type { ListTarget } from '#engine/lists/targets/target';
+import type { Unsearched } from '#protocol/history';
+import { withObject } from '#engine/sources/history/compareStates';
+import { KeyPlaces, type RawKey } from '#engine/sources/history/keyPlaces';
+import type { RevisionWindow } from '#engine/sources/history/pastReader';
+import type { Write } from '#engine/sources/history/search';
+import type { EtcdAccess } from '#engine/sources/source';
 import type { Gap, ObjectName } from '../found';
 import { readValue, type Content } from './readValue';
 import { rawKey, type Timeline } from './timeline';

@@ -2,24 +2,19 @@
  * Reads keys at any revision, and finds their deletions. A live etcd reads old states with Range.
  * A snapshot would index each revision again, so one pass collects its writes instead.
  */
-import { latin1, prefixEnd } from '../../common/bytes';
-import { systemClock } from '../../common/clock';
-import { Turns } from '../../common/turns';
-import type { EtcdReader, KeyValue } from '../../engine/etcd/interfaces';
-import { rootBytes } from '../../engine/kube/resources/resources';
-import type { HistoryCost } from '../../protocol/history';
-import { keyBytes, type RawKey } from '../../engine/sources/history/keyPlaces';
-import { PastReader, type RevisionWindow } from '../../engine/sources/history/pastReader';
-import type {
-  FoundWrites,
-  HistoryOptions,
-  Search,
-  Write,
-} from '../../engine/sources/history/search';
-import { countingReader, searchLive } from '../../engine/sources/history/searchLive';
-import { searchSnapshot } from '../../engine/sources/history/searchSnapshot';
-import type { EtcdAccess } from '../../engine/sources/source';
-import { readValuePages } from '../../engine/store/readPages';
+import { latin1, prefixEnd } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { Turns } from '#common/turns';
+import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
+import { rootBytes } from '#engine/kube/resources/resources';
+import type { HistoryCost } from '#protocol/history';
+import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
+import { PastReader, type RevisionWindow } from '#engine/sources/history/pastReader';
+import type { FoundWrites, HistoryOptions, Search, Write } from '#engine/sources/history/search';
+import { countingReader, searchLive } from '#engine/sources/history/searchLive';
+import { searchSnapshot } from '#engine/sources/history/searchSnapshot';
+import type { EtcdAccess } from '#engine/sources/source';
+import { readValuePages } from '#engine/store/readPages';
 
 export type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
 

@@ -3,23 +3,23 @@
  * the analysis of the file alone, and adds and removes diagnostics by what else is known.
  */
 import { dirname, relative } from 'node:path';
-import { isRenderedFrom } from '../helm/find';
-import type { CheckedTemplate } from '../helm/model';
-import { withRendered } from '../helm/withRendered';
-import { awaitsBuild, type Builds } from '../language/kustomize/builds';
-import { isVersionWarning, type IndexedPath } from '../language/across/checkAcross';
-import { compareWithWorkspace } from '../language/across/rules/probablyMisspelled';
+import { isRenderedFrom } from '#selectors/helm/find';
+import type { CheckedTemplate } from '#selectors/helm/model';
+import { withRendered } from '#selectors/helm/withRendered';
+import { awaitsBuild, type Builds } from '#selectors/language/kustomize/builds';
+import { isVersionWarning, type IndexedPath } from '#selectors/language/across/checkAcross';
+import { compareWithWorkspace } from '#selectors/language/across/rules/probablyMisspelled';
 import {
   dependsOnKustomize,
   withoutFilledIn,
   type KustomizeContext,
-} from '../language/kustomize/kustomizeContext';
-import { sortByPosition, totalCount } from '../language/diagnostics';
-import type { Diagnostic, LimitedDiagnostics } from '../language/diagnostics';
-import type { DocumentAnalysis } from '../language/documentAnalysis';
+} from '#selectors/language/kustomize/kustomizeContext';
+import { sortByPosition, totalCount } from '#selectors/language/diagnostics';
+import type { Diagnostic, LimitedDiagnostics } from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import { inTemplate, isSame, withCluster, type ClusterFindings } from './cluster/withCluster';
-import { withoutIgnored } from '../language/ignoreComments';
-import { runRules } from '../language/across/runRules';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { runRules } from '#selectors/language/across/runRules';
 
 export interface Known {
   /** The index must hold the file's summary. */

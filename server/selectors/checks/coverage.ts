@@ -1,18 +1,23 @@
 /** Gives each selector of a checked file one state, so that silence does not look like approval. */
-import { groupBy } from '../../common/groupBy';
-import { contains, type Span } from '../../common/sourceText/span';
-import type { Coverage, SelectorState } from '../../common/text/coverageText';
-import type { CheckedTemplate, Finding, RenderedSelector } from '../helm/model';
-import { findSelected } from '../language/across/checkAcross';
-import type { IndexedObject } from '../language/across/objectIndex';
-import { Distance, Search, some, unlessTooMany } from '../language/across/search';
-import { chosenLevel, totalCount, type Diagnostic, type Severities } from '../language/diagnostics';
-import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { withoutIgnored } from '../language/ignoreComments';
-import { touchesKey } from '../language/kustomize/overlays';
-import { CONTROLLER_LABEL } from '../language/manifest/roles';
-import { isTarget, type ObjectSelection } from '../language/manifest/summary';
-import type { SelectorInfo } from '../language/model';
+import { groupBy } from '#common/groupBy';
+import { contains, type Span } from '#common/sourceText/span';
+import type { Coverage, SelectorState } from '#common/text/coverageText';
+import type { CheckedTemplate, Finding, RenderedSelector } from '#selectors/helm/model';
+import { findSelected } from '#selectors/language/across/checkAcross';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { Distance, Search, some, unlessTooMany } from '#selectors/language/across/search';
+import {
+  chosenLevel,
+  totalCount,
+  type Diagnostic,
+  type Severities,
+} from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { touchesKey } from '#selectors/language/kustomize/overlays';
+import { CONTROLLER_LABEL } from '#selectors/language/manifest/roles';
+import { isTarget, type ObjectSelection } from '#selectors/language/manifest/summary';
+import type { SelectorInfo } from '#selectors/language/model';
 import type { Known } from './checkFile';
 import { selectionsOf, startOf } from './cluster/withCluster';
 

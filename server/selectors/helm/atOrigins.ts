@@ -1,11 +1,11 @@
 /** Turns the findings that one line of a helper or of the values causes into one finding on that line. */
 import { dirname } from 'node:path';
-import { groupBy } from '../../common/groupBy';
-import { counted } from '../../common/text/numbers';
-import type { RelatedPlace } from '../language/diagnostics';
-import { shownMessage } from '../language/firstSentence';
-import { withoutIgnored } from '../language/ignoreComments';
-import { ruleOf } from '../language/rules';
+import { groupBy } from '#common/groupBy';
+import { counted } from '#common/text/numbers';
+import type { RelatedPlace } from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { ruleOf } from '#selectors/language/rules';
 import { UNRENDERED, type CheckedTemplate, type Finding, type Origin } from './model';
 import { lineOf, linkTo } from './origins';
 

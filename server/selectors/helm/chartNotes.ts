@@ -1,10 +1,10 @@
 /** Remarks on what a chart leaves to its user: dependencies, links and values. */
 import { join } from 'node:path';
-import { nextLineStart } from '../../common/sourceText/lines';
-import { diagnostic, isError, severityOf } from '../language/diagnostics';
-import { shownMessage } from '../language/firstSentence';
-import { withoutIgnored } from '../language/ignoreComments';
-import { ruleOf } from '../language/rules';
+import { nextLineStart } from '#common/sourceText/lines';
+import { diagnostic, isError, severityOf } from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { ruleOf } from '#selectors/language/rules';
 import type { RenderedTemplate } from './checkRender';
 import { lineOf, linkTo } from './origins';
 import { UNRENDERED, type CheckedTemplate, type Finding } from './model';

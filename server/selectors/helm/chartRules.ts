@@ -1,11 +1,11 @@
 /** The mistakes that only a chart can make. Spans are in the rendered text. */
-import { diagnostic, type Diagnostic } from '../language/diagnostics';
-import { ADVICE } from '../language/advice';
-import type { ObjectSummary } from '../language/manifest/summary';
-import type { SelectorInfo } from '../language/model';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { ADVICE } from '#selectors/language/advice';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
+import type { SelectorInfo } from '#selectors/language/model';
 import { RELEASE } from './model';
 import type { Output } from './output';
-import type { IndexedObject } from '../language/across/objectIndex';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
 
 const WORKLOAD = /^(?:Deployment|StatefulSet|DaemonSet)$/;
 

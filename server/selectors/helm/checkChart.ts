@@ -3,10 +3,10 @@
  * again with the optional objects switched on; the checks of plain manifests read the output.
  */
 import { join } from 'node:path';
-import { LineIndex } from '../../common/sourceText/lines';
-import { contains, type Span } from '../../common/sourceText/span';
-import { diagnostic, type Diagnostic, isError } from '../language/diagnostics';
-import type { DocumentAnalysis } from '../language/documentAnalysis';
+import { LineIndex } from '#common/sourceText/lines';
+import { contains, type Span } from '#common/sourceText/span';
+import { diagnostic, type Diagnostic, isError } from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
 import { despiteFail, inDependency, otherFiles, outlastsFail, unsetValue } from './chartNotes';
 import { isUnread, RenderChecker, type RenderedTemplate } from './checkRender';
 import {

@@ -3,7 +3,7 @@
  * plain text of the chart, so a second check under our own name shows which text is the release's.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { CodeAction, Diagnostic } from '../language/diagnostics';
+import type { CodeAction, Diagnostic } from '#selectors/language/diagnostics';
 import { checkChart } from './checkChart';
 import { RELEASE, type ChartRequest, type CheckedChart, type CheckedTemplate } from './model';
 

@@ -1,21 +1,21 @@
 /** Runs the checks of plain manifests on one render of a chart, and places the results in its templates. */
 import { dirname, join } from 'node:path';
-import { lineStart, LineIndex } from '../../common/sourceText/lines';
-import { contains } from '../../common/sourceText/span';
-import { findSelected } from '../language/across/checkAcross';
-import { nameStem, ObjectIndex } from '../language/across/objectIndex';
-import type { CodeAction, Diagnostic, RelatedPlace } from '../language/diagnostics';
-import { isError } from '../language/diagnostics';
-import type { DocumentAnalysis } from '../language/documentAnalysis';
-import { ruleOf } from '../language/rules';
-import { narrowestAt } from '../language/manifest/selectorInfo';
+import { lineStart, LineIndex } from '#common/sourceText/lines';
+import { contains } from '#common/sourceText/span';
+import { findSelected } from '#selectors/language/across/checkAcross';
+import { nameStem, ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { CodeAction, Diagnostic, RelatedPlace } from '#selectors/language/diagnostics';
+import { isError } from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { ruleOf } from '#selectors/language/rules';
+import { narrowestAt } from '#selectors/language/manifest/selectorInfo';
 import {
   isTarget,
   type FileSummary,
   type ObjectSummary,
   type Target,
-} from '../language/manifest/summary';
-import { isSlip, misspelledLabel } from '../language/selectors/typos';
+} from '#selectors/language/manifest/summary';
+import { isSlip, misspelledLabel } from '#selectors/language/selectors/typos';
 import { checkChartRules } from './chartRules';
 import {
   RELEASE,
@@ -27,9 +27,9 @@ import {
 import { lineOf, linkTo, type Origins } from './origins';
 import { blockOf, type Output } from './output';
 import { selectorLines } from './selectorLines';
-import { isMet } from '../language/across/search';
-import { placeOfEntry } from '../language/across/places';
-import { runRules } from '../language/across/runRules';
+import { isMet } from '#selectors/language/across/search';
+import { placeOfEntry } from '#selectors/language/across/places';
+import { runRules } from '#selectors/language/across/runRules';
 
 export interface Render {
   readonly chart: string;

@@ -1,8 +1,8 @@
 /** What goes into the check of a Helm chart, and what comes out. Spans are in a template's own text. */
-import type { Span } from '../../common/sourceText/span';
-import type { Diagnostic, RelatedPlace } from '../language/diagnostics';
-import type { DocumentAnalysis } from '../language/documentAnalysis';
-import type { FileSummary } from '../language/manifest/summary';
+import type { Span } from '#common/sourceText/span';
+import type { Diagnostic, RelatedPlace } from '#selectors/language/diagnostics';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import type { FileSummary } from '#selectors/language/manifest/summary';
 
 /** `ms` and `outputBytes` apply to each run of Helm. `renders` counts the sets of values. */
 export const CHART_LIMITS = {

@@ -3,11 +3,11 @@
  * like a template's, so it searches the chart's text, and answers only if one place fits.
  */
 import { join, relative } from 'node:path';
-import { cached } from '../language/cached';
-import type { RelatedPlace } from '../language/diagnostics';
-import { WELL_KNOWN_KEYS } from '../language/manifest/checkWellKnownKeys';
-import { LineIndex, lineStart, nextLineStart } from '../../common/sourceText/lines';
-import type { Span } from '../../common/sourceText/span';
+import { cached } from '#selectors/language/cached';
+import type { RelatedPlace } from '#selectors/language/diagnostics';
+import { WELL_KNOWN_KEYS } from '#selectors/language/manifest/checkWellKnownKeys';
+import { LineIndex, lineStart, nextLineStart } from '#common/sourceText/lines';
+import type { Span } from '#common/sourceText/span';
 import type { ChartRequest, Origin } from './model';
 import type { ChartFiles } from './readChart';
 import { isPartial, TEMPLATE } from './template';

@@ -1,7 +1,7 @@
 /** What one template has printed, and the way back from it to the template's text. */
-import { firstIndex } from '../../common/firstIndex';
-import { lineStart, nextLineStart } from '../../common/sourceText/lines';
-import type { Span } from '../../common/sourceText/span';
+import { firstIndex } from '#common/firstIndex';
+import { lineStart, nextLineStart } from '#common/sourceText/lines';
+import type { Span } from '#common/sourceText/span';
 import { MARK, UNKNOWN_WORD } from './rewrite';
 import { isSelectorKey, type Key, type Template } from './template';
 

@@ -1,5 +1,5 @@
 /** The name and namespace of a release. */
-import { dns1123SubdomainErrors, namespaceNameErrors } from '../../engine/kube/selectors/names';
+import { dns1123SubdomainErrors, namespaceNameErrors } from '#engine/kube/selectors/names';
 
 const MAX_NAME_LENGTH = 53;
 

@@ -2,9 +2,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { maskMessage } from '../../common/maskSecrets';
-import { contains } from '../../common/sourceText/span';
-import { truncate } from '../../common/text/escape';
+import { maskMessage } from '#common/maskSecrets';
+import { contains } from '#common/sourceText/span';
+import { truncate } from '#common/text/escape';
 import { CHART_LIMITS, ChartError, RELEASE, ValuesError, type ChartRequest } from './model';
 import type { ChartFiles } from './readChart';
 import {
@@ -18,7 +18,7 @@ import {
 } from './rewrite';
 import { runHelm } from './runHelm';
 import { isPartial, parseTemplate, type Action, type Template } from './template';
-import { applyEdits } from '../../common/sourceText/mappedText';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 /** Helm's own default depends on how it was built. */
 const KUBERNETES_VERSION = '1.34.0';

@@ -1,6 +1,6 @@
 /** Changes the copy of a template, so that it renders without a cluster's values and shows its lines. */
 import { isPartial, parseTemplate, type Template } from './template';
-import { applyEdits } from '../../common/sourceText/mappedText';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 /** Words that stand for text that we cannot know. Each survives `quote`, `lower` and the like. */
 export class Unknowns {

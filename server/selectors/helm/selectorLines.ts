@@ -1,7 +1,7 @@
 /** Reads how a template writes the selector of a workload, so that completion can write the same. */
-import { columnOf } from '../../common/sourceText/lines';
-import { isJob } from '../language/manifest/roles';
-import type { ObjectSummary } from '../language/manifest/summary';
+import { columnOf } from '#common/sourceText/lines';
+import { isJob } from '#selectors/language/manifest/roles';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import { blockOf, type Output } from './output';
 import type { Block } from './template';
 

@@ -1,6 +1,6 @@
 /** Guesses the values that make a chart render its optional objects, from the conditions around them. */
 import { parseAllDocuments } from 'yaml';
-import { contains } from '../../common/sourceText/span';
+import { contains } from '#common/sourceText/span';
 import { blockOf } from './output';
 import { isRelevant, isSelectorKey, type Block, type Key, type Template } from './template';
 

@@ -1,6 +1,6 @@
 /** Tries two values that users often set: `nameOverride`, and an image tag with a digest. */
-import { lineStart } from '../../common/sourceText/lines';
-import { diagnostic, type Diagnostic } from '../language/diagnostics';
+import { lineStart } from '#common/sourceText/lines';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
 import type { RenderedTemplate } from './checkRender';
 import type { Finding, RenderedSelector } from './model';
 import type { ChartFiles } from './readChart';

@@ -1,6 +1,6 @@
-import { contains } from '../../common/sourceText/span';
-import { isError, sortByPosition, type Diagnostic } from '../language/diagnostics';
-import { shownMessage } from '../language/firstSentence';
+import { contains } from '#common/sourceText/span';
+import { isError, sortByPosition, type Diagnostic } from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
 import type { CheckedTemplate, Finding } from './model';
 
 const UNPROVEN = 'Invalid as written, but Helm did not render this part.';

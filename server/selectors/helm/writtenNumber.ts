@@ -1,7 +1,7 @@
 /** Helm prints `1.0` from the values as `1`. The advice to quote it must name what the user wrote. */
-import { lineStart } from '../../common/sourceText/lines';
-import type { Diagnostic } from '../language/diagnostics';
-import { parseScalar } from '../language/yaml/scalarValue';
+import { lineStart } from '#common/sourceText/lines';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { parseScalar } from '#selectors/language/yaml/scalarValue';
 import type { Output } from './output';
 import { lineOf, type Template } from './template';
 

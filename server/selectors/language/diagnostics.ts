@@ -1,10 +1,10 @@
 /** Diagnostics and code actions as plain data with offsets, and how many of them a document shows. */
-import { thousands } from '../../common/text/numbers';
-import type { LinePosition } from '../../common/sourceText/lines';
-import type { Edit, Span } from '../../common/sourceText/span';
-import { editsInDocument, type MappedText } from '../../common/sourceText/mappedText';
-import { sum } from '../../common/sum';
-import { groupBy } from '../../common/groupBy';
+import { thousands } from '#common/text/numbers';
+import type { LinePosition } from '#common/sourceText/lines';
+import type { Edit, Span } from '#common/sourceText/span';
+import { editsInDocument, type MappedText } from '#common/sourceText/mappedText';
+import { sum } from '#common/sum';
+import { groupBy } from '#common/groupBy';
 import { DIAGNOSTICS, ruleOf, type DiagnosticCode, type DiagnosticLevel } from './rules';
 
 export type { DiagnosticCode, DiagnosticLevel };

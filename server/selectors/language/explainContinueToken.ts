@@ -1,12 +1,12 @@
 /** Decodes a continue token and says whether the API server accepts it (rules T1 to T3). */
-import { utf8, utf8Lossy } from '../../common/bytes';
-import { goJsonString } from '../../common/goText';
-import { cellText } from '../../common/text/escape';
-import type { TokenVerdict } from '../../common/text/tokenVerdict';
-import { hasWebToken, WEB_TOKEN_WARNING } from '../../common/webTokens';
-import { decodeContinue, TokenError, type DecodedToken } from '../../engine/store/continueToken';
-import { decodeRawUrlBase64, encodeRawUrlBase64 } from '../../engine/store/goBase64';
-import { parseTokenJson, type TokenFields } from '../../engine/store/tokenJson';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { goJsonString } from '#common/goText';
+import { cellText } from '#common/text/escape';
+import type { TokenVerdict } from '#common/text/tokenVerdict';
+import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';
+import { decodeContinue, TokenError, type DecodedToken } from '#engine/store/continueToken';
+import { decodeRawUrlBase64, encodeRawUrlBase64 } from '#engine/store/goBase64';
+import { parseTokenJson, type TokenFields } from '#engine/store/tokenJson';
 import { repairToken, tokenAdvice } from './query/repairToken';
 
 export interface TokenExplanation {

@@ -1,6 +1,6 @@
 /** Comments that silence diagnostics of their line or the next: `# etcd-list-ignore CODE`, or a template's comment. */
-import { nearest } from '../../common/nearest';
-import type { Span } from '../../engine/kube/selectors';
+import { nearest } from '#common/nearest';
+import type { Span } from '#engine/kube/selectors/index';
 import {
   diagnostic,
   type Classified,
@@ -10,7 +10,7 @@ import {
   spanFix,
 } from './diagnostics';
 import { DIAGNOSTICS, isDiagnosticCode, ruleOf, type Rule } from './rules';
-import { lineAt, linesBetween, skipBlanks } from '../../common/sourceText/lines';
+import { lineAt, linesBetween, skipBlanks } from '#common/sourceText/lines';
 
 const MARK = /(?:#|\/\*)[ \t]*etcd-list-ignore/;
 /** Also matches quoted texts, to pass over a comment's mark in them. */

@@ -2,8 +2,8 @@
  * What the language side knows of a document: plain data with UTF-16 offsets, which may cross to
  * another thread. `features` makes an editor's answers of it, the command line prints it.
  */
-import type { Operator, Span } from '../../engine/kube/selectors';
-import type { TextEncoding } from '../../common/sourceText/encodeText';
+import type { Operator, Span } from '#engine/kube/selectors/index';
+import type { TextEncoding } from '#common/sourceText/encodeText';
 
 /** Which objects a selector selects from. */
 export interface SelectorTarget {

@@ -1,6 +1,6 @@
 /** Continue tokens and other untrusted text as Markdown. */
-import { cellText, truncate } from '../../common/text/escape';
-import { tokenPosition } from '../../common/text/tokenPosition';
+import { cellText, truncate } from '#common/text/escape';
+import { tokenPosition } from '#common/text/tokenPosition';
 import type { CutToken } from './cutTokens';
 import type { TokenExplanation } from './explainContinueToken';
 

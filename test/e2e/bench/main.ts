@@ -1,7 +1,7 @@
 /** Times lists and Watch in the panel of a real VS Code, for `npm run bench -- panel watch`. */
 import { readFileSync, rmSync } from 'node:fs';
 import { chromium } from 'playwright-core';
-import { bytesText } from '../../../server/common/text/numbers';
+import { bytesText } from '#common/text/numbers';
 import type { PanelList, StartPanel, WatchingPanel } from '../../bench/panelCases';
 import { newestVSCode } from '../codeServers.mjs';
 import { launchBrowserServer } from '../support/browser';

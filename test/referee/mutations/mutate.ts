@@ -1,8 +1,8 @@
 /** Random mutations of valid texts, JSON and bytes. */
-import { isObject } from '../../../server/engine/kube/decode/jsonText';
-import { compactJson } from '../../../server/engine/kube/print/json';
+import { isObject } from '#engine/kube/decode/jsonText';
+import { compactJson } from '#engine/kube/print/json';
 import type { Random } from '../random';
-import type { JsonValue } from '../../../server/engine/kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 const marks = [
   ...['', ',', '=', '==', '!=', '!', '(', ')', '<', '>', ' in ', ' notin ', ' ', '\t', '\n', '\0'],

@@ -1,8 +1,8 @@
 /** Valid inputs that mutations start from. */
 import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
-import { utf8 } from '../../../server/common/bytes';
-import { knownKinds } from '../../../server/engine/kube/kinds/shapes';
+import { utf8 } from '#common/bytes';
+import { knownKinds } from '#engine/kube/kinds/shapes';
 import type { Oracle } from '../oracle';
 import { fieldText } from '../texts/fields';
 import type { Given } from '../texts/given';

@@ -1,15 +1,15 @@
 /** Checks whether a stored value is readable, through every decoding path of a list. */
-import { utf8 } from '../../../server/common/bytes';
-import { DecodeError } from '../../../server/engine/kube/decode/errors';
-import { inPlaceOf } from '../../../server/engine/kube/decode/wireObject';
-import { decodeObject } from '../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../server/engine/kube/fields/selectableFields';
-import { compactJson } from '../../../server/engine/kube/print/json';
-import { toPrintable } from '../../../server/engine/kube/print/printable';
-import type { CustomDefinition } from '../../../server/engine/lists/targets/customDefinition';
-import { customTarget } from '../../../server/engine/lists/targets/target';
+import { utf8 } from '#common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { inPlaceOf } from '#engine/kube/decode/wireObject';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { compactJson } from '#engine/kube/print/json';
+import { toPrintable } from '#engine/kube/print/printable';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { customTarget } from '#engine/lists/targets/target';
 import type { StoredSample } from './samples';
-import type { StoredObject } from '../../../server/engine/kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 const widgets: CustomDefinition = {
   group: 'example.com',

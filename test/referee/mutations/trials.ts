@@ -1,15 +1,12 @@
 /** Builds each mutated input from a seed and a number, so that any input can be repeated. */
 import { isDeepStrictEqual } from 'node:util';
-import { equalBytes, utf8, utf8Lossy } from '../../../server/common/bytes';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
-import { parseJsonValue } from '../../../server/engine/kube/decode/jsonText';
-import { DecodeError } from '../../../server/engine/kube/decode/errors';
-import { Encryption } from '../../../server/engine/kube/encryption/encryption';
-import {
-  TransformFailure,
-  type Transformer,
-} from '../../../server/engine/kube/encryption/transformer';
-import { encodeContinue } from '../../../server/engine/store/continueToken';
+import { equalBytes, utf8, utf8Lossy } from '#common/bytes';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { parseJsonValue } from '#engine/kube/decode/jsonText';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { Encryption } from '#engine/kube/encryption/encryption';
+import { TransformFailure, type Transformer } from '#engine/kube/encryption/transformer';
+import { encodeContinue } from '#engine/store/continueToken';
 import type { Oracle, Pairs } from '../oracle';
 import { Random } from '../random';
 import {

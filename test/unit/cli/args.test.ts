@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseArgs } from '../../../server/cli/args/parse';
-import type { GetPlan } from '../../../server/cli/args/plan';
-import { CliError } from '../../../server/cli/exit';
-import type { Plan } from '../../../server/cli/args/commandPlan';
+import { parseArgs } from '#cli/args/parse';
+import type { GetPlan } from '#cli/args/plan';
+import { CliError } from '#cli/exit';
+import type { Plan } from '#cli/args/commandPlan';
 
 type Env = Record<string, string>;
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const event = (more: object = {}) => ({

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { REASONS } from '../../../server/diagnosis/reasons/reasons';
+import { runApp } from '#cli/app';
+import { REASONS } from '#diagnosis/reasons/reasons';
 import { keptContext } from './support';
 
 const NOW = Date.parse('2026-03-04T10:00Z');

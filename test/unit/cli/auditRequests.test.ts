@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import type { ListedRequest } from '../../../server/diagnosis/audit/requests/listRequests';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import type { ListedRequest } from '#diagnosis/audit/requests/listRequests';
 import { keptContext } from './support';
 
 const START = Date.UTC(2026, 2, 9, 10);

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { whyNotText } from '../../../server/common/decodedText';
-import { loadEncryptionFile } from '../../../server/lsp/connections/connectionConfig';
+import { runApp } from '#cli/app';
+import { whyNotText } from '#common/decodedText';
+import { loadEncryptionFile } from '#lsp/connections/connectionConfig';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-binary-'));

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Context } from '../../../server/cli/context';
-import { ClientLog, MAX_KEPT_LISTS } from '../../../server/cli/serve/clientLog';
-import { makeStyle } from '../../../server/cli/style';
-import type { PreparedList } from '../../../server/engine/lists/prepare';
-import { plainRequest } from '../../../server/engine/lists/request';
-import { Totals } from '../../../server/engine/lists/totals';
+import type { Context } from '#cli/context';
+import { ClientLog, MAX_KEPT_LISTS } from '#cli/serve/clientLog';
+import { makeStyle } from '#cli/style';
+import type { PreparedList } from '#engine/lists/prepare';
+import { plainRequest } from '#engine/lists/request';
+import { Totals } from '#engine/lists/totals';
 
 it('prints nothing while a program runs, and then counts what it did not keep', () => {
   let text = '';

@@ -1,13 +1,13 @@
 /** Whole commands in this process, on an etcd in memory. */
 import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { StoppedError } from '../../../server/cli/exit';
-import { systemClock } from '../../../server/common/clock';
-import { concatBytes, utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/engine/sources/demo/calls';
-import { CallFailure } from '../../../server/engine/sources/demo/failures';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { StoppedError } from '#cli/exit';
+import { systemClock } from '#common/clock';
+import { concatBytes, utf8 } from '#common/bytes';
+import type { CallRecord } from '#engine/sources/demo/calls';
+import { CallFailure } from '#engine/sources/demo/failures';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext, type KeptContext } from './support';
 

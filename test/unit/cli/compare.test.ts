@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { parseArgs } from '../../../server/cli/args/parse';
-import { type CliError, StoppedError } from '../../../server/cli/exit';
-import { askYes } from '../../../server/cli/prompt';
-import type { Context } from '../../../server/cli/context';
-import { systemClock } from '../../../server/common/clock';
-import { utf8 } from '../../../server/common/bytes';
-import type { CallRecord } from '../../../server/engine/sources/demo/calls';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { parseArgs } from '#cli/args/parse';
+import { type CliError, StoppedError } from '#cli/exit';
+import { askYes } from '#cli/prompt';
+import type { Context } from '#cli/context';
+import { systemClock } from '#common/clock';
+import { utf8 } from '#common/bytes';
+import type { CallRecord } from '#engine/sources/demo/calls';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { EventEmitter } from 'node:events';
 import { keptContext } from './support';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
+import { runApp } from '#cli/app';
 import { reservePort } from '../../support/ports';
 import { keptContext } from './support';
 

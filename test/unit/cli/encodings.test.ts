@@ -1,13 +1,13 @@
 /** The command line and the language server read the same encodings from every file. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { connectionPlan } from '../../../server/cli/args/connection';
-import { connectionConfig } from '../../../server/cli/connectionConfig';
-import { readText, streamText } from '../../../server/cli/readText';
-import { loadEncryption } from '../../../server/cli/session';
-import { utf8 } from '../../../server/common/bytes';
-import { connectionFromPath } from '../../../server/engine/sources/import/fromPath';
-import * as languageServer from '../../../server/lsp/connections/connectionConfig';
+import { connectionPlan } from '#cli/args/connection';
+import { connectionConfig } from '#cli/connectionConfig';
+import { readText, streamText } from '#cli/readText';
+import { loadEncryption } from '#cli/session';
+import { utf8 } from '#common/bytes';
+import { connectionFromPath } from '#engine/sources/import/fromPath';
+import * as languageServer from '#lsp/connections/connectionConfig';
 import { etcdManifest } from '../engine/sources/import/manifests';
 import { keptContext } from './support';
 

@@ -1,10 +1,10 @@
 /** Lists over values that are encrypted at rest. */
 import { createCipheriv } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import { concatBytes, utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { concatBytes, utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const secret = Buffer.alloc(32, 7);

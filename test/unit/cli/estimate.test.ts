@@ -1,10 +1,10 @@
 /** The estimate of `explain` and `get --explain`, from flags or measured on an embedded etcd. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { pod } from '../lsp/labelIndexes/support';
-import { utf8 } from '../../../server/common/bytes';
+import { utf8 } from '#common/bytes';
 import { deadEndpoint } from '../../support/ports';
 import { keptContext } from './support';
 

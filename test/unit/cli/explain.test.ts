@@ -1,11 +1,11 @@
 /** `explain` in this process, with and without an etcd to probe. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import type { Context } from '../../../server/cli/context';
-import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
-import { likelyPath, type Explanation } from '../../../server/explain/ways/model';
+import { runApp } from '#cli/app';
+import type { Context } from '#cli/context';
+import { systemClock } from '#common/clock';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { likelyPath, type Explanation } from '#explain/ways/model';
 import { deadEndpoint } from '../../support/ports';
 import { keptContext } from './support';
 

@@ -1,10 +1,10 @@
 /** Which facts `explain` and `audit` read from their inputs, and which stay unknown. */
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { utf8 } from '../../../server/common/bytes';
-import { systemClock } from '../../../server/common/clock';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 async function run(words: readonly string[], input = '', file = '') {

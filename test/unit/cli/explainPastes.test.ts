@@ -1,6 +1,6 @@
 /** `explain` with what people paste from logs and terminals. */
 import { describe, expect, it } from 'vitest';
-import { explainPaste, paragraphsOf } from '../../../server/diagnosis/errorLines/explainErrors';
+import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import { runCommand } from '../../cli/inProcess';
 
 const KLOG = 'I0304 08:00:00.000000 1';

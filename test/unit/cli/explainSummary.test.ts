@@ -1,9 +1,9 @@
 /** The default output of `explain`. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import { textWidth } from '../../../server/common/text/width';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { textWidth } from '#common/text/width';
 import { keptContext } from './support';
 
 async function explain(words: readonly string[], input = ''): Promise<string> {

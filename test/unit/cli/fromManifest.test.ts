@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { parseArgs } from '../../../server/cli/args/parse';
-import { connectionFromManifest } from '../../../server/cli/connectionFromManifest';
+import { runApp } from '#cli/app';
+import { parseArgs } from '#cli/args/parse';
+import { connectionFromManifest } from '#cli/connectionFromManifest';
 import { apiServerManifest, etcdManifest } from '../engine/sources/import/manifests';
 import { keptContext } from './support';
-import type { ConnectionPlan } from '../../../server/cli/args/connection';
+import type { ConnectionPlan } from '#cli/args/connection';
 
 const files = new Map([
   ['kube-apiserver.yaml', apiServerManifest('--etcd-prefix=/prod')],

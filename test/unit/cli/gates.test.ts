@@ -1,10 +1,10 @@
 /** Feature gates that change how a list reads etcd, on an embedded etcd with RangeStream. */
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 let etcd: DemoEtcd;

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcdOptions } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 import { PATIENT, runningWatch } from './runningWatch';
 

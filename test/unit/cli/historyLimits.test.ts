@@ -1,8 +1,8 @@
 /** How much of its past `history` asks a live etcd to replay. */
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { MAX_REPLAYED, type History } from '../../../server/protocol/history';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { MAX_REPLAYED, type History } from '#protocol/history';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 /** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites `/busy/key`. */

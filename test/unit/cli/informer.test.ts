@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
-import type { CheaperWay, InformerHeap } from '../../../server/explain/cost/model';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import type { CheaperWay, InformerHeap } from '#explain/cost/model';
 import { keptContext } from './support';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-informer-'));

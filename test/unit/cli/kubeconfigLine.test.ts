@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { kubeconfigLine } from '../../../server/cli/serve/kubeconfigLine';
+import { kubeconfigLine } from '#cli/serve/kubeconfigLine';
 
 it.each([
   ['posix', '/tmp/a b/k', "export KUBECONFIG='/tmp/a b/k'"],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { buildProgram, parseArgs } from '../../../server/cli/args/parse';
-import { candidates } from '../../../server/cli/completion/candidates';
+import { buildProgram, parseArgs } from '#cli/args/parse';
+import { candidates } from '#cli/completion/candidates';
 import { runCommand } from '../../cli/inProcess';
 
 const options = { env: {}, version: '1.2.3', width: 100 };

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { findFiles } from '../../../server/cli/lint/files';
-import { UnreadableFileError } from '../../../server/cli/readText';
+import { runApp } from '#cli/app';
+import { findFiles } from '#cli/lint/files';
+import { UnreadableFileError } from '#cli/readText';
 import { keptContext } from './support';
 
 const dir = mkdtempSync(join(tmpdir(), 'lint-'));

@@ -5,11 +5,11 @@ import { join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { StoppedError } from '../../../server/cli/exit';
-import { findFiles } from '../../../server/cli/lint/files';
-import { MAX_TEXT_BYTES, readText, UnreadableFileError } from '../../../server/cli/readText';
-import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
+import { runApp } from '#cli/app';
+import { StoppedError } from '#cli/exit';
+import { findFiles } from '#cli/lint/files';
+import { MAX_TEXT_BYTES, readText, UnreadableFileError } from '#cli/readText';
+import { DIAGNOSTICS } from '#selectors/language/rules';
 import { sarifFaults } from '../../support/sarif';
 import { keptContext, type KeptContext } from './support';
 

@@ -1,7 +1,7 @@
 /** A label in a patch or a kustomization is compared with the selectors of its builds. */
 import { basename, dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { MAX_BUILT_OBJECTS } from '../../../server/selectors/language/kustomize/builds';
+import { MAX_BUILT_OBJECTS } from '#selectors/language/kustomize/builds';
 import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
 
 const OVEN = `apiVersion: apps/v1

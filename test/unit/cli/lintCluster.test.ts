@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { CLUSTER_LIMITS } from '../../../server/selectors/checks/cluster/clusterReader';
-import type { ClusterReport, PlacedDiagnostic } from '../../../server/cli/lint/report';
+import { CLUSTER_LIMITS } from '#selectors/checks/cluster/clusterReader';
+import type { ClusterReport, PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../../cli/inProcess';
 import {
   applied,

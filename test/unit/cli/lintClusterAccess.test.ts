@@ -1,7 +1,7 @@
 /** `lint` with an account that may read little, or a server that fails in part. */
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { CLUSTER_LIMITS } from '../../../server/selectors/checks/cluster/clusterReader';
+import { CLUSTER_LIMITS } from '#selectors/checks/cluster/clusterReader';
 import { runCommand } from '../../cli/inProcess';
 import {
   applied,

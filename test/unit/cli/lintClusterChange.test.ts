@@ -1,7 +1,7 @@
 /** What `lint` says that a change breaks in a cluster. */
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import type { PlacedDiagnostic } from '../../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../../cli/inProcess';
 import {
   applied,

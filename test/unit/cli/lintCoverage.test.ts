@@ -1,10 +1,10 @@
 /** `lint` gives each selector one state, and says how many have each. */
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { lintText } from '../../../server/cli/lint/text';
-import { makeStyle } from '../../../server/cli/style';
-import { sum } from '../../../server/common/sum';
-import { diagnostic } from '../../../server/selectors/language/diagnostics';
+import { lintText } from '#cli/lint/text';
+import { makeStyle } from '#cli/style';
+import { sum } from '#common/sum';
+import { diagnostic } from '#selectors/language/diagnostics';
 import { runCommand } from '../../cli/inProcess';
 import {
   budget,

@@ -3,7 +3,7 @@ import { existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { programWord } from '../../../server/common/shellWord';
+import { programWord } from '#common/shellWord';
 import { runCommand, useFolder } from '../../cli/inProcess';
 import { sarifFaults } from '../../support/sarif';
 

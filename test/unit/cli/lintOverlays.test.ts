@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkFile } from '../../../server/selectors/checks/checkFile';
-import { findSelected } from '../../../server/selectors/language/across/checkAcross';
-import { offeredLabels } from '../../../server/selectors/language/across/offeredLabels';
-import { openDocument } from '../../../server/selectors/language/openDocument';
-import { WorkspaceObjects } from '../../../server/lsp/language/workspaceObjects';
+import { checkFile } from '#selectors/checks/checkFile';
+import { findSelected } from '#selectors/language/across/checkAcross';
+import { offeredLabels } from '#selectors/language/across/offeredLabels';
+import { openDocument } from '#selectors/language/openDocument';
+import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { runCommand } from '../../cli/inProcess';
 import { codes, lint, withOverlay, write, type Files } from '../../support/overlayTrees';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { systemClock } from '../../../server/common/clock';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
 import { event } from '../diagnosis/audit/log/support';
 import { keptContext } from './support';
 

@@ -1,7 +1,7 @@
 /** Commands on an etcd whose objects an older release of Kubernetes has stored. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 const NO_LABEL = 'pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match';

@@ -1,25 +1,20 @@
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import { columnsFor, type ColumnFlags } from '../../../server/cli/output/columns';
-import {
-  jsonWriter,
-  ndjsonWriter,
-  singleWriter,
-  yamlWriter,
-} from '../../../server/cli/output/documents';
-import { textWidth } from '../../../server/common/text/width';
-import { keyText } from '../../../server/engine/kube/print/keyText';
-import { compactJson, indentedJson } from '../../../server/engine/kube/print/json';
-import { yamlText } from '../../../server/engine/kube/print/yaml';
-import { nameLine } from '../../../server/cli/output/name';
-import { plainConverter } from '../../../server/cli/output/plain';
-import type { PrintedItem } from '../../../server/cli/output/rows';
-import { tableWriter } from '../../../server/cli/output/table';
-import { makeStyle } from '../../../server/cli/style';
-import { utf8 } from '../../../server/common/bytes';
-import { decodeObject } from '../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../server/engine/kube/fields/selectableFields';
+import { columnsFor, type ColumnFlags } from '#cli/output/columns';
+import { jsonWriter, ndjsonWriter, singleWriter, yamlWriter } from '#cli/output/documents';
+import { textWidth } from '#common/text/width';
+import { keyText } from '#engine/kube/print/keyText';
+import { compactJson, indentedJson } from '#engine/kube/print/json';
+import { yamlText } from '#engine/kube/print/yaml';
+import { nameLine } from '#cli/output/name';
+import { plainConverter } from '#cli/output/plain';
+import type { PrintedItem } from '#cli/output/rows';
+import { tableWriter } from '#cli/output/table';
+import { makeStyle } from '#cli/style';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
 import { encodeEnvelope } from '../../support/encode';
 
 const NOW = Date.parse('2026-01-02T00:00:00Z');

@@ -4,9 +4,9 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { withMetricsFile } from '../../../server/cli/ownMetricsFile';
-import { replaceFile } from '../../../server/cli/replaceFile';
-import { createStoreMetrics } from '../../../server/engine/ownMetrics/storeMetrics';
+import { withMetricsFile } from '#cli/ownMetricsFile';
+import { replaceFile } from '#cli/replaceFile';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 
 const old = fs.readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 const metrics = createStoreMetrics();

@@ -1,7 +1,7 @@
 /** `history` and `usage` on an etcd that no API server uses. */
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 async function start() {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
+import { runApp } from '#cli/app';
 import { keptContext } from './support';
 
 it('makes DuckDB read all files of a folder', async () => {

@@ -2,8 +2,8 @@
 import { join, relative, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { projectSchema } from '../../../generate/docs/projectSchema';
-import { runApp } from '../../../server/cli/app';
-import type { PlacedDiagnostic } from '../../../server/cli/lint/report';
+import { runApp } from '#cli/app';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../../cli/inProcess';
 import type { Files } from '../../helm/charts';
 import { folderWith } from '../../helm/support';

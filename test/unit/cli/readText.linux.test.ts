@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { readText, UnreadableFileError } from '../../../server/cli/readText';
+import { readText, UnreadableFileError } from '#cli/readText';
 import { keptContext } from './support';
 
 it('waits for the writer of a named pipe', async () => {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { jsonKey, requestJson, totalJson } from '../../../server/cli/receiptJson';
-import { receiptHeader, roundTripLine } from '../../../server/cli/receiptText';
-import { Reporter } from '../../../server/cli/reporter';
-import { textWidth } from '../../../server/common/text/width';
-import { Totals } from '../../../server/engine/lists/totals';
-import { makeStyle } from '../../../server/cli/style';
-import { StoppedError } from '../../../server/cli/exit';
-import { utf8 } from '../../../server/common/bytes';
-import type { RequestRecord, TotalRecord } from '../../../server/engine/store/interfaces';
+import { jsonKey, requestJson, totalJson } from '#cli/receiptJson';
+import { receiptHeader, roundTripLine } from '#cli/receiptText';
+import { Reporter } from '#cli/reporter';
+import { textWidth } from '#common/text/width';
+import { Totals } from '#engine/lists/totals';
+import { makeStyle } from '#cli/style';
+import { StoppedError } from '#cli/exit';
+import { utf8 } from '#common/bytes';
+import type { RequestRecord, TotalRecord } from '#engine/store/interfaces';
 import { keptContext } from './support';
 
 const request: RequestRecord = {

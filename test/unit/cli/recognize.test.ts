@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { shellWord } from '../../../server/common/shellWord';
-import { listSurprises } from '../../../server/engine/notices/listSurprises';
+import { shellWord } from '#common/shellWord';
+import { listSurprises } from '#engine/notices/listSurprises';
 import { runCommand } from '../../cli/inProcess';
 
 const folder = mkdtempSync(join(tmpdir(), 'recognize-'));
@@ -98,7 +98,7 @@ describe('explain', () => {
     ['herons.example.com', 'list'],
     ['/registry/pods/', 'list'],
   ])('takes %s for a %s if a file has that name', async (words, kind) => {
-    const { parseArgs } = await import('../../../server/cli/args/parse');
+    const { parseArgs } = await import('#cli/args/parse');
     const options = { env: {}, version: '', width: 80, canRead: () => true };
     const parsed = parseArgs(['explain', ...words.split(' ')], options);
     expect(parsed).toMatchObject({ plan: { subject: { kind } } });
@@ -135,7 +135,7 @@ describe('explain', () => {
   });
 
   it('prices a known resource even if a file has its name', async () => {
-    const { parseArgs } = await import('../../../server/cli/args/parse');
+    const { parseArgs } = await import('#cli/args/parse');
     const subjectOf = (word: string) =>
       parseArgs(['explain', word], { env: {}, version: '', width: 80, canRead: () => true });
     expect(subjectOf('pods')).toMatchObject({ plan: { subject: { kind: 'list' } } });

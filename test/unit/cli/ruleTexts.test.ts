@@ -1,6 +1,6 @@
 /** The texts of the rules. `test/helm` checks the examples of charts. */
 import { expect, it } from 'vitest';
-import { RULE_TEXTS } from '../../../server/selectors/language/ruleTexts';
+import { RULE_TEXTS } from '#selectors/language/ruleTexts';
 import { runCommand } from '../../cli/inProcess';
 import { checkExample, examples } from '../../support/ruleExamples';
 

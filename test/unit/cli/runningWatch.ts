@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { expect, onTestFinished } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import type { Context, Environment } from '../../../server/cli/context';
-import { StoppedError } from '../../../server/cli/exit';
-import { systemClock } from '../../../server/common/clock';
+import { runApp } from '#cli/app';
+import type { Context, Environment } from '#cli/context';
+import { StoppedError } from '#cli/exit';
+import { systemClock } from '#common/clock';
 import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext } from './support';
 

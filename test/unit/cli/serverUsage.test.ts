@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runApp } from '../../../server/cli/app';
+import { runApp } from '#cli/app';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { keptContext } from './support';
 

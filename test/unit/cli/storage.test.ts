@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
 it('names the keys that it skips, and only if there are any', async () => {

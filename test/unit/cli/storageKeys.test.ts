@@ -1,11 +1,11 @@
 /** When `resources --storage` may say that no resource mixes encryption keys. */
 import { createCipheriv } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { concatBytes, utf8 } from '../../../server/common/bytes';
-import { systemClock } from '../../../server/common/clock';
-import { encryptionKeyOf } from '../../../server/engine/kube/decode/encoding';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { runApp } from '#cli/app';
+import { concatBytes, utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { encryptionKeyOf } from '#engine/kube/decode/encoding';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
 
 const ALL_CLEAR = 'No resource mixes';

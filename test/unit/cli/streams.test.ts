@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { StoppedError } from '../../../server/cli/exit';
-import { messageOutput, rowOutput, type Writable } from '../../../server/cli/outputStreams';
-import { askSecret, type SecretInput } from '../../../server/cli/prompt';
+import { StoppedError } from '#cli/exit';
+import { messageOutput, rowOutput, type Writable } from '#cli/outputStreams';
+import { askSecret, type SecretInput } from '#cli/prompt';
 
 class FakeStream extends EventEmitter implements Writable {
   readonly written: string[] = [];

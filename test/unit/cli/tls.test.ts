@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { connectionPlan } from '../../../server/cli/args/connection';
-import { connectionConfig } from '../../../server/cli/connectionConfig';
-import type { Context } from '../../../server/cli/context';
-import { describeError } from '../../../server/cli/describeError';
-import { utf8 } from '../../../server/common/bytes';
-import { systemClock } from '../../../server/common/clock';
-import { connect, type ConnectionConfig } from '../../../server/engine/etcd/connect';
+import { connectionPlan } from '#cli/args/connection';
+import { connectionConfig } from '#cli/connectionConfig';
+import type { Context } from '#cli/context';
+import { describeError } from '#cli/describeError';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import { makeCertificates, type Certificates } from '../../support/certificates';
 import { startFakeEtcd } from '../engine/etcd/fakeEtcd';
 

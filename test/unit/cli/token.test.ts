@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
+import { runApp } from '#cli/app';
 import { keptContext } from './support';
 
 const token = Buffer.from('{"v":"meta.k8s.io/v1","rv":5,"start":"a"}').toString('base64url');

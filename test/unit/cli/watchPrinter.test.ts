@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { PATIENT, runningWatch } from './runningWatch';
 
 it('prints the differences after a second 410 too', async () => {

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { messageOutput } from '../../../server/cli/outputStreams';
-import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '../../../server/common/webTokens';
-import { hoverToken } from '../../../server/lsp/tokens/tokenHover';
-import { pastedToken } from '../../../server/selectors/language/continueTokens';
-import { explainToken } from '../../../server/selectors/language/explainContinueToken';
+import { runApp } from '#cli/app';
+import { messageOutput } from '#cli/outputStreams';
+import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '#common/webTokens';
+import { hoverToken } from '#lsp/tokens/tokenHover';
+import { pastedToken } from '#selectors/language/continueTokens';
+import { explainToken } from '#selectors/language/explainContinueToken';
 import { emptyToken, reduceToken } from '../../../webview/panel/tokenState';
 import { keptContext } from './support';
 

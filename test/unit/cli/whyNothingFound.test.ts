@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { runApp } from '../../../server/cli/app';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd, type DemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
-import { readStoredIndex } from '../../../server/engine/sources/sample/storedIndex';
+import { runApp } from '#cli/app';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { readStoredIndex } from '#engine/sources/sample/storedIndex';
 import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext } from './support';
 
-vi.mock('../../../server/engine/sources/sample/storedIndex', { spy: true });
+vi.mock('#engine/sources/sample/storedIndex', { spy: true });
 
 let etcd: DemoEtcd;
 

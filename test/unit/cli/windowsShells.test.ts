@@ -4,9 +4,9 @@ import { stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { parseArgs, type Parsed } from '../../../server/cli/args/parse';
-import { scriptWord, shellWord } from '../../../server/common/shellWord';
-import { whyUnreadable } from '../../../server/engine/notices/unreadableFile';
+import { parseArgs, type Parsed } from '#cli/args/parse';
+import { scriptWord, shellWord } from '#common/shellWord';
+import { whyUnreadable } from '#engine/notices/unreadableFile';
 import { runCommand } from '../../cli/inProcess';
 
 const parse = (line: string): Parsed =>

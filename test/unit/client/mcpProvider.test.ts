@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { registerMcpServer } from '../../../client/assistant/mcpProvider';
+import { registerMcpServer } from '#client/assistant/mcpProvider';
 
 interface Definition {
   readonly parts: [string, string, string[], Record<string, string | null>, string];

@@ -1,8 +1,8 @@
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
-import type { ConnectionStatus } from '../../../server/protocol/status';
-import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
-import type { LspRequest, LspRequests } from '../../../server/protocol/lsp';
-import type { Memory } from '../../../client/common/memory';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ListQuery, TotalEntry } from '#protocol/model';
+import type { LspRequest, LspRequests } from '#protocol/lsp';
+import type { Memory } from '#client/common/memory';
 
 export class FakeMemory implements Memory {
   readonly values = new Map<string, unknown>();

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseByteSize } from '../../../server/common/byteSize';
+import { parseByteSize } from '#common/byteSize';
 
 it.each([
   ['5.7 kB', 5700],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { prefixEnd } from '../../../server/common/bytes';
+import { prefixEnd } from '#common/bytes';
 
 describe('prefixEnd', () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { goSort } from '../../../server/common/goSort';
+import { goSort } from '#common/goSort';
 
 interface Item {
   readonly key: number;

@@ -1,14 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8 } from '../../../server/common/bytes';
-import { isGoPrintable } from '../../../server/common/goPrintable';
-import {
-  compareUtf8,
-  goJsonString,
-  goJsonStrings,
-  goQuote,
-  utf8Length,
-} from '../../../server/common/goText';
+import { compareBytes, utf8 } from '#common/bytes';
+import { isGoPrintable } from '#common/goPrintable';
+import { compareUtf8, goJsonString, goJsonStrings, goQuote, utf8Length } from '#common/goText';
 import { runs } from '../../support/testSize';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);

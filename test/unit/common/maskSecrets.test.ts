@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { maskMessage, maskSecrets } from '../../../server/common/maskSecrets';
+import { maskMessage, maskSecrets } from '#common/maskSecrets';
 
 it.each([
   [`curl -H "Authorization: Bearer abc.def" https://h/api/v1/pods`, 'abc.def'],

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Queue } from '../../../server/common/queue';
+import { Queue } from '#common/queue';
 import { runs } from '../../support/testSize';
 
 type Step = { readonly push: number } | { readonly shift: number } | 'pop' | 'clear';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readNumber, splitCountedLine } from '../../../server/common/readNumber';
+import { readNumber, splitCountedLine } from '#common/readNumber';
 
 it.each([
   ['3.120,5', 3120.5],

@@ -1,13 +1,13 @@
 /** `test/cli/shells.test.ts` runs such words in the shells themselves. */
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { continueCommand } from '../../../server/cli/shell';
-import type { AuditPlan } from '../../../server/cli/args/audit';
-import { requestsCommand } from '../../../server/cli/audit/requestFormats';
-import { parseArgs } from '../../../server/cli/args/parse';
-import { kubeFolderPaths } from '../../../server/common/kubeFolder';
-import { etcdListWord, keepSlashes, programWord } from '../../../server/common/shellWord';
-import { userShell } from '../../../server/common/userShell';
+import { continueCommand } from '#cli/shell';
+import type { AuditPlan } from '#cli/args/audit';
+import { requestsCommand } from '#cli/audit/requestFormats';
+import { parseArgs } from '#cli/args/parse';
+import { kubeFolderPaths } from '#common/kubeFolder';
+import { etcdListWord, keepSlashes, programWord } from '#common/shellWord';
+import { userShell } from '#common/userShell';
 
 afterEach(() => {
   vi.unstubAllEnvs();

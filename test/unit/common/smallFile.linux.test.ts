@@ -12,8 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isEncryptedKey } from '../../../client/connections/keyFile';
-import { MAX_FILE_BYTES, readSmallFile } from '../../../server/common/smallFile';
+import { isEncryptedKey } from '#client/connections/keyFile';
+import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
 
 let dir: string;
 const at = (name: string): string => resolve(dir, name);

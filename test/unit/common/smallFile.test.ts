@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isEncryptedKey } from '../../../client/connections/keyFile';
-import { MAX_FILE_BYTES, readPieces, readSmallFile } from '../../../server/common/smallFile';
+import { isEncryptedKey } from '#client/connections/keyFile';
+import { MAX_FILE_BYTES, readPieces, readSmallFile } from '#common/smallFile';
 
 let dir: string;
 const at = (name: string): string => join(dir, name);

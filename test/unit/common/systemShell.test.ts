@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { makeShim } from '../../../client/terminal/shim';
-import { programWord } from '../../../server/common/shellWord';
+import { makeShim } from '#client/terminal/shim';
+import { programWord } from '#common/shellWord';
 import { hostileWords, ordinaryWords } from '../../support/shellWords';
 
 const shell = process.platform === 'win32' ? 'cmd' : 'posix';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { typographic } from '../../../server/common/typography';
-import { shownMessage } from '../../../server/selectors/language/firstSentence';
-import { openDocument } from '../../../server/selectors/language/openDocument';
-import { applyEdits } from '../../../server/common/sourceText/mappedText';
+import { typographic } from '#common/typography';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { openDocument } from '#selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 it('names typographic characters and their plain equivalents', () => {
   expect(typographic('\u00a0')).toEqual({ name: 'a no-break space', plain: ' ' });

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { constants, gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { unpackGzip } from '../../../server/common/unpackGzip';
+import { unpackGzip } from '#common/unpackGzip';
 
 const text = Array.from({ length: 100_000 }, (_, i) => `line ${i}\n`).join('');
 const packed = gzipSync(text);

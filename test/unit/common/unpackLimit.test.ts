@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { unpackGzip } from '../../../server/common/unpackGzip';
-import { UnpackLimit, UnpackLimitError } from '../../../server/common/unpackLimit';
+import { unpackGzip } from '#common/unpackGzip';
+import { UnpackLimit, UnpackLimitError } from '#common/unpackLimit';
 import { line, read, tarOf, zipOf } from '../diagnosis/audit/log/support';
 
 const MIB = 1024 * 1024;

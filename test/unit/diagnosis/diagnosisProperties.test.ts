@@ -1,10 +1,10 @@
 /** What must hold for any log, checked on recordings of a real control plane. */
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../server/common/clock';
-import type { AuditFinding } from '../../../server/protocol/audit';
-import { chooseEntries } from '../../../server/protocol/auditMeasures';
-import type { LoggedRequest } from '../../../server/diagnosis/audit/log/loggedRequest';
-import { readLogs } from '../../../server/diagnosis/audit/log/readLogs';
+import { systemClock } from '#common/clock';
+import type { AuditFinding } from '#protocol/audit';
+import { chooseEntries } from '#protocol/auditMeasures';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
+import { readLogs } from '#diagnosis/audit/log/readLogs';
 import {
   amid,
   DEFAULT_AGENT,

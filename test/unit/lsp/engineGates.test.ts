@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { engineGates } from '../../../server/lsp/engineGates';
-import { ServerSettings } from '../../../server/lsp/settings';
+import { engineGates } from '#lsp/engineGates';
+import { ServerSettings } from '#lsp/settings';
 
 function gatesBy(featureGates: Record<string, boolean>, rangeStreamGate = true) {
   const settings = new ServerSettings(() => undefined);

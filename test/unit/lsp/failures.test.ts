@@ -1,12 +1,12 @@
 import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { cacheFull } from '../../../server/engine/store/cache/contents';
-import { EtcdError } from '../../../server/engine/etcd/errors';
-import type { EtcdErrorCode } from '../../../server/engine/etcd/errors';
-import { translateFailure } from '../../../server/engine/etcd/translate';
-import { failureOf, isUnreachable } from '../../../server/lsp/failures';
-import { StoreError } from '../../../server/engine/store/errors';
-import type { StoreErrorCode } from '../../../server/engine/store/errors';
+import { cacheFull } from '#engine/store/cache/contents';
+import { EtcdError } from '#engine/etcd/errors';
+import type { EtcdErrorCode } from '#engine/etcd/errors';
+import { translateFailure } from '#engine/etcd/translate';
+import { failureOf, isUnreachable } from '#lsp/failures';
+import { StoreError } from '#engine/store/errors';
+import type { StoreErrorCode } from '#engine/store/errors';
 
 const etcdError = (code: 'unavailable' | 'permissionDenied'): EtcdError =>
   new EtcdError({ code, message: 'as etcd says it', endpoint: 'a:1' });

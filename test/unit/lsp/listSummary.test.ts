@@ -1,11 +1,11 @@
 /** The Explain tab's short answer after a run. */
 import { describe, expect, it } from 'vitest';
-import { listSummary } from '../../../server/lsp/listSummary';
-import type { ServedTotal } from '../../../server/protocol/served';
-import type { StoredKeys } from '../../../server/explain/cost/estimateModel';
-import { explain } from '../../../server/explain/answer/explain';
-import { explainRequestOfQuery } from '../../../server/explain/ways/explainRequest';
-import { gatherFacts } from '../../../server/explain/facts/gatherFacts';
+import { listSummary } from '#lsp/listSummary';
+import type { ServedTotal } from '#protocol/served';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { explain } from '#explain/answer/explain';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 import { request } from '../selectors/language/query/support';
 
 const NGINX = 'list pods -l app=nginx --limit=100 --follow';

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { MetricsPort } from '../../../server/lsp/ownMetricsPort';
-import { createStoreMetrics } from '../../../server/engine/ownMetrics/storeMetrics';
+import { MetricsPort } from '#lsp/ownMetricsPort';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { reservePort } from '../../support/ports';
 import { waitFor } from '../../support/waitFor';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { isTrusted, ServerSettings } from '../../../server/lsp/settings';
-import { defaultSettings, settings } from '../../../server/protocol/settings';
+import { isTrusted, ServerSettings } from '#lsp/settings';
+import { defaultSettings, settings } from '#protocol/settings';
 
 function taken(value: unknown) {
   const warned: string[] = [];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { requestParams, type LspRequest } from '../../../server/protocol/lsp';
-import { check } from '../../../server/protocol/schema';
+import { requestParams, type LspRequest } from '#protocol/lsp';
+import { check } from '#protocol/schema';
 import { query } from '../client/support';
 
 const problem = (method: LspRequest, value: unknown): string | undefined => {

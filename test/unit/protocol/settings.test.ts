@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkSettings, defaultSettings } from '../../../server/protocol/settings';
+import { checkSettings, defaultSettings } from '#protocol/settings';
 
 const read = (values: Record<string, unknown>) => checkSettings((name) => values[name]);
 

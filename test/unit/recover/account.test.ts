@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { accountLines } from '../../../server/recover/account';
-import type { EarlierDeletion, FoundObject, Gap } from '../../../server/recover/found';
-import { planRecovery } from '../../../server/recover/planRecovery';
-import type { Recovery } from '../../../server/recover/recover';
+import { accountLines } from '#recover/account';
+import type { EarlierDeletion, FoundObject, Gap } from '#recover/found';
+import { planRecovery } from '#recover/planRecovery';
+import type { Recovery } from '#recover/recover';
 import { found } from './foundObjects';
 
 const ADVICE = { nameAll: 'ALL.', showSecrets: 'SHOW.', addKey: 'KEY.', searchFurther: 'MORE.' };

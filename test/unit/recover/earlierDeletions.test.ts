@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
-import { etcdSource } from '../../../server/engine/sources/etcdSource';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { etcdSource } from '#engine/sources/etcdSource';
 import { openEtcd } from '../../support/followedList';
 import { overriding } from '../../support/readerOverride';
 import { stagedCluster, states } from '../../support/recoveryStates';

@@ -1,6 +1,6 @@
-import { objectOf } from '../../../server/engine/kube/convert/edit';
-import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
-import type { FoundObject } from '../../../server/recover/found';
+import { objectOf } from '#engine/kube/convert/edit';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { FoundObject } from '#recover/found';
 
 /** An object of the namespace `shop`, as `findObjects` gives it. */
 export function found(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
-import type { FoundObject } from '../../../server/recover/found';
-import { planRecovery } from '../../../server/recover/planRecovery';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { FoundObject } from '#recover/found';
+import { planRecovery } from '#recover/planRecovery';
 import { found } from './foundObjects';
 
 const NAMED = { reason: 'object' } as const;

@@ -1,11 +1,11 @@
 /** The five rules that make any output of `recover` safe to create. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../server/engine/kube/decode/jsonValue';
-import type { FoundObject } from '../../../server/recover/found';
-import { valueAt } from '../../../server/engine/lists/targets/jsonFields';
-import { objectAt } from '../../../server/recover/manifests/fields';
-import { planRecovery } from '../../../server/recover/planRecovery';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import type { FoundObject } from '#recover/found';
+import { valueAt } from '#engine/lists/targets/jsonFields';
+import { objectAt } from '#recover/manifests/fields';
+import { planRecovery } from '#recover/planRecovery';
 import { found } from './foundObjects';
 
 const OLD_UID = 'old-uid';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { DecodeError } from '../../../server/engine/kube/decode/errors';
-import { reviewAccess } from '../../../server/serve/accessReview';
+import { utf8 } from '#common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { reviewAccess } from '#serve/accessReview';
 
 const PATH = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
 

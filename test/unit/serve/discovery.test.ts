@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import { systemClock } from '../../../server/common/clock';
-import { createFeatureChecker } from '../../../server/engine/etcd/features';
-import type { EtcdReader } from '../../../server/engine/etcd/interfaces';
-import { Discovery } from '../../../server/serve/discovery';
-import { etcdSource } from '../../../server/engine/sources/etcdSource';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { Discovery } from '#serve/discovery';
+import { etcdSource } from '#engine/sources/etcdSource';
 import { fakeEtcd } from '../engine/lists/targets/fakeEtcd';
 
 const { signal } = new AbortController();

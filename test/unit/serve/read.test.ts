@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openEtcd } from '../../support/followedList';
 import { serve } from './smallServer';
 

@@ -1,7 +1,7 @@
 import { text as readText } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../server/common/bytes';
-import * as limits from '../../../server/serve/limits';
+import { utf8 } from '#common/bytes';
+import * as limits from '#serve/limits';
 import { eventually } from '../../support/eventually';
 import { storedPods } from '../../support/storedPods';
 import { METADATA, names, secret, serve, TABLE, type Body } from './smallServer';

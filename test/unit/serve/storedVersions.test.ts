@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ServeOptions } from '../../../server/serve/model';
+import type { ServeOptions } from '#serve/model';
 import { openEtcd } from '../../support/followedList';
 import { METADATA, names, serve, TABLE } from './smallServer';
 

@@ -3,10 +3,10 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   SelectorError,
-} from '../../../server/engine/kube/selectors';
-import { placeholderTest } from '../../../server/selectors/language/shell/kubectlSelectors';
-import { hasPlaceholder } from '../../../server/selectors/language/yaml/templates';
-import { isProse } from '../../../server/selectors/language/manifest/textSelectors';
+} from '#engine/kube/selectors/index';
+import { placeholderTest } from '#selectors/language/shell/kubectlSelectors';
+import { hasPlaceholder } from '#selectors/language/yaml/templates';
+import { isProse } from '#selectors/language/manifest/textSelectors';
 import {
   percentAll,
   percentLittle,

@@ -1,7 +1,7 @@
 /**
  * Analyzes a selector written in a form, and maps the results back to the selector's characters.
  */
-import { compareUtf8 } from '../../../server/common/goText';
+import { compareUtf8 } from '#common/goText';
 import {
   fieldSelectorOf,
   labelSelectorOf,
@@ -9,15 +9,15 @@ import {
   type FieldRequirement,
   type LabelRequirement,
   type Span,
-} from '../../../server/engine/kube/selectors';
-import type { Diagnostic } from '../../../server/selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
-import type { SelectorInfo, SelectorRequirement } from '../../../server/selectors/language/model';
-import { openDocument } from '../../../server/selectors/language/openDocument';
+} from '#engine/kube/selectors/index';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import type { SelectorInfo, SelectorRequirement } from '#selectors/language/model';
+import { openDocument } from '#selectors/language/openDocument';
 import type { Form, SelectorKind } from './forms';
 import { charactersAt, placeOf, scalarOf, Unwritten, type Encoded } from './pieces';
 import { fieldErrorPlace, labelErrorPlace } from './places';
-import type { LanguageDocument } from '../../../server/selectors/language/languageDocument';
+import type { LanguageDocument } from '#selectors/language/languageDocument';
 
 export interface Seen {
   /** The message of the only error. */

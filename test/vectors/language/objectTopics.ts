@@ -1,8 +1,8 @@
 /** Runs the topics about selector objects through every object form. */
-import { goQuote } from '../../../server/common/goText';
-import type { Span } from '../../../server/engine/kube/selectors';
-import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
-import type { SelectorInfo } from '../../../server/selectors/language/model';
+import { goQuote } from '#common/goText';
+import type { Span } from '#engine/kube/selectors/index';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import type { SelectorInfo } from '#selectors/language/model';
 import { flag, has, list, text, textMap, texts } from '../read';
 import type { Columns, VectorCase } from '../harness';
 import { openedIn } from './look';

@@ -2,7 +2,7 @@
 import type { ExpressionColumns, ObjectColumns } from './objectColumns';
 import { yamlDouble, yamlEscaped, yamlPlain, yamlSingle } from './encodings';
 import { Unwritten, type Encoding } from './pieces';
-import type { Span } from '../../../server/engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 
 export type PartRole = 'label key' | 'label value' | 'key' | 'operator' | 'values' | 'value';
 

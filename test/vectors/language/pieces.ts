@@ -1,5 +1,5 @@
 /** Encoded texts that track the position of each original character. */
-import type { Span } from '../../../server/engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 
 /** For each UTF-16 unit of the original, where its encoded form starts and ends. */
 export interface Encoded {

@@ -10,12 +10,8 @@
  * - an invalid escape or character in a field value: the first one in the first invalid term, in byte
  *   order, which is how upstream parses them
  */
-import { goQuote } from '../../../server/common/goText';
-import {
-  parseLabelSelector,
-  SelectorError,
-  type Span,
-} from '../../../server/engine/kube/selectors';
+import { goQuote } from '#common/goText';
+import { parseLabelSelector, SelectorError, type Span } from '#engine/kube/selectors/index';
 
 export interface Token extends Span {
   readonly text: string;

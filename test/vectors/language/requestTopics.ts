@@ -1,10 +1,10 @@
 /** Runs the topics about a request's other options through every query form. */
-import { goQuote } from '../../../server/common/goText';
-import type { Span } from '../../../server/engine/kube/selectors';
-import type { Diagnostic } from '../../../server/selectors/language/diagnostics';
-import { DIAGNOSTICS } from '../../../server/selectors/language/rules';
-import type { Query } from '../../../server/selectors/language/query/model';
-import { explainToken } from '../../../server/selectors/language/explainContinueToken';
+import { goQuote } from '#common/goText';
+import type { Span } from '#engine/kube/selectors/index';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import type { Query } from '#selectors/language/query/model';
+import { explainToken } from '#selectors/language/explainContinueToken';
 import { hexOf, utf8Of } from '../bytes';
 import type { VectorCase } from '../harness';
 import { text, texts } from '../read';

@@ -1,7 +1,7 @@
 /** Every form in which a request can be written with options other than selectors. */
 import { percentUsual, shellSingle, yamlDouble } from './encodings';
 import { scalarOf, Unwritten, type Encoding } from './pieces';
-import type { Span } from '../../../server/engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 
 /** Keyed by the field names of `ListOptions`. */
 export type RequestOptions = Readonly<Record<string, string | number | boolean>>;

@@ -6,12 +6,12 @@ import {
   requirementErrors,
   type Operator,
   type RawLabelRequirement,
-} from '../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { requirementsText } from '../upstreamFunctions';
-import { goQuote } from '../../../server/common/goText';
-import { LabelIndexBuilder } from '../../../server/engine/labelIndex/labelIndex';
-import { countMatches } from '../../../server/selectors/language/stored/selectorHover';
-import type { SelectorInfo } from '../../../server/selectors/language/model';
+import { goQuote } from '#common/goText';
+import { LabelIndexBuilder } from '#engine/labelIndex/labelIndex';
+import { countMatches } from '#selectors/language/stored/selectorHover';
+import type { SelectorInfo } from '#selectors/language/model';
 import type { Columns, VectorCase } from '../harness';
 import { has, list, text, textMap, texts } from '../read';
 import { rawRequirement } from '../selectors';

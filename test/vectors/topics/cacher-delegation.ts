@@ -1,28 +1,28 @@
-import type { ConsistentReadOutcome } from '../../../server/engine/ownMetrics/cacheMetrics';
-import type { ServingWay } from '../../../server/protocol/estimate';
+import type { ConsistentReadOutcome } from '#engine/ownMetrics/cacheMetrics';
+import type { ServingWay } from '#protocol/estimate';
 import {
   cacheHelper,
   shouldDelegateList,
   type CacheFacts,
   type DelegationHelper,
-} from '../../../server/engine/store/cache/delegation';
+} from '#engine/store/cache/delegation';
 import {
   cacheLimit,
   canDelegateWhenNotReady,
   serveList,
   notReadyError,
   notReadyRetrySeconds,
-} from '../../../server/engine/store/cache/firstSource';
-import { connect } from '../../../server/engine/etcd/connect';
-import { UNKNOWN_SERVER } from '../../../server/explain/facts/serverFacts';
-import type { ExplainRequest } from '../../../server/explain/ways/explainRequest';
-import { decide } from '../../../server/explain/ways/decide';
-import type { Question } from '../../../server/explain/ways/decisionTree';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
-import { encodeContinue, TokenError } from '../../../server/engine/store/continueToken';
-import { expired, tooLargeResourceVersion } from '../../../server/engine/store/errorTexts';
-import { StoreError } from '../../../server/engine/store/errors';
-import type { ListOptions } from '../../../server/engine/store/interfaces';
+} from '#engine/store/cache/firstSource';
+import { connect } from '#engine/etcd/connect';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import { decide } from '#explain/ways/decide';
+import type { Question } from '#explain/ways/decisionTree';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { encodeContinue, TokenError } from '#engine/store/continueToken';
+import { expired, tooLargeResourceVersion } from '#engine/store/errorTexts';
+import { StoreError } from '#engine/store/errors';
+import type { ListOptions } from '#engine/store/interfaces';
 import { embeddedName, startSubject } from '../../support/storeSubjects';
 import { encodeTestObject } from '../../support/testObjects';
 import { listOptions, testStore } from '../../support/testStore';

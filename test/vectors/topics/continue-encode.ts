@@ -1,6 +1,6 @@
-import { encodeContinue, prepareContinue } from '../../../server/engine/store/continueToken';
-import { isUnfiltered } from '../../../server/engine/store/predicate';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { encodeContinue, prepareContinue } from '#engine/store/continueToken';
+import { isUnfiltered } from '#engine/store/predicate';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import { bytes, integer, utf8Of } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, flag, text } from '../read';

@@ -1,4 +1,4 @@
-import { createFeatureChecker, type FeatureChecker } from '../../../server/engine/etcd/features';
+import { createFeatureChecker, type FeatureChecker } from '#engine/etcd/features';
 import { defineTopic, isColumns, UnknownShape, type VectorCase } from '../harness';
 
 interface EndpointCheck {

@@ -1,4 +1,4 @@
-import { parseFieldSelector } from '../../../server/engine/kube/selectors';
+import { parseFieldSelector } from '#engine/kube/selectors/index';
 import type { Columns } from '../harness';
 import { defineTopic } from '../harness';
 import { byCall, text, textMap } from '../read';

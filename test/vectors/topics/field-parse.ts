@@ -1,4 +1,4 @@
-import type { FieldSelector, FieldTransform } from '../../../server/engine/kube/selectors';
+import type { FieldSelector, FieldTransform } from '#engine/kube/selectors/index';
 import {
   escapeFieldValue,
   parseFieldSelector,
@@ -6,7 +6,7 @@ import {
   splitFieldTerm,
   splitFieldTerms,
   unescapeFieldValue,
-} from '../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { fieldSelectorFromSet, stringSetText } from '../upstreamFunctions';
 import type { Columns } from '../harness';
 import { defineTopic } from '../harness';

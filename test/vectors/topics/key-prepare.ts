@@ -1,11 +1,6 @@
-import { prefixEnd } from '../../../server/common/bytes';
-import { isStoreError } from '../../../server/engine/store/errors';
-import {
-  checkResourcePrefix,
-  etcdKeyText,
-  prepareKey,
-  storePathPrefix,
-} from '../../../server/engine/store/keys';
+import { prefixEnd } from '#common/bytes';
+import { isStoreError } from '#engine/store/errors';
+import { checkResourcePrefix, etcdKeyText, prepareKey, storePathPrefix } from '#engine/store/keys';
 import { hexOf } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, flag, text } from '../read';

@@ -1,4 +1,4 @@
-import { lexLabelSelector } from '../../../server/engine/kube/selectors';
+import { lexLabelSelector } from '#engine/kube/selectors/index';
 import { defineTopic } from '../harness';
 import { text } from '../read';
 

@@ -1,4 +1,4 @@
-import { labelSelectorOf, parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { labelSelectorOf, parseLabelSelector } from '#engine/kube/selectors/index';
 import { defineTopic, UnknownShape } from '../harness';
 import { has, text, textMap } from '../read';
 import { requirements } from '../selectors';

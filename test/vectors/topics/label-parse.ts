@@ -1,4 +1,4 @@
-import { parseLabelSelector } from '../../../server/engine/kube/selectors';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
 import { requirementsText } from '../upstreamFunctions';
 import { defineTopic } from '../harness';
 import { text } from '../read';

@@ -4,7 +4,7 @@ import {
   newRequirement,
   requirementErrors,
   requirementText,
-} from '../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { equalRequirements, sortedValues } from '../upstreamFunctions';
 import type { Columns } from '../harness';
 import { defineTopic, UnknownShape } from '../harness';

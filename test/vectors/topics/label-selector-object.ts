@@ -1,10 +1,10 @@
-import type { LabelSelectorObject } from '../../../server/engine/kube/selectors';
+import type { LabelSelectorObject } from '#engine/kube/selectors/index';
 import {
   formatLabelSelectorObject,
   labelSelectorOfObject,
   matchesNothing,
   parseLabelSelectorObject,
-} from '../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { labelSelectorMap, validateLabelSelectorObject } from '../upstreamFunctions';
 import type { Columns } from '../harness';
 import { defineTopic } from '../harness';

@@ -1,4 +1,4 @@
-import type { LabelSelector, Operator } from '../../../server/engine/kube/selectors';
+import type { LabelSelector, Operator } from '#engine/kube/selectors/index';
 import {
   addRequirements,
   everythingLabels,
@@ -6,7 +6,7 @@ import {
   matchesNothing,
   nothingLabels,
   parseLabelSelector,
-} from '../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import {
   convertToLabels,
   equalLabels,

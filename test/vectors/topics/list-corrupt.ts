@@ -1,10 +1,6 @@
-import { utf8Lossy } from '../../../server/common/bytes';
-import { TransformError } from '../../../server/engine/kube/decode/errors';
-import {
-  ListFailedError,
-  type ItemContext,
-  type ListItem,
-} from '../../../server/engine/store/interfaces';
+import { utf8Lossy } from '#common/bytes';
+import { TransformError } from '#engine/kube/decode/errors';
+import { ListFailedError, type ItemContext, type ListItem } from '#engine/store/interfaces';
 import { subjectNames } from '../../support/storeSubjects';
 import { encodeTestObject, testDecoder } from '../../support/testObjects';
 import { listOptions, testStore } from '../../support/testStore';

@@ -1,10 +1,10 @@
-import type { EtcdError } from '../../../server/engine/etcd/errors';
-import { createStoreMetrics } from '../../../server/engine/ownMetrics/storeMetrics';
-import { systemClock } from '../../../server/common/clock';
-import { listReadError } from '../../../server/engine/store/readErrors';
-import { StoreError } from '../../../server/engine/store/errors';
-import { storageErrorText } from '../../../server/engine/store/errorTexts';
-import { ReceiptBuilder } from '../../../server/engine/store/receipt';
+import type { EtcdError } from '#engine/etcd/errors';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { systemClock } from '#common/clock';
+import { listReadError } from '#engine/store/readErrors';
+import { StoreError } from '#engine/store/errors';
+import { storageErrorText } from '#engine/store/errorTexts';
+import { ReceiptBuilder } from '#engine/store/receipt';
 import { scriptedError, scriptedEtcd } from '../../support/scriptedEtcd';
 import { integer, utf8Of } from '../bytes';
 import { defineTopic, type Columns } from '../harness';

@@ -1,7 +1,7 @@
-import { utf8Lossy } from '../../../server/common/bytes';
-import { rangeRequest } from '../../../server/engine/etcd/rpc/codecs';
-import { encodeContinue } from '../../../server/engine/store/continueToken';
-import type { ListResult } from '../../../server/engine/store/interfaces';
+import { utf8Lossy } from '#common/bytes';
+import { rangeRequest } from '#engine/etcd/rpc/codecs';
+import { encodeContinue } from '#engine/store/continueToken';
+import type { ListResult } from '#engine/store/interfaces';
 import { embeddedName, subjectNames } from '../../support/storeSubjects';
 import { encodeTestObject, type TestObject } from '../../support/testObjects';
 import { bySize } from '../../support/testSize';

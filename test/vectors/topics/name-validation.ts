@@ -1,4 +1,4 @@
-import * as names from '../../../server/engine/kube/selectors';
+import * as names from '#engine/kube/selectors/index';
 import { defineTopic, UnknownShape } from '../harness';
 import { text } from '../read';
 import { prefixedLabelKeyErrors } from '../upstreamFunctions';

@@ -1,14 +1,14 @@
-import { prefixEnd, utf8Lossy } from '../../../server/common/bytes';
-import { startDemoEtcd } from '../../../server/engine/sources/demo/demoEtcd';
-import { connect } from '../../../server/engine/etcd/connect';
-import { EtcdError, type EtcdErrorCode } from '../../../server/engine/etcd/errors';
-import type { RangeReply } from '../../../server/engine/etcd/interfaces';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
-import { shouldStream } from '../../../server/engine/store/chooseChunks';
-import { encodeContinue } from '../../../server/engine/store/continueToken';
-import { StoreError } from '../../../server/engine/store/errors';
-import { ListFailedError, type Receipt } from '../../../server/engine/store/interfaces';
-import { isUnfiltered } from '../../../server/engine/store/predicate';
+import { prefixEnd, utf8Lossy } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { connect } from '#engine/etcd/connect';
+import { EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
+import type { RangeReply } from '#engine/etcd/interfaces';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { shouldStream } from '#engine/store/chooseChunks';
+import { encodeContinue } from '#engine/store/continueToken';
+import { StoreError } from '#engine/store/errors';
+import { ListFailedError, type Receipt } from '#engine/store/interfaces';
+import { isUnfiltered } from '#engine/store/predicate';
 import { overriding } from '../../support/readerOverride';
 import {
   scriptedError,

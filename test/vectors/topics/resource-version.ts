@@ -1,9 +1,9 @@
-import { isStoreError, StoreError } from '../../../server/engine/store/errors';
+import { isStoreError, StoreError } from '#engine/store/errors';
 import {
   checkListVersion,
   checkMinimumVersion,
   parseResourceVersion,
-} from '../../../server/engine/store/resourceVersion';
+} from '#engine/store/resourceVersion';
 import { integer } from '../bytes';
 import { defineTopic, type Columns } from '../harness';
 import { byCall, text } from '../read';

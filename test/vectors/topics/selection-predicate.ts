@@ -1,10 +1,5 @@
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
-import {
-  isUnfiltered,
-  matcherIndex,
-  singleName,
-  singleNamespace,
-} from '../../../server/engine/store/predicate';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { isUnfiltered, matcherIndex, singleName, singleNamespace } from '#engine/store/predicate';
 import { defaultFields, matches } from '../upstreamFunctions';
 import { defineTopic, UnknownShape, type Columns } from '../harness';
 import { columns, flag, has, text, textMap, texts } from '../read';

@@ -1,8 +1,8 @@
-import { utf8 } from '../../../server/common/bytes';
-import { attributesOf, decodeObject, readFields } from '../../../server/engine/kube/decode/object';
-import { selectableFieldsOf } from '../../../server/engine/kube/fields/selectableFields';
-import { parseFieldSelector, parseLabelSelector } from '../../../server/engine/kube/selectors';
-import { matchesAttributes } from '../../../server/engine/store/predicate';
+import { utf8 } from '#common/bytes';
+import { attributesOf, decodeObject, readFields } from '#engine/kube/decode/object';
+import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { matchesAttributes } from '#engine/store/predicate';
 import { defineTopic } from '../harness';
 import { text } from '../read';
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { auditText } from '../../../server/cli/audit/auditText';
-import { cellText } from '../../../server/common/text/escape';
-import type { AuditPageReport } from '../../../server/protocol/auditPage';
+import { auditText } from '#cli/audit/auditText';
+import { cellText } from '#common/text/escape';
+import type { AuditPageReport } from '#protocol/auditPage';
 import { accessibilityFaults } from '../../e2e/support/axe';
 import {
   auditReport,

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { FailureError } from '../../../server/protocol/errors';
-import type { HistoryEntry } from '../../../server/protocol/model';
+import { FailureError } from '#protocol/errors';
+import type { HistoryEntry } from '#protocol/model';
 import { emptyQuery } from '../../../webview/panel/query';
 import { launch, noBrowser, openPanel, patienceMs, root } from '../support/browser';
 import type { OpenOptions, Panel } from '../support/browser';

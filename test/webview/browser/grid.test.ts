@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { ListRow } from '../../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 import { launch, noBrowser, openPanel, type Panel } from '../support/browser';
 import * as data from '../support/data';
 

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { defaultQuery } from '../../../server/protocol/model';
+import { defaultQuery } from '#protocol/model';
 import { launch, noBrowser, openPanel, type Panel } from '../support/browser';
 import * as data from '../support/data';
 

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { RequestEntry } from '../../../server/protocol/model';
+import type { RequestEntry } from '#protocol/model';
 import { launch, noBrowser, openPanel, type OpenOptions, type Panel } from '../support/browser';
 import * as data from '../support/data';
 

@@ -1,10 +1,10 @@
 /** Lists that are counted first, fail or resume, and where the focus goes. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { packMessage } from '../../../client/panel/packMessage';
-import { FailureError, type Failure } from '../../../server/protocol/errors';
-import type { ConnectionStatus } from '../../../server/protocol/status';
-import type { ListParams, Measure } from '../../../server/protocol/model';
+import { packMessage } from '#client/panel/packMessage';
+import { FailureError, type Failure } from '#protocol/errors';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ListParams, Measure } from '#protocol/model';
 import { waitFor } from '../../support/waitFor';
 import {
   launch,

@@ -1,13 +1,10 @@
 /** The Token tab: the tokens of a run, and a token from a hover. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { Emitter } from '../../../client/common/emitter';
-import {
-  encodeTokenFields,
-  explainToken,
-} from '../../../server/selectors/language/explainContinueToken';
-import { FailureError } from '../../../server/protocol/errors';
-import type { RevisionCheck } from '../../../server/protocol/token';
+import { Emitter } from '#client/common/emitter';
+import { encodeTokenFields, explainToken } from '#selectors/language/explainContinueToken';
+import { FailureError } from '#protocol/errors';
+import type { RevisionCheck } from '#protocol/token';
 import { launch, noBrowser, openPanel, type OpenOptions, type Panel } from '../support/browser';
 import * as data from '../support/data';
 import type { ListScript } from '../support/host';

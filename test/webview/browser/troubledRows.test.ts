@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { ListRow } from '../../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
 import { firstPage, withContext } from '../support/contextStates';
 import * as data from '../support/data';

@@ -1,9 +1,9 @@
 /** What the page requests and shows while the user types. */
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { defaultQuery } from '../../../server/protocol/model';
-import type { EncodeTokenParams } from '../../../server/protocol/token';
-import { FailureError } from '../../../server/protocol/errors';
+import { defaultQuery } from '#protocol/model';
+import type { EncodeTokenParams } from '#protocol/token';
+import { FailureError } from '#protocol/errors';
 import { maxSavedText } from '../../../webview/panel/savedState';
 import { waitFor } from '../../support/waitFor';
 import {

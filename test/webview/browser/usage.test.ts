@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { printUsage } from '../../../server/cli/usage/printUsage';
-import type { ServerUsage } from '../../../server/engine/scrape/serverUsage';
-import type { UsageReport } from '../../../server/protocol/usage';
-import { etcdReport } from '../../../server/diagnosis/usage/etcdReport';
-import { serverReport } from '../../../server/diagnosis/usage/serverReport';
+import { printUsage } from '#cli/usage/printUsage';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { UsageReport } from '#protocol/usage';
+import { etcdReport } from '#diagnosis/usage/etcdReport';
+import { serverReport } from '#diagnosis/usage/serverReport';
 import { accessibilityFaults } from '../../e2e/support/axe';
 import { etcdUsage, resourceUsage, totals } from '../../support/etcdUsage';
 import { applyTheme, launch, noBrowser, root } from '../support/browser';

@@ -1,7 +1,7 @@
 /** What the Token tab says about the objects and pages after a token. */
 import { expect, it } from 'vitest';
-import type { Failure } from '../../../server/protocol/errors';
-import type { ListQuery, TotalEntry } from '../../../server/protocol/model';
+import type { Failure } from '#protocol/errors';
+import type { ListQuery, TotalEntry } from '#protocol/model';
 import { afterPageTexts } from '../../../webview/panel/afterPage';
 import { estimateRest } from '../../../webview/panel/estimateFromRun';
 import { emptyQuery } from '../../../webview/panel/query';

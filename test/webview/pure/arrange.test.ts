@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ListRow } from '../../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 import { arrange, type GridSort } from '../../../webview/panel/arrange';
 import { RowModel } from '../../../webview/panel/rowModel';
 import * as data from '../support/data';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { auditText } from '../../../server/cli/audit/auditText';
+import { auditText } from '#cli/audit/auditText';
 import { finishedAudit } from '../support/auditReport';
 
 const audit = finishedAudit();

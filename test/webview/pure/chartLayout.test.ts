@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_PAGE_KEYS } from '../../../server/protocol/doublingPages';
-import type { PageRead } from '../../../server/protocol/estimate';
+import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
+import type { PageRead } from '#protocol/estimate';
 import { BARS_HEIGHT, findCutPages, layoutChart } from '../../../webview/panel/chartLayout';
 import { scaleFor, sizesText } from '../../../webview/panel/chartLayout';
 

@@ -1,7 +1,7 @@
 import 'vscode-jsonrpc/node';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Controller } from '../../../webview/panel/controller';
-import type { PanelClient } from '../../../server/protocol/panelRpc';
+import type { PanelClient } from '#protocol/panelRpc';
 import { connectHost } from '../../../webview/panel/host';
 import { initialState } from '../../../webview/panel/state';
 import { Store } from '../../../webview/panel/store';

@@ -1,8 +1,8 @@
 /** The requests that user actions send to the host: real messages, in Node, without a DOM. */
 import { describe, expect, it, vi } from 'vitest';
-import { readsRest } from '../../../server/protocol/unlimited';
-import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
-import type { ConnectionStatus } from '../../../server/protocol/status';
+import { readsRest } from '#protocol/unlimited';
+import { PanelClient, type PanelListeners } from '#protocol/panelRpc';
+import type { ConnectionStatus } from '#protocol/status';
 import { Controller } from '../../../webview/panel/controller';
 import { explainText } from '../../../webview/panel/paste';
 import { initialState } from '../../../webview/panel/state';

@@ -1,7 +1,7 @@
 /** When the query bar shows the demo's example, and when it shows the user's own query. */
 import { expect, it } from 'vitest';
-import type { ListQuery } from '../../../server/protocol/model';
-import type { ConnectionStatus } from '../../../server/protocol/status';
+import type { ListQuery } from '#protocol/model';
+import type { ConnectionStatus } from '#protocol/status';
 import { emptyQuery } from '../../../webview/panel/query';
 import { initialState, reduce } from '../../../webview/panel/state';
 import * as data from '../support/data';

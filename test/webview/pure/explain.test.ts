@@ -1,12 +1,12 @@
 /** What the Explain tab requests and shows, without a DOM. */
 import { describe, expect, it, vi } from 'vitest';
-import { rangeText } from '../../../server/common/text/estimatedFigure';
-import { bytesText, thousands } from '../../../server/common/text/numbers';
-import { verdictText } from '../../../server/protocol/compareWithReceipt';
-import { FailureError } from '../../../server/protocol/errors';
-import { PanelClient, type PanelListeners } from '../../../server/protocol/panelRpc';
-import type { ExplainParams } from '../../../server/protocol/explain';
-import type { ConnectionStatus } from '../../../server/protocol/status';
+import { rangeText } from '#common/text/estimatedFigure';
+import { bytesText, thousands } from '#common/text/numbers';
+import { verdictText } from '#protocol/compareWithReceipt';
+import { FailureError } from '#protocol/errors';
+import { PanelClient, type PanelListeners } from '#protocol/panelRpc';
+import type { ExplainParams } from '#protocol/explain';
+import type { ConnectionStatus } from '#protocol/status';
 import { Controller } from '../../../webview/panel/controller';
 import { compareWithEstimate, type ComparedRun } from '../../../webview/panel/compareWithEstimate';
 import { freshRun, type Run } from '../../../webview/panel/run';

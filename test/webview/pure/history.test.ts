@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { queryText } from '../../../server/protocol/queryText';
+import { queryText } from '#protocol/queryText';
 import { outcome } from '../../../webview/panel/views/history';
 import * as data from '../support/data';
 

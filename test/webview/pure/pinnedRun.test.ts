@@ -1,7 +1,7 @@
 /** The figures of a pinned run, on every kind of source. */
 import { describe, expect, it } from 'vitest';
-import type { TotalEntry } from '../../../server/protocol/model';
-import type { ServerCounts } from '../../../server/protocol/served';
+import type { TotalEntry } from '#protocol/model';
+import type { ServerCounts } from '#protocol/served';
 import { chartContent } from '../../../webview/panel/chartContent';
 import { cautions, figuresOf } from '../../../webview/panel/pinnedRun';
 import { emptyQuery } from '../../../webview/panel/query';

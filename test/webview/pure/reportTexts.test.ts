@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { exactly } from '../../../server/common/text/estimatedFigure';
-import { describeForecast } from '../../../server/explain/compare/describeForecast';
+import { exactly } from '#common/text/estimatedFigure';
+import { describeForecast } from '#explain/compare/describeForecast';
 import { verdictText as diagnosisText } from '../../../webview/doctor/texts';
 import * as reports from '../../support/sampleReports';
 

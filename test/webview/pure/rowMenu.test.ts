@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { defaultQuery, type ListColumns, type ListRow } from '../../../server/protocol/model';
+import { defaultQuery, type ListColumns, type ListRow } from '#protocol/model';
 import type { Controller } from '../../../webview/panel/controller';
 import { rowMenuEntries } from '../../../webview/panel/views/rowMenu';
 import * as data from '../support/data';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { addTotals } from '../../../server/protocol/addTotals';
-import type { ListEvent } from '../../../server/protocol/model';
+import { addTotals } from '#protocol/addTotals';
+import type { ListEvent } from '#protocol/model';
 import {
   canResume,
   continuedRun,

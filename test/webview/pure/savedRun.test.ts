@@ -1,7 +1,7 @@
 /** What a reload keeps of the run and the pin. */
 import { describe, expect, it } from 'vitest';
-import { defaultQuery } from '../../../server/protocol/model';
-import type { ListDone, ListEvent, ListQuery } from '../../../server/protocol/model';
+import { defaultQuery } from '#protocol/model';
+import type { ListDone, ListEvent, ListQuery } from '#protocol/model';
 import { chartContent } from '../../../webview/panel/chartContent';
 import { figuresOf, figureTexts, isPinned, oldFiguresText } from '../../../webview/panel/pinnedRun';
 import { freshRun, type Run } from '../../../webview/panel/run';

@@ -1,8 +1,8 @@
 /** A list through an API server: its sums and its texts. */
 import { describe, expect, it } from 'vitest';
-import { addTotals } from '../../../server/protocol/addTotals';
-import type { ServedTotal, ServerCounts } from '../../../server/protocol/served';
-import { serverCountsText } from '../../../server/protocol/servedText';
+import { addTotals } from '#protocol/addTotals';
+import type { ServedTotal, ServerCounts } from '#protocol/served';
+import { serverCountsText } from '#protocol/servedText';
 import { chartContent } from '../../../webview/panel/chartContent';
 import { derivePages } from '../../../webview/panel/derivedPages';
 import { emptyQuery } from '../../../webview/panel/query';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { WatchStep } from '../../../server/protocol/watch';
+import type { WatchStep } from '#protocol/watch';
 import { arrange, type GridSort } from '../../../webview/panel/arrange';
 import { RowModel } from '../../../webview/panel/rowModel';
 import { afterUpdate, noWatch, type WatchState } from '../../../webview/panel/watchState';

@@ -5,10 +5,10 @@ import type {
   AuditFinding,
   AuditProgram,
   AuditReport,
-} from '../../../server/protocol/audit';
-import type { AuditPageReport } from '../../../server/protocol/auditPage';
-import { pageReport } from '../../../server/diagnosis/audit/layOutAudit';
-import { gatherFacts } from '../../../server/explain/facts/gatherFacts';
+} from '#protocol/audit';
+import type { AuditPageReport } from '#protocol/auditPage';
+import { pageReport } from '#diagnosis/audit/layOutAudit';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 
 export const START = Date.UTC(2026, 2, 9, 10);
 export const MINUTE = 60_000;

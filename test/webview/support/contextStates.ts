@@ -1,5 +1,5 @@
 /** The states of the page with kubeconfig contexts. */
-import type { ServedTotal } from '../../../server/protocol/served';
+import type { ServedTotal } from '#protocol/served';
 import { emptyQuery } from '../../../webview/panel/query';
 import type { Panel } from './browser';
 import * as data from './data';

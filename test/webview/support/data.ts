@@ -1,10 +1,10 @@
 /** What the scripted host answers: a cluster of 12,700 pods, one in a hundred of them matching. */
-import { exactly, type Figure } from '../../../server/common/text/estimatedFigure';
-import type { Failure } from '../../../server/protocol/errors';
-import type { CostRow, EstimatedCost } from '../../../server/protocol/estimate';
-import type { ExplainedList, ExplainParams } from '../../../server/protocol/explain';
-import type { CheckResult } from '../../../server/protocol/check';
-import type { ConnectionStatus } from '../../../server/protocol/status';
+import { exactly, type Figure } from '#common/text/estimatedFigure';
+import type { Failure } from '#protocol/errors';
+import type { CostRow, EstimatedCost } from '#protocol/estimate';
+import type { ExplainedList, ExplainParams } from '#protocol/explain';
+import type { CheckResult } from '#protocol/check';
+import type { ConnectionStatus } from '#protocol/status';
 import type {
   HistoryEntry,
   ListDone,
@@ -15,10 +15,10 @@ import type {
   ResourceEntry,
   ListRow,
   TotalEntry,
-} from '../../../server/protocol/model';
-import type { TokenFacts } from '../../../server/protocol/token';
-import type { PanelStart, SourceChoice } from '../../../server/protocol/panel';
-import type { WatchCacheInfo } from '../../../server/protocol/watchCache';
+} from '#protocol/model';
+import type { TokenFacts } from '#protocol/token';
+import type { PanelStart, SourceChoice } from '#protocol/panel';
+import type { WatchCacheInfo } from '#protocol/watchCache';
 import type { ListScript } from './host';
 
 /** The page's clock in these tests. */

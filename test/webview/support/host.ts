@@ -1,11 +1,11 @@
 /** A test double of the extension host: the real rpc, with answers a test writes. */
 import type { CancellationToken, RequestMessage } from 'vscode-jsonrpc/node';
 import 'vscode-jsonrpc/node';
-import type { ConnectionStatus } from '../../../server/protocol/status';
-import type { ListColumns, ListDone, ListEvent, ListParams } from '../../../server/protocol/model';
-import type { PanelNotifications, PanelRequests } from '../../../server/protocol/panel';
-import { failureIn } from '../../../server/protocol/errors';
-import { PanelServer, type Message, type PanelHandlers } from '../../../server/protocol/panelRpc';
+import type { ConnectionStatus } from '#protocol/status';
+import type { ListColumns, ListDone, ListEvent, ListParams } from '#protocol/model';
+import type { PanelNotifications, PanelRequests } from '#protocol/panel';
+import { failureIn } from '#protocol/errors';
+import { PanelServer, type Message, type PanelHandlers } from '#protocol/panelRpc';
 import * as data from './data';
 import { onContext } from './served';
 

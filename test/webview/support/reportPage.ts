@@ -1,8 +1,8 @@
 /** A report page in Chromium, in the document that the extension gives VS Code. */
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { webviewHtml } from '../../../client/panel/html';
-import type { ReportStatus } from '../../../server/protocol/report';
+import { webviewHtml } from '#client/panel/html';
+import type { ReportStatus } from '#protocol/report';
 import { applyTheme, patienceMs, root } from './browser';
 import { addLag } from './lag';
 

@@ -5,12 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
-import {
-  readPageFiles,
-  savedPageHtml,
-  type PageData,
-  type PageKind,
-} from '../../../server/common/savedPage';
+import { readPageFiles, savedPageHtml, type PageData, type PageKind } from '#common/savedPage';
 import { root } from './browser';
 
 export async function openSavedPage(

@@ -1,8 +1,8 @@
 /** What the scripted host answers on a kubeconfig context: 300 Pods in pages of 100. */
-import type { ListDone } from '../../../server/protocol/model';
-import type { SourceChoice } from '../../../server/protocol/panel';
-import type { ServedPage, ServedTotal } from '../../../server/protocol/served';
-import type { ConnectionStatus } from '../../../server/protocol/status';
+import type { ListDone } from '#protocol/model';
+import type { SourceChoice } from '#protocol/panel';
+import type { ServedPage, ServedTotal } from '#protocol/served';
+import type { ConnectionStatus } from '#protocol/status';
 import * as data from './data';
 import type { ListScript } from './host';
 

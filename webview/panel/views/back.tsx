@@ -1,6 +1,6 @@
 /** The button and the key that return to the list before a link. */
 import type { VNode } from 'preact';
-import { queryText } from '../../../server/protocol/queryText';
+import { queryText } from '#protocol/queryText';
 import type { Controller } from '../controller';
 import type { Grid } from './grid';
 import type { ViewProps } from './view';

@@ -1,8 +1,8 @@
 /** Above the results: the server is gone, a snapshot is damaged, the query is for another source, something failed, or an error was pasted. */
 import type { VNode } from 'preact';
-import { cellText } from '../../../server/common/text/escape';
-import { adviceParts, type AdvicePart } from '../../../server/protocol/errorAdvice';
-import type { Failure } from '../../../server/protocol/errors';
+import { cellText } from '#common/text/escape';
+import { adviceParts, type AdvicePart } from '#protocol/errorAdvice';
+import type { Failure } from '#protocol/errors';
 import { saysServerGone } from '../serverState';
 import { intendedText } from '../sourceChoices';
 import { Actions, connectAction, logAction, settingActions } from './failure';

@@ -1,7 +1,7 @@
 /** A text input with suggestions, after the ARIA combobox pattern with a listbox. Any text may stand. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { withoutQuotes } from '../../../server/common/text/keyPrefix';
+import { withoutQuotes } from '#common/text/keyPrefix';
 import type { FieldProblem } from '../toolkit';
 
 export interface Suggestion {

@@ -1,6 +1,6 @@
 /** Which source is asked: a status dot, its name, and a menu to change it. */
 import type { VNode } from 'preact';
-import { cellText } from '../../../server/common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { Controller } from '../controller';
 import { DEMO_CHOICE, isOpen, firstChoices } from '../sourceChoices';
 import { addActions, logAction, moreAction, trustAction } from './failure';

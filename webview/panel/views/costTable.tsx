@@ -1,15 +1,10 @@
 /** Tables of the estimated cost of each way, and of estimated against actual cost. */
 import type { ComponentChildren, VNode } from 'preact';
-import { rangeText, type Figure } from '../../../server/common/text/estimatedFigure';
-import { doubtText } from '../../../server/common/text/sampleText';
-import { verdictText } from '../../../server/protocol/compareWithReceipt';
-import type { ListEstimate } from '../../../server/protocol/estimate';
-import {
-  costColumns,
-  rowTitle,
-  WAY_NAMES,
-  type CostColumn,
-} from '../../../server/protocol/estimateNames';
+import { rangeText, type Figure } from '#common/text/estimatedFigure';
+import { doubtText } from '#common/text/sampleText';
+import { verdictText } from '#protocol/compareWithReceipt';
+import type { ListEstimate } from '#protocol/estimate';
+import { costColumns, rowTitle, WAY_NAMES, type CostColumn } from '#protocol/estimateNames';
 import type { ComparedRun } from '../compareWithEstimate';
 
 interface CostTableProps {

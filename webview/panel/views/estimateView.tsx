@@ -1,7 +1,7 @@
 /** The estimate for another size: its inputs, its tables and its picture. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import type { ListEstimate } from '../../../server/protocol/estimate';
+import type { ListEstimate } from '#protocol/estimate';
 import { compareWithEstimate } from '../compareWithEstimate';
 import { withMeasuredRun } from '../estimateFromRun';
 import type { ExplainState } from '../explainState';

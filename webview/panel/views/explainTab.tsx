@@ -1,9 +1,9 @@
 /** The Explain tab: why the run cost what it did, then what it costs through an API server. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { cellText } from '../../../server/common/text/escape';
-import { counted } from '../../../server/common/text/numbers';
-import type { Chain, ExplainedList } from '../../../server/protocol/explain';
+import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
+import type { Chain, ExplainedList } from '#protocol/explain';
 import type { ExplainState } from '../explainState';
 import { hidesRun } from '../state';
 import { whyRun } from '../whyRun';

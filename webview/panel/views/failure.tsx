@@ -1,10 +1,10 @@
 /** A failed list in one sentence, with what can be done about it as buttons. */
 import type { VNode } from 'preact';
-import { cellText } from '../../../server/common/text/escape';
-import type { Failure, FailureCode } from '../../../server/protocol/errors';
-import type { ListQuery } from '../../../server/protocol/model';
-import { settingIn } from '../../../server/protocol/names';
-import type { SourceChoice } from '../../../server/protocol/panel';
+import { cellText } from '#common/text/escape';
+import type { Failure, FailureCode } from '#protocol/errors';
+import type { ListQuery } from '#protocol/model';
+import { settingIn } from '#protocol/names';
+import type { SourceChoice } from '#protocol/panel';
 import type { Controller } from '../controller';
 import { lacks, resetUnsupported } from '../query';
 import { canResume, isElsewhere, type Run } from '../run';

@@ -1,10 +1,10 @@
 /** How many rows there are, whether more follow, and what to do with them. */
 import type { VNode } from 'preact';
-import { UNCOUNTED_REST } from '../../../server/common/text/laterPages';
-import { rowCountText } from '../../../server/common/text/rows';
-import { asSentence } from '../../../server/common/text/sentences';
-import type { ExportFormat, PanelTab } from '../../../server/protocol/panel';
-import type { QueryCommands, ListRow } from '../../../server/protocol/model';
+import { UNCOUNTED_REST } from '#common/text/laterPages';
+import { rowCountText } from '#common/text/rows';
+import { asSentence } from '#common/text/sentences';
+import type { ExportFormat, PanelTab } from '#protocol/panel';
+import type { QueryCommands, ListRow } from '#protocol/model';
 import { canResume, hasNextPage, isElsewhere, type Run } from '../run';
 import { selectorsOf } from '../runPages';
 import { nameOf } from '../state';

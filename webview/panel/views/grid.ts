@@ -1,6 +1,6 @@
 /** The rows of a list in kubectl's columns, with sorting and filtering. */
-import { counted } from '../../../server/common/text/numbers';
-import type { ListRow } from '../../../server/protocol/model';
+import { counted } from '#common/text/numbers';
+import type { ListRow } from '#protocol/model';
 import { arrange, type GridSort } from '../arrange';
 import type { GridColumn } from '../columns';
 import { h, setAttribute } from '../dom';

@@ -1,5 +1,5 @@
 /** Which columns the grid has, how wide they are, and the menu that chooses them. */
-import type { ColumnChoice, ListColumns, ListRow } from '../../../server/protocol/model';
+import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
 import {
   allColumns,
   askedColumns,

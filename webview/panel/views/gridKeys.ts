@@ -1,5 +1,5 @@
 /** Keyboard and pointer in the grid: which row is active, which are selected, and what is done with them. */
-import type { ListRow } from '../../../server/protocol/model';
+import type { ListRow } from '#protocol/model';
 import type { GridColumn } from '../columns';
 import { setAttribute } from '../dom';
 import type { RowModel } from '../rowModel';

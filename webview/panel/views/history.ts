@@ -1,9 +1,9 @@
 /** The last runs as a menu; choosing one shows its receipt and fills the query bar. */
-import { timeOfDay } from '../../../server/common/text/time';
-import { rowsCostText } from '../../../server/protocol/costText';
-import type { HistoryEntry } from '../../../server/protocol/model';
+import { timeOfDay } from '#common/text/time';
+import { rowsCostText } from '#protocol/costText';
+import type { HistoryEntry } from '#protocol/model';
 import type { Controller } from '../controller';
-import { queryText } from '../../../server/protocol/queryText';
+import { queryText } from '#protocol/queryText';
 import type { MenuEntry } from './menuList';
 
 const most = 50;

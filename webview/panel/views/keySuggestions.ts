@@ -1,8 +1,8 @@
 /** Completes key prefixes in the query bar, one level at a time. */
 import { useRef, useState } from 'preact/hooks';
-import { isKeyPrefix, withoutQuotes } from '../../../server/common/text/keyPrefix';
-import { counted } from '../../../server/common/text/numbers';
-import type { KeyEntry } from '../../../server/protocol/explorer';
+import { isKeyPrefix, withoutQuotes } from '#common/text/keyPrefix';
+import { counted } from '#common/text/numbers';
+import type { KeyEntry } from '#protocol/explorer';
 import { lacks } from '../query';
 import type { Suggestion } from './combobox';
 import type { ViewProps } from './view';

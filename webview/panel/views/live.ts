@@ -1,8 +1,8 @@
 /** Announces progress and results to screen readers. */
-import { counted } from '../../../server/common/text/numbers';
-import type { ConnectionStatus } from '../../../server/protocol/status';
-import { listCost } from '../../../server/protocol/listCost';
-import { isServed } from '../../../server/protocol/served';
+import { counted } from '#common/text/numbers';
+import type { ConnectionStatus } from '#protocol/status';
+import { listCost } from '#protocol/listCost';
+import { isServed } from '#protocol/served';
 import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
 import { intendedText } from '../sourceChoices';
 import type { PanelState } from '../panelState';

@@ -1,9 +1,9 @@
 /** Draws pages as bars, with their sizes and matches below. */
 import type { RefObject, VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { thousands } from '../../../server/common/text/numbers';
-import { MAX_PAGE_KEYS } from '../../../server/protocol/doublingPages';
-import type { PageRead } from '../../../server/protocol/estimate';
+import { thousands } from '#common/text/numbers';
+import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
+import type { PageRead } from '#protocol/estimate';
 import { BARS_HEIGHT, findCutPages, GAP, layoutChart, chartSizeOf } from '../chartLayout';
 import type { ChartBar, ChartLayout, Scale } from '../chartLayout';
 

@@ -1,9 +1,9 @@
 /** Page sizes over round trips: doubling, fixed and streamed, each in the style of the chart, on one scale. */
 import type { VNode } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { counted, thousands } from '../../../server/common/text/numbers';
-import type { PageSeries } from '../../../server/protocol/estimate';
-import { seriesTitle } from '../../../server/protocol/estimateNames';
+import { counted, thousands } from '#common/text/numbers';
+import type { PageSeries } from '#protocol/estimate';
+import { seriesTitle } from '#protocol/estimateNames';
 import { scaleFor, type Scale } from '../chartLayout';
 import { CostTable } from './costTable';
 import { PageBars, useWidth } from './pageBars';

@@ -1,6 +1,6 @@
 /** What is wrong with what was typed, under the input, with the offending characters marked. */
 import type { VNode } from 'preact';
-import type { QueryField, QueryFix, QueryProblem } from '../../../server/protocol/check';
+import type { QueryField, QueryFix, QueryProblem } from '#protocol/check';
 import { sameSelection } from '../query';
 import { shortExcerpt } from '../texts';
 import type { FieldProblem } from '../toolkit';

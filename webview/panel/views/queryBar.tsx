@@ -1,8 +1,8 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { QueryField, QueryFix } from '../../../server/protocol/check';
-import { queryFilters } from '../../../server/protocol/model';
+import type { QueryField, QueryFix } from '#protocol/check';
+import { queryFilters } from '#protocol/model';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
 import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../query';

@@ -1,10 +1,10 @@
 /** The grid with what surrounds it: the filter, the menus, and why it is empty. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { isKeyPrefix } from '../../../server/common/text/keyPrefix';
-import { counted, thousands } from '../../../server/common/text/numbers';
-import { linkTitles } from '../../../server/protocol/links';
-import type { ListQuery } from '../../../server/protocol/model';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { counted, thousands } from '#common/text/numbers';
+import { linkTitles } from '#protocol/links';
+import type { ListQuery } from '#protocol/model';
 import { columnText } from '../columns';
 import type { Controller } from '../controller';
 import { emptyQuery } from '../query';

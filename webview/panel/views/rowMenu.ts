@@ -1,9 +1,9 @@
 /** The context menu of the selected rows. */
-import { cellText } from '../../../server/common/text/escape';
-import { isKeyPrefix } from '../../../server/common/text/keyPrefix';
-import { counted } from '../../../server/common/text/numbers';
-import { linkTitles, type LinkName } from '../../../server/protocol/links';
-import type { ListColumns, ListQuery, ListRow } from '../../../server/protocol/model';
+import { cellText } from '#common/text/escape';
+import { isKeyPrefix } from '#common/text/keyPrefix';
+import { counted } from '#common/text/numbers';
+import { linkTitles, type LinkName } from '#protocol/links';
+import type { ListColumns, ListQuery, ListRow } from '#protocol/model';
 import { isPlainValue } from '../columns';
 import type { Controller } from '../controller';
 import { emptyQuery, lacks } from '../query';

@@ -1,8 +1,8 @@
 /** The continue tokens of the run, one page at a time. */
 import type { VNode } from 'preact';
-import { thousands } from '../../../server/common/text/numbers';
-import { tokenPosition } from '../../../server/common/text/tokenPosition';
-import type { TokenFacts } from '../../../server/protocol/token';
+import { thousands } from '#common/text/numbers';
+import { tokenPosition } from '#common/text/tokenPosition';
+import type { TokenFacts } from '#protocol/token';
 import { afterPageTexts } from '../afterPage';
 import { hasNextPage, isRunning, type Run } from '../run';
 import { checkTitle, shownIndex, type CheckedToken, type RunTokenAnswer } from '../tokenState';

@@ -1,7 +1,7 @@
 /** What an API server read and scanned for a list, against what it returned. */
 import type { VNode } from 'preact';
-import { thousands } from '../../../server/common/text/numbers';
-import { isServed, type ServedTotal } from '../../../server/protocol/served';
+import { thousands } from '#common/text/numbers';
+import { isServed, type ServedTotal } from '#protocol/served';
 import { isRunning, type Run } from '../run';
 
 interface ScanBar {

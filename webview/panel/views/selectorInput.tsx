@@ -1,7 +1,7 @@
 /** The Labels or Fields input, with completion and a key for the quick fix. */
 import type { VNode } from 'preact';
-import { upperFirst } from '../../../server/common/text/sentences';
-import type { SelectorCompletion, SelectorField } from '../../../server/protocol/check';
+import { upperFirst } from '#common/text/sentences';
+import type { SelectorCompletion, SelectorField } from '#protocol/check';
 import { fixEdit } from '../query';
 import { Combobox, type Suggestion } from './combobox';
 import { problemOf, problemsOf } from './problems';

@@ -1,7 +1,7 @@
 /** The four costs of a list, and the table of cheaper ways. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { CheaperRow, ListSummary, WayFigures } from '../../../server/protocol/explain';
+import type { CheaperRow, ListSummary, WayFigures } from '#protocol/explain';
 import { cheaperRun } from '../cheaperRun';
 import { basisText } from '../explainer';
 import { CostTable } from './costTable';

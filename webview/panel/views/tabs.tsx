@@ -1,6 +1,6 @@
 /** Tabs with a roving tab stop, after the ARIA tabs pattern; a tab shows its panel when it is focused. */
 import type { VNode } from 'preact';
-import type { PanelTab } from '../../../server/protocol/panel';
+import type { PanelTab } from '#protocol/panel';
 import { focusById, type ViewProps } from './view';
 
 interface TabsProps extends ViewProps {

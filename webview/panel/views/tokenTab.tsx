@@ -1,8 +1,8 @@
 /** The run's token, and the inspector: paste anything, see what it says and whether the API server would take it. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { TokenVerdict } from '../../../server/common/text/tokenVerdict';
-import type { RevisionCheck, TokenFacts } from '../../../server/protocol/token';
+import type { TokenVerdict } from '#common/text/tokenVerdict';
+import type { RevisionCheck, TokenFacts } from '#protocol/token';
 import { checkTitle, type CheckedToken, type TokenForm } from '../tokenState';
 import { Button, TextField } from '../toolkit';
 import { RunToken } from './runToken';

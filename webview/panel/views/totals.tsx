@@ -1,10 +1,10 @@
 /** What the list cost, in one sentence, and its details; a failure takes their place. */
 import type { VNode } from 'preact';
-import { counted, thousands } from '../../../server/common/text/numbers';
-import { asSentence } from '../../../server/common/text/sentences';
-import { queryText } from '../../../server/protocol/queryText';
-import { isServed } from '../../../server/protocol/served';
-import { serverCountsText, uncountedText } from '../../../server/protocol/servedText';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { queryText } from '#protocol/queryText';
+import { isServed } from '#protocol/served';
+import { serverCountsText, uncountedText } from '#protocol/servedText';
 import type { Controller } from '../controller';
 import { canPin, isPinned, oldFiguresText } from '../pinnedRun';
 import { isElsewhere, isRunning, progressOf, type Run } from '../run';

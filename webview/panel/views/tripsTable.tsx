@@ -1,7 +1,7 @@
 /** The chart's numbers as a table. Only the visible rows are in the document. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { counted, thousands } from '../../../server/common/text/numbers';
+import { counted, thousands } from '#common/text/numbers';
 import { h, setText } from '../dom';
 import { apiServerColumns, etcdColumns, type RequestColumns } from '../requestColumns';
 import { requestsMade } from '../runPages';

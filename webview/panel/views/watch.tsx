@@ -1,9 +1,9 @@
 /** The Watch switch, the line with its cost, and how current the rows are. */
 import type { VNode } from 'preact';
-import { thousands } from '../../../server/common/text/numbers';
-import { timeOfDay } from '../../../server/common/text/time';
-import { watchCostText } from '../../../server/protocol/costText';
-import { catchUpText } from '../../../server/protocol/history';
+import { thousands } from '#common/text/numbers';
+import { timeOfDay } from '#common/text/time';
+import { watchCostText } from '#protocol/costText';
+import { catchUpText } from '#protocol/history';
 import type { PanelState } from '../panelState';
 import { isElsewhere } from '../run';
 import { isOn } from '../watchState';

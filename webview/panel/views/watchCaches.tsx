@@ -1,7 +1,7 @@
 /** A line for each watch cache of the connection, with what stops it. */
 import type { VNode } from 'preact';
-import { counted, mebibytes } from '../../../server/common/text/numbers';
-import type { WatchCacheInfo } from '../../../server/protocol/watchCache';
+import { counted, mebibytes } from '#common/text/numbers';
+import type { WatchCacheInfo } from '#protocol/watchCache';
 import { Button } from '../toolkit';
 import { Buttons, settingActions } from './failure';
 import type { ViewProps } from './view';

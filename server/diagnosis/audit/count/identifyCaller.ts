@@ -1,6 +1,6 @@
 /** Which program sent a request. */
-import { counted, thousands } from '../../../common/text/numbers';
-import { isKubernetes } from '../../questions/isKubernetes';
+import { counted, thousands } from '#common/text/numbers';
+import { isKubernetes } from '#diagnosis/questions/isKubernetes';
 
 export interface Caller {
   /** The user agent's name, such as `kubectl`. */

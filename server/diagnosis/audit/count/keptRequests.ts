@@ -2,9 +2,9 @@
  * Keeps single requests with their traits, so that those of an incident can be compared exactly. An
  * incident shows only after the whole log is read, so a full store drops its calmest stretches.
  */
-import type { ComparedPeriod, ComparedRow, CountedRow, Period } from '../../questions/model';
-import { bucketStart } from '../../questions/periods';
-import { OBJECTIVE_MS } from '../../questions/tuning';
+import type { ComparedPeriod, ComparedRow, CountedRow, Period } from '#diagnosis/questions/model';
+import { bucketStart } from '#diagnosis/questions/periods';
+import { OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import { NAME_SEPARATOR, type LoggedRequest } from '../log/loggedRequest';
 import { copied, dropLighter } from './keep';
 import type { TallyRow } from './row';

@@ -1,6 +1,6 @@
 /** Remembers which objects each row has just asked for, to tell a loop from a backup or a rollout. */
-import { LEASES, type RequestOutcome } from '../../questions/model';
-import { CALM_BEFORE_MS, PAUSE_MS, REPEATS } from '../../questions/tuning';
+import { LEASES, type RequestOutcome } from '#diagnosis/questions/model';
+import { CALM_BEFORE_MS, PAUSE_MS, REPEATS } from '#diagnosis/questions/tuning';
 import type { CountedRequests } from '../log/loggedRequest';
 import { copied } from './keep';
 import { isEvents, readsCollection, type RequestShape, type ShapedRequest } from './requestShape';

@@ -1,5 +1,5 @@
 /** Requests that differ only in names, tokens and revisions have the same shape. */
-import type { ExplainRequest } from '../../../explain/ways/explainRequest';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { LoggedRequest } from '../log/loggedRequest';
 import { flatKey, limited } from './keep';
 

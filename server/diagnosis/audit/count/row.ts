@@ -1,6 +1,6 @@
 /** The requests of one program that have the same shape. */
-import { sum } from '../../../common/sum';
-import type { RequestOutcome, Waits } from '../../questions/model';
+import { sum } from '#common/sum';
+import type { RequestOutcome, Waits } from '#diagnosis/questions/model';
 import type { Caller } from './identifyCaller';
 import { copied, dropLighter } from './keep';
 import type { RequestShape } from './requestShape';

@@ -1,14 +1,14 @@
 /** Figures over time, in buckets of a few seconds. Only a log that would not fit in memory gets longer ones. */
-import { sum } from '../../../common/sum';
-import type { AuditTimeline } from '../../../protocol/audit';
+import { sum } from '#common/sum';
+import type { AuditTimeline } from '#protocol/audit';
 import {
   OUTCOMES,
   type CountedRow,
   type InputSpan,
   type RequestOutcome,
-} from '../../questions/model';
-import { bucketStart, indexFrom } from '../../questions/periods';
-import { OBJECTIVE_MS, WINDOW_MS } from '../../questions/tuning';
+} from '#diagnosis/questions/model';
+import { bucketStart, indexFrom } from '#diagnosis/questions/periods';
+import { OBJECTIVE_MS, WINDOW_MS } from '#diagnosis/questions/tuning';
 import { PERIOD_COUNT, PERIODS } from '../query/columns';
 import { copied } from './keep';
 

@@ -1,5 +1,5 @@
 /** What a request is about, where a finding may name it. */
-import { LEASES } from '../../questions/model';
+import { LEASES } from '#diagnosis/questions/model';
 import { flatKey } from './keep';
 import type { ShapedRequest } from './requestShape';
 

@@ -1,10 +1,10 @@
 /** Counts the requests of a log by program, shape and time. Its memory has a limit, however long the log is. */
-import { sum } from '../../../common/sum';
-import { groupsOf } from '../../questions/groups';
-import type { RequestOutcome } from '../../questions/model';
-import { isSlow } from '../../questions/symptoms';
-import { reasonById } from '../../reasons/findReason';
-import type { Reason, StatedReason } from '../../reasons/model';
+import { sum } from '#common/sum';
+import { groupsOf } from '#diagnosis/questions/groups';
+import type { RequestOutcome } from '#diagnosis/questions/model';
+import { isSlow } from '#diagnosis/questions/symptoms';
+import { reasonById } from '#diagnosis/reasons/findReason';
+import type { Reason, StatedReason } from '#diagnosis/reasons/model';
 import type { CountedRequests, LoggedLine, LoggedRequest } from '../log/loggedRequest';
 import { reachedTimeLimit, REQUEST_TIMEOUT_MS } from '../log/timeLimit';
 import { StageJoiner, type JoinedRequests } from './joinStages';

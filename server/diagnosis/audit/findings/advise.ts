@@ -2,14 +2,14 @@
  * What a caller can change about its requests: first about lists and watches, then about small reads,
  * writes, and requests that the server rejects. Advice for a table quotes no name from the log.
  */
-import { workText } from '../../../common/text/figures';
-import { counted, roughBytes } from '../../../common/text/numbers';
-import type { AuditAdvice } from '../../../protocol/audit';
-import { ADVICE } from '../../../explain/cost/commonAdvice';
-import { LEASES } from '../../questions/model';
-import { isHalfOrMore, isMost } from '../../questions/rows';
-import { FEW_REQUESTS } from '../../questions/tuning';
-import { requestedResourceOf } from '../../../explain/ways/parseRequest';
+import { workText } from '#common/text/figures';
+import { counted, roughBytes } from '#common/text/numbers';
+import type { AuditAdvice } from '#protocol/audit';
+import { ADVICE } from '#explain/cost/commonAdvice';
+import { LEASES } from '#diagnosis/questions/model';
+import { isHalfOrMore, isMost } from '#diagnosis/questions/rows';
+import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
 import { hasSelector, isEvents, readsCollection } from '../count/requestShape';
 import type { CostModel } from '../rank/costModel';
 import { readsEtcd } from '../rank/priceRows';

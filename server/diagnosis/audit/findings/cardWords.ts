@@ -1,16 +1,16 @@
 /** The short texts of a finding's card. */
-import { counted, thousands } from '../../../common/text/numbers';
-import { duration } from '../../../common/text/time';
-import { utcClock, utcDay } from '../../../common/text/utcTime';
-import { MAX_TITLE_WORDS } from '../../../protocol/cardText';
-import type { ClientCause } from '../../questions/causes';
-import { CRDS } from '../../questions/changes';
-import { outcomeText } from '../../questions/describeCause';
-import { kindsText, kindText } from '../../questions/kindsText';
-import type { CountedRow, Period } from '../../questions/model';
-import { datesOf, lengthOf } from '../../questions/periods';
-import { countOf, meanMs } from '../../questions/rows';
-import { FEW_REQUESTS, MIN_EPISODE_MS, TIME_SLACK_MS } from '../../questions/tuning';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import { utcClock, utcDay } from '#common/text/utcTime';
+import { MAX_TITLE_WORDS } from '#protocol/cardText';
+import type { ClientCause } from '#diagnosis/questions/causes';
+import { CRDS } from '#diagnosis/questions/changes';
+import { outcomeText } from '#diagnosis/questions/describeCause';
+import { kindsText, kindText } from '#diagnosis/questions/kindsText';
+import type { CountedRow, Period } from '#diagnosis/questions/model';
+import { datesOf, lengthOf } from '#diagnosis/questions/periods';
+import { countOf, meanMs } from '#diagnosis/questions/rows';
+import { FEW_REQUESTS, MIN_EPISODE_MS, TIME_SLACK_MS } from '#diagnosis/questions/tuning';
 import { accountName } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import type { RankedProgram } from '../rank/rankPrograms';

@@ -1,17 +1,24 @@
 /** The finding about a client whose requests do harm, or are needless. */
-import { sum } from '../../../common/sum';
-import { shareText, workText } from '../../../common/text/figures';
-import { counted, roughBytes, thousands } from '../../../common/text/numbers';
-import { duration } from '../../../common/text/time';
-import type { ClientCause } from '../../questions/causes';
-import { causesRelists, extraCount } from '../../questions/changes';
-import { symptomText } from '../../questions/describeCause';
-import { totalsOf, type Total } from '../../questions/groups';
-import { kindsText, listText } from '../../questions/kindsText';
-import type { CountedRow } from '../../questions/model';
-import { countOf, isMostOf, meanMs, totalMs, wasServed, withOutcome } from '../../questions/rows';
-import { workOfControllers, type SenderDemand } from '../../questions/senderDemand';
-import { NEARLY_ALL } from '../../questions/tuning';
+import { sum } from '#common/sum';
+import { shareText, workText } from '#common/text/figures';
+import { counted, roughBytes, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { ClientCause } from '#diagnosis/questions/causes';
+import { causesRelists, extraCount } from '#diagnosis/questions/changes';
+import { symptomText } from '#diagnosis/questions/describeCause';
+import { totalsOf, type Total } from '#diagnosis/questions/groups';
+import { kindsText, listText } from '#diagnosis/questions/kindsText';
+import type { CountedRow } from '#diagnosis/questions/model';
+import {
+  countOf,
+  isMostOf,
+  meanMs,
+  totalMs,
+  wasServed,
+  withOutcome,
+} from '#diagnosis/questions/rows';
+import { workOfControllers, type SenderDemand } from '#diagnosis/questions/senderDemand';
+import { NEARLY_ALL } from '#diagnosis/questions/tuning';
 import { hasSelector, isDryRun, isWrite, type RequestShape } from '../count/requestShape';
 import { readsEtcd } from '../rank/priceRows';
 import type { RankedRow } from '../rank/rankPrograms';
@@ -37,7 +44,7 @@ import {
   type MainObject,
   type MainRequests,
 } from './mainRequests';
-import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '#diagnosis/questions/ownTimeout';
 import {
   commonestStatus,
   statusesText,

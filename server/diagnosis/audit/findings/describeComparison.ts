@@ -1,9 +1,9 @@
 /** What a finding says about the requests that suffered, and the others of the same time. */
-import { maskNamedSecrets, maskSecrets } from '../../../common/maskSecrets';
-import type { AuditContrast } from '../../../protocol/audit';
-import { trafficOf } from '../../questions/causes';
-import type { Contrast } from '../../questions/contrast';
-import { contrastText, type TraitNamer } from '../../questions/describeContrast';
+import { maskNamedSecrets, maskSecrets } from '#common/maskSecrets';
+import type { AuditContrast } from '#protocol/audit';
+import { trafficOf } from '#diagnosis/questions/causes';
+import type { Contrast } from '#diagnosis/questions/contrast';
+import { contrastText, type TraitNamer } from '#diagnosis/questions/describeContrast';
 import { PUBLIC_GROUPS, PUBLIC_USERS, PUBLIC_VERBS } from '../publicNames';
 import { betweenText, clockFor } from './words';
 import type { CauseContext } from './findingContext';

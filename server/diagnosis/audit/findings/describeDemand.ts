@@ -1,14 +1,14 @@
 /** What a sender asks for, in a few words, and which client asks for the most. */
-import { sum } from '../../../common/sum';
-import { shareText } from '../../../common/text/figures';
-import { counted, thousands } from '../../../common/text/numbers';
-import { compareRate, extraCount, workOf, type RateChange } from '../../questions/changes';
-import { groupsOf } from '../../questions/groups';
-import type { CountedRow, Traffic } from '../../questions/model';
-import { countOf, isMostOf, rowsOf } from '../../questions/rows';
-import { workOfControllers, type SenderDemand } from '../../questions/senderDemand';
-import { hasRisen } from '../../questions/suspects';
-import { FEW_REQUESTS } from '../../questions/tuning';
+import { sum } from '#common/sum';
+import { shareText } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { compareRate, extraCount, workOf, type RateChange } from '#diagnosis/questions/changes';
+import { groupsOf } from '#diagnosis/questions/groups';
+import type { CountedRow, Traffic } from '#diagnosis/questions/model';
+import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/rows';
+import { workOfControllers, type SenderDemand } from '#diagnosis/questions/senderDemand';
+import { hasRisen } from '#diagnosis/questions/suspects';
+import { FEW_REQUESTS } from '#diagnosis/questions/tuning';
 import { isDryRun } from '../count/requestShape';
 import { briefName, briefObjectsText, howOftenText, verbText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';

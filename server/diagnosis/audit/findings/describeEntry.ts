@@ -1,7 +1,7 @@
 /** One line for each entry of the timeline: what happened, and what was stated or what rose. */
-import { counted, thousands } from '../../../common/text/numbers';
-import { duration } from '../../../common/text/time';
-import type { AuditEpisode } from '../../../protocol/audit';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { AuditEpisode } from '#protocol/audit';
 import {
   countSenders,
   countStatedLines,
@@ -10,25 +10,25 @@ import {
   symptomsOf,
   type Cause,
   type Victim,
-} from '../../questions/causes';
-import type { ConfigurationWrite } from '../../questions/changes';
-import { slowMeanMs } from '../../questions/contrast';
-import { titleOf } from '../../questions/describeCause';
-import { isolatedText } from '../../questions/describeContrast';
-import type { RecurringCause, RecurringEntry } from '../../questions/diagnose';
-import { groupsOf, type NonEmpty } from '../../questions/groups';
-import { listText } from '../../questions/kindsText';
-import { countOf, isMostOf, rowsOf } from '../../questions/rows';
-import { fewVictims, reasonOf } from '../../questions/statedCauses';
-import { commonestMessage, joinSymptoms, type Symptom } from '../../questions/symptoms';
-import type { StatedReason } from '../../reasons/model';
+} from '#diagnosis/questions/causes';
+import type { ConfigurationWrite } from '#diagnosis/questions/changes';
+import { slowMeanMs } from '#diagnosis/questions/contrast';
+import { titleOf } from '#diagnosis/questions/describeCause';
+import { isolatedText } from '#diagnosis/questions/describeContrast';
+import type { RecurringCause, RecurringEntry } from '#diagnosis/questions/diagnose';
+import { groupsOf, type NonEmpty } from '#diagnosis/questions/groups';
+import { listText } from '#diagnosis/questions/kindsText';
+import { countOf, isMostOf, rowsOf } from '#diagnosis/questions/rows';
+import { fewVictims, reasonOf } from '#diagnosis/questions/statedCauses';
+import { commonestMessage, joinSymptoms, type Symptom } from '#diagnosis/questions/symptoms';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { briefName, briefObjectsText } from './cardWords';
 import { traitNamer } from './describeComparison';
 import { demandText } from './describeDemand';
 import { risersText } from './describeRisers';
 import { changedObject, inWholeMs, keptEpisodes, withKnownEnds } from './describeTimes';
 import type { CauseContext, FindingContext } from './findingContext';
-import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '#diagnosis/questions/ownTimeout';
 import { countStatuses, statusesText, wordingOf } from './programFinding';
 
 export function describeEntry(

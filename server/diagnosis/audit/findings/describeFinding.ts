@@ -1,22 +1,22 @@
 /** The words of a finding: its card, a sentence, its evidence and its advice. */
-import { lowerFirst } from '../../../common/text/sentences';
-import type { AuditFinding, FindingKind } from '../../../protocol/audit';
-import { MAX_FIGURES, MAX_TITLE_WORDS } from '../../../protocol/cardText';
-import { countSenders, symptomsOf, type ServerCause } from '../../questions/causes';
+import { lowerFirst } from '#common/text/sentences';
+import type { AuditFinding, FindingKind } from '#protocol/audit';
+import { MAX_FIGURES, MAX_TITLE_WORDS } from '#protocol/cardText';
+import { countSenders, symptomsOf, type ServerCause } from '#diagnosis/questions/causes';
 import {
   describeRestart,
   describeServerCause,
   describeStatedCause,
   type DescribedCause,
-} from '../../questions/describeCause';
-import { contrastOf, type RecurringCause } from '../../questions/diagnose';
-import { kindText, listText } from '../../questions/kindsText';
-import type { CountedRow, Period } from '../../questions/model';
-import { byTime } from '../../questions/periods';
-import { rowsOf } from '../../questions/rows';
-import { fewVictims, statedCause, type StatedCause } from '../../questions/statedCauses';
-import type { Affected } from '../../questions/symptoms';
-import { reasonById, stated as statedReason } from '../../reasons/findReason';
+} from '#diagnosis/questions/describeCause';
+import { contrastOf, type RecurringCause } from '#diagnosis/questions/diagnose';
+import { kindText, listText } from '#diagnosis/questions/kindsText';
+import type { CountedRow, Period } from '#diagnosis/questions/model';
+import { byTime } from '#diagnosis/questions/periods';
+import { rowsOf } from '#diagnosis/questions/rows';
+import { fewVictims, statedCause, type StatedCause } from '#diagnosis/questions/statedCauses';
+import type { Affected } from '#diagnosis/questions/symptoms';
+import { reasonById, stated as statedReason } from '#diagnosis/reasons/findReason';
 import { advice } from './advise';
 import { briefName, fitTitle } from './cardWords';
 import { describeClient } from './describeClient';
@@ -27,7 +27,7 @@ import { changeText, timeEvidence, timesOf } from './describeTimes';
 import { describeVictim } from './describeVictim';
 import type { CauseContext, FindingContext } from './findingContext';
 import { findMainObject, findMainRequests } from './mainRequests';
-import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '#diagnosis/questions/ownTimeout';
 import { wordingOf, type UntimedFinding } from './programFinding';
 
 const REVIEW_CHANGE =

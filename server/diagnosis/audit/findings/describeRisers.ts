@@ -1,6 +1,6 @@
 /** The words for several programs that rose in the same seconds. */
-import { MAX_FIGURES } from '../../../protocol/cardText';
-import type { Risers } from '../../questions/senderDemand';
+import { MAX_FIGURES } from '#protocol/cardText';
+import type { Risers } from '#diagnosis/questions/senderDemand';
 import { advice } from './advise';
 import { briefName } from './cardWords';
 import { demandText } from './describeDemand';

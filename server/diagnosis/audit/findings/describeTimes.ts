@@ -1,15 +1,15 @@
 /** When a finding's cause occurred, what changed when it began, and whether it is over. */
-import { shareText } from '../../../common/text/figures';
-import { counted } from '../../../common/text/numbers';
-import type { AuditFinding } from '../../../protocol/audit';
-import { secondsOf, type ConfigurationWrite } from '../../questions/changes';
-import type { RecurringCause } from '../../questions/diagnose';
-import type { Episode } from '../../questions/episodes';
-import { kindText } from '../../questions/kindsText';
-import type { Period } from '../../questions/model';
-import { bucketStart, lengthOf, rowsWithin } from '../../questions/periods';
-import { countOf } from '../../questions/rows';
-import { MIN_EPISODE_MS } from '../../questions/tuning';
+import { shareText } from '#common/text/figures';
+import { counted } from '#common/text/numbers';
+import type { AuditFinding } from '#protocol/audit';
+import { secondsOf, type ConfigurationWrite } from '#diagnosis/questions/changes';
+import type { RecurringCause } from '#diagnosis/questions/diagnose';
+import type { Episode } from '#diagnosis/questions/episodes';
+import { kindText } from '#diagnosis/questions/kindsText';
+import type { Period } from '#diagnosis/questions/model';
+import { bucketStart, lengthOf, rowsWithin } from '#diagnosis/questions/periods';
+import { countOf } from '#diagnosis/questions/rows';
+import { MIN_EPISODE_MS } from '#diagnosis/questions/tuning';
 import { episodeText, sinceText } from './cardWords';
 import type { CauseContext, FindingContext } from './findingContext';
 import { subjectText } from './mainRequests';

@@ -1,18 +1,18 @@
 /** The finding about programs whose requests are throttled, are refused, or fail. */
-import { counted } from '../../../common/text/numbers';
-import { countSenders, type Victim } from '../../questions/causes';
-import { isOfFlowControl } from '../../questions/changes';
-import { affectedText, quoteText, shareOfKindsText } from '../../questions/describeCause';
-import { lengthOf } from '../../questions/periods';
-import { countOf } from '../../questions/rows';
-import { reasonOf } from '../../questions/statedCauses';
-import { commonestMessage, type Symptom } from '../../questions/symptoms';
+import { counted } from '#common/text/numbers';
+import { countSenders, type Victim } from '#diagnosis/questions/causes';
+import { isOfFlowControl } from '#diagnosis/questions/changes';
+import { affectedText, quoteText, shareOfKindsText } from '#diagnosis/questions/describeCause';
+import { lengthOf } from '#diagnosis/questions/periods';
+import { countOf } from '#diagnosis/questions/rows';
+import { reasonOf } from '#diagnosis/questions/statedCauses';
+import { commonestMessage, type Symptom } from '#diagnosis/questions/symptoms';
 import { advice, adviseRefused, adviseThrottled, UNDO_FLOW_CONTROL } from './advise';
 import { actionText } from './cardWords';
 import { largestClientThenText } from './describeDemand';
 import { changedObject, changeText, writeText } from './describeTimes';
 import type { CauseContext } from './findingContext';
-import { findOwnTimeout, ownTimeoutText } from '../../questions/ownTimeout';
+import { findOwnTimeout, ownTimeoutText } from '#diagnosis/questions/ownTimeout';
 import {
   commonestStatus,
   statusesText,

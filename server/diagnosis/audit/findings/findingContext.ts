@@ -1,7 +1,7 @@
 /** The data from which a finding's texts are built. */
-import type { Contrast } from '../../questions/contrast';
-import type { Diagnosis, RecurringCause } from '../../questions/diagnose';
-import type { InputSpan, Traffic } from '../../questions/model';
+import type { Contrast } from '#diagnosis/questions/contrast';
+import type { Diagnosis, RecurringCause } from '#diagnosis/questions/diagnose';
+import type { InputSpan, Traffic } from '#diagnosis/questions/model';
 import type { Anonymizer } from '../anonymize';
 import type { CostModel } from '../rank/costModel';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';

@@ -1,11 +1,11 @@
 /** Finds the requests that a sender's finding is about, and the object that most of them are for. */
-import { sum } from '../../../common/sum';
-import { extraWork, workOf, type RateChange } from '../../questions/changes';
-import { totalsOf, type Total } from '../../questions/groups';
-import type { CountedRow } from '../../questions/model';
-import { countOf, rowsOf, wasServed } from '../../questions/rows';
-import type { SenderDemand } from '../../questions/senderDemand';
-import type { Affected } from '../../questions/symptoms';
+import { sum } from '#common/sum';
+import { extraWork, workOf, type RateChange } from '#diagnosis/questions/changes';
+import { totalsOf, type Total } from '#diagnosis/questions/groups';
+import type { CountedRow } from '#diagnosis/questions/model';
+import { countOf, rowsOf, wasServed } from '#diagnosis/questions/rows';
+import type { SenderDemand } from '#diagnosis/questions/senderDemand';
+import type { Affected } from '#diagnosis/questions/symptoms';
 import { shapeKey, withAnyValues } from '../count/requestShape';
 import type { RankedProgram, RankedRow } from '../rank/rankPrograms';
 import type { FindingContext } from './findingContext';

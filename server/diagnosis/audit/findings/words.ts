@@ -1,9 +1,9 @@
 /** How the report writes requests, times and rates. */
-import { UNKNOWN } from '../../../common/text/figures';
-import { counted, thousands } from '../../../common/text/numbers';
-import { utcClock, utcDay } from '../../../common/text/utcTime';
-import type { TracedRequest } from '../../../protocol/audit';
-import type { Period } from '../../questions/model';
+import { UNKNOWN } from '#common/text/figures';
+import { counted, thousands } from '#common/text/numbers';
+import { utcClock, utcDay } from '#common/text/utcTime';
+import type { TracedRequest } from '#protocol/audit';
+import type { Period } from '#diagnosis/questions/model';
 import { isRead, type RequestShape } from '../count/requestShape';
 import { MAX_ROW_NAMESPACES } from '../count/row';
 import type { RankedRow, WrittenObject } from '../rank/rankPrograms';

@@ -1,5 +1,5 @@
 /** Passes on the requests of one file without their credentials, and counts what is skipped in it. */
-import { asCause, reasonOfLine } from '../../reasons/findReason';
+import { asCause, reasonOfLine } from '#diagnosis/reasons/findReason';
 import { MAX_RESULT_ROWS } from '../query/columns';
 import { addToResult } from './countedResult';
 import { ExportCheck } from './exportCheck';

@@ -2,7 +2,7 @@
  * The record of one audit event or log line, for `audit`, `explain` and the hover. A request has one
  * for each stage that was logged.
  */
-import type { StatedReason } from '../../reasons/model';
+import type { StatedReason } from '#diagnosis/reasons/model';
 
 /** A log without stages has one entry when the request ends: `ResponseComplete`. */
 export type Stage = 'RequestReceived' | 'ResponseStarted' | 'ResponseComplete' | 'Panic';

@@ -1,6 +1,6 @@
 /** Finds the requests in the bytes of one unpacked file. */
-import { decodedText } from '../../../common/decodedText';
-import { withoutColors } from '../../errorLines/cleanPaste';
+import { decodedText } from '#common/decodedText';
+import { withoutColors } from '#diagnosis/errorLines/cleanPaste';
 import { CsvReader, findDelimiters, fromMarkdownTable } from './csvReader';
 import type { FileTally } from './fileTally';
 import { createFinder, TextReader } from './textReader';

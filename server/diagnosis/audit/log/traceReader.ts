@@ -1,6 +1,6 @@
 /** Makes requests of the `Trace[…]` blocks that kube-apiserver logs for those of over 500 ms. */
-import { readTraceLine, type TraceLine } from '../../../engine/kube/logLines/traceLine';
-import { asCause, reasonOfLine, reasonOfStep } from '../../reasons/findReason';
+import { readTraceLine, type TraceLine } from '#engine/kube/logLines/traceLine';
+import { asCause, reasonOfLine, reasonOfStep } from '#diagnosis/reasons/findReason';
 import type { FileTally } from './fileTally';
 import { fromTraceHeader } from './forms/traceHeader';
 import type { LoggedRequest } from './loggedRequest';

@@ -1,4 +1,4 @@
-import { OBJECTIVE_MS } from '../../questions/tuning';
+import { OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 
 /**
  * What every engine's query returns: one row for each period, sender, request shape, status and reason.

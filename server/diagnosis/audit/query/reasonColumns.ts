@@ -1,5 +1,5 @@
 /** Writes the table of reasons as an expression of a query, in the order in which a log is read. */
-import { REASONS } from '../../reasons/reasons';
+import { REASONS } from '#diagnosis/reasons/reasons';
 import { OTHER_REASON } from './columns';
 
 /** The texts of an event that patterns are matched with. `notes` has a line `KEY=VALUE` for each annotation. */

@@ -1,10 +1,10 @@
 /** Caches the cost model's answers: each takes a millisecond, and most rows cost the same. */
-import { estimateCost } from '../../../explain/cost/estimateCost';
-import type { KnownObjects, RequestCost } from '../../../explain/cost/model';
-import type { ExplainRequest } from '../../../explain/ways/explainRequest';
-import type { ServerFacts } from '../../../explain/facts/serverFacts';
-import { requestedResourceOf } from '../../../explain/ways/parseRequest';
-import { isCached } from '../../../explain/ways/watchCache';
+import { estimateCost } from '#explain/cost/estimateCost';
+import type { KnownObjects, RequestCost } from '#explain/cost/model';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { requestedResourceOf } from '#explain/ways/parseRequest';
+import { isCached } from '#explain/ways/watchCache';
 import { withoutNames } from '../count/requestShape';
 
 /** Without the `rules`: they name the resource, and several resources share a cached cost. */

@@ -1,10 +1,10 @@
 /** The rows of a log, as a diagnosis reads them. */
-import { groupBy } from '../../../common/groupBy';
-import { sum } from '../../../common/sum';
-import { DUMP_PATH } from '../../../engine/scrape/requestsInFlight';
-import { MS_PER } from '../../../explain/cost/workPrices';
-import { targetTraits } from '../../questions/contrast';
-import { totalsOf } from '../../questions/groups';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import { DUMP_PATH } from '#engine/scrape/requestsInFlight';
+import { MS_PER } from '#explain/cost/workPrices';
+import { targetTraits } from '#diagnosis/questions/contrast';
+import { totalsOf } from '#diagnosis/questions/groups';
 import {
   LEASES,
   type ComparedRow,
@@ -14,16 +14,16 @@ import {
   type Sender,
   type Traffic,
   type TrafficKind,
-} from '../../questions/model';
-import { lengthOf, quantile } from '../../questions/periods';
-import { countOf, rowsOf } from '../../questions/rows';
+} from '#diagnosis/questions/model';
+import { lengthOf, quantile } from '#diagnosis/questions/periods';
+import { countOf, rowsOf } from '#diagnosis/questions/rows';
 import {
   AFFECTED,
   CALM_MS,
   HUGE_LIST_MS,
   OBJECTIVE_MS,
   TIME_SLACK_MS,
-} from '../../questions/tuning';
+} from '#diagnosis/questions/tuning';
 import { callerName } from '../count/identifyCaller';
 import {
   hasSelector,

@@ -1,12 +1,12 @@
 /** Asks the cost model who serves the reads of each row, and what they cost. */
-import { sum } from '../../../common/sum';
-import type { Figure } from '../../../common/text/estimatedFigure';
-import type { ServingWay } from '../../../protocol/estimate';
-import { knownFromCounts } from '../../../explain/cost/knownFromCounts';
-import type { KnownObjects } from '../../../explain/cost/model';
-import { fetchMs, MIN_MS_PER_SENT, MS_PER } from '../../../explain/cost/workPrices';
-import { quantile } from '../../questions/periods';
-import type { ExplainRequest } from '../../../explain/ways/explainRequest';
+import { sum } from '#common/sum';
+import type { Figure } from '#common/text/estimatedFigure';
+import type { ServingWay } from '#protocol/estimate';
+import { knownFromCounts } from '#explain/cost/knownFromCounts';
+import type { KnownObjects } from '#explain/cost/model';
+import { fetchMs, MIN_MS_PER_SENT, MS_PER } from '#explain/cost/workPrices';
+import { quantile } from '#diagnosis/questions/periods';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { hasSelector, isRead, readsCollection, requestOf, shapeKey } from '../count/requestShape';
 import type { TallyRow } from '../count/row';
 import type { RowCost, CostModel } from './costModel';

@@ -1,9 +1,9 @@
 /** Puts the rows of each program together, with their load and their price. */
-import { groupBy } from '../../../common/groupBy';
-import { sum } from '../../../common/sum';
-import type { AuditTimeline } from '../../../protocol/audit';
-import type { Diagnosis } from '../../questions/diagnose';
-import { totalsOf } from '../../questions/groups';
+import { groupBy } from '#common/groupBy';
+import { sum } from '#common/sum';
+import type { AuditTimeline } from '#protocol/audit';
+import type { Diagnosis } from '#diagnosis/questions/diagnose';
+import { totalsOf } from '#diagnosis/questions/groups';
 import { callerName, isTool, type Named } from '../count/identifyCaller';
 import type { RequestShape } from '../count/requestShape';
 import { copiesOf, type Program, type TallyRow } from '../count/row';

@@ -1,11 +1,11 @@
 /** Estimates assume plain JSON. A scrape has what was really sent, perhaps as protobuf or with gzip. */
-import { groupBy } from '../../../common/groupBy';
-import { qualifiedName } from '../../../common/groupResource';
-import { sum } from '../../../common/sum';
-import { countersOf, CounterTally } from '../../../engine/scrape/listCounts';
-import type { ServerScrape } from '../../../engine/scrape/model';
-import type { CountedRow } from '../../questions/model';
-import { countOf, meanMs } from '../../questions/rows';
+import { groupBy } from '#common/groupBy';
+import { qualifiedName } from '#common/groupResource';
+import { sum } from '#common/sum';
+import { countersOf, CounterTally } from '#engine/scrape/listCounts';
+import type { ServerScrape } from '#engine/scrape/model';
+import type { CountedRow } from '#diagnosis/questions/model';
+import { countOf, meanMs } from '#diagnosis/questions/rows';
 import type { TallyRow } from '../count/row';
 import type { LoggedTraffic } from './loggedTraffic';
 

@@ -1,6 +1,6 @@
 /** The single requests of a log. They pass the report's tally, so they add up to its counts. */
-import { isSlow } from '../../questions/symptoms';
-import { detailedTitle } from '../../reasons/findReason';
+import { isSlow } from '#diagnosis/questions/symptoms';
+import { detailedTitle } from '#diagnosis/reasons/findReason';
 import { Anonymizer } from '../anonymize';
 import { findWindow } from '../auditLogs';
 import { callerName, identifyCaller } from '../count/identifyCaller';
@@ -12,7 +12,7 @@ import type { LoggedRequest } from '../log/loggedRequest';
 import type { LogReport } from '../log/logReport';
 import { readLogs, type ReadLogs } from '../log/readLogs';
 import { kindOf } from '../rank/loggedTraffic';
-import type { RequestFilter } from '../../../protocol/requestFilter';
+import type { RequestFilter } from '#protocol/requestFilter';
 
 /** Null and empty texts are missing from the log. */
 export interface ListedRequest {

@@ -1,14 +1,14 @@
 /** Which single requests are behind a finding, an entry of the timeline or a row of the table. */
-import type { AuditContrast } from '../../../protocol/audit';
-import type { RequestFilter } from '../../../protocol/requestFilter';
-import { symptomsOf } from '../../questions/causes';
-import type { RecurringCause } from '../../questions/diagnose';
-import { spanning } from '../../questions/episodes';
-import type { Period } from '../../questions/model';
-import type { SenderDemand } from '../../questions/senderDemand';
-import type { Symptom } from '../../questions/symptoms';
-import type { Entry } from '../../questions/timeline';
-import { OBJECTIVE_MS } from '../../questions/tuning';
+import type { AuditContrast } from '#protocol/audit';
+import type { RequestFilter } from '#protocol/requestFilter';
+import { symptomsOf } from '#diagnosis/questions/causes';
+import type { RecurringCause } from '#diagnosis/questions/diagnose';
+import { spanning } from '#diagnosis/questions/episodes';
+import type { Period } from '#diagnosis/questions/model';
+import type { SenderDemand } from '#diagnosis/questions/senderDemand';
+import type { Symptom } from '#diagnosis/questions/symptoms';
+import type { Entry } from '#diagnosis/questions/timeline';
+import { OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import type { FindingContext } from '../findings/findingContext';
 import type { RankedProgram } from '../rank/rankPrograms';
 

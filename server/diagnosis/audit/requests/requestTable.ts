@@ -1,8 +1,8 @@
 /** Single requests as text, one a line. */
-import { cellText } from '../../../common/text/escape';
-import { UNKNOWN } from '../../../common/text/figures';
-import { alignRow, columnWidths } from '../../../common/text/table';
-import { duration } from '../../../common/text/time';
+import { cellText } from '#common/text/escape';
+import { UNKNOWN } from '#common/text/figures';
+import { alignRow, columnWidths } from '#common/text/table';
+import { duration } from '#common/text/time';
 import type { ListedRequest } from './listRequests';
 
 const HEADER = 'TIME,TOOK,STATUS,PROGRAM,VERB,URI,USER,ADDRESS,AUDIT ID,MESSAGE'.split(',');

@@ -1,10 +1,10 @@
 /** Finds the minutes whose totals are far above those around them. */
-import { sum } from '../../../common/sum';
-import { findRises, splitAtPauses } from '../../questions/episodes';
-import type { CountedRow, Period } from '../../questions/model';
-import { datesOf, quantile, rowsWithin, widened } from '../../questions/periods';
-import { countOf } from '../../questions/rows';
-import { AFFECTED, CALM_BEFORE_MS, CALM_QUANTILE, OBJECTIVE_MS } from '../../questions/tuning';
+import { sum } from '#common/sum';
+import { findRises, splitAtPauses } from '#diagnosis/questions/episodes';
+import type { CountedRow, Period } from '#diagnosis/questions/model';
+import { datesOf, quantile, rowsWithin, widened } from '#diagnosis/questions/periods';
+import { countOf } from '#diagnosis/questions/rows';
+import { AFFECTED, CALM_BEFORE_MS, CALM_QUANTILE, OBJECTIVE_MS } from '#diagnosis/questions/tuning';
 import type { TotalsMeasure, TotalsRow } from '../log/forms/totalsRow';
 import { MEASURE_COLUMNS } from '../query/totals';
 

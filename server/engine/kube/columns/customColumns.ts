@@ -3,8 +3,8 @@
  *
  * Upstream: `apiextensions-apiserver/pkg/registry/customresource/tableconvertor`.
  */
-import { compareUtf8, goJsonString } from '../../../common/goText';
-import { printAge } from '../../../common/text/time';
+import { compareUtf8, goJsonString } from '#common/goText';
+import { printAge } from '#common/text/time';
 import { DecodeError } from '../decode/errors';
 import { storedMembers } from '../decode/object';
 import { findValues, JsonPathError } from './jsonPath';

@@ -1,5 +1,5 @@
 /** The columns of pods. Upstream: `printPod` in `pkg/printers/internalversion/printers.go`. */
-import { printAge } from '../../../common/text/time';
+import { printAge } from '#common/text/time';
 import type { WantedMembers } from '../kinds/shapes';
 import { columns } from './resourceColumns';
 import {

@@ -1,6 +1,6 @@
 /** The columns of access, admission and flow control. Upstream: `pkg/printers/internalversion/printers.go`. */
-import { compareUtf8 } from '../../../common/goText';
-import { printAge } from '../../../common/text/time';
+import { compareUtf8 } from '#common/goText';
+import { printAge } from '#common/text/time';
 import { columns, type ColumnTable } from './resourceColumns';
 import {
   conditionAt,

@@ -1,6 +1,6 @@
 /** Reads members of an object for the cells of a table; what is missing counts as Go's zero value. */
-import { compareUtf8 } from '../../../common/goText';
-import { printAge } from '../../../common/text/time';
+import { compareUtf8 } from '#common/goText';
+import { printAge } from '#common/text/time';
 import { isObject, member } from '../decode/jsonText';
 import {
   formatLabelSelectorObject,

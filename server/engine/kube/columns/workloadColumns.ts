@@ -1,5 +1,5 @@
 /** The columns of workloads. Upstream: `pkg/printers/internalversion/printers.go`. */
-import { printAge } from '../../../common/text/time';
+import { printAge } from '#common/text/time';
 import { labelSelectorOfObject } from '../selectors/labelSelectorObject';
 import { SelectorError } from '../selectors/types';
 import { podColumns } from './podColumns';

@@ -1,6 +1,6 @@
 /** An etcd key as people see it. */
-import { utf8Strict } from '../../../common/bytes';
-import { cellText } from '../../../common/text/escape';
+import { utf8Strict } from '#common/bytes';
+import { cellText } from '#common/text/escape';
 
 /** Text where the key is UTF-8, made safe; else its bytes with those that are not ASCII as `\xNN`. */
 export function keyText(key: Uint8Array): string {

@@ -1,7 +1,7 @@
 /** Resources by the names people write, and where their objects are stored. */
-import { utf8, utf8Lossy, prefixEnd, concatBytes } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
-import { pathJoin } from '../../../common/pathClean';
+import { utf8, utf8Lossy, prefixEnd, concatBytes } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import { pathJoin } from '#common/pathClean';
 import type { ItemType } from '../decode/envelope';
 import {
   NON_OBJECT_PREFIXES,

@@ -1,6 +1,6 @@
 /** Parses a field selector as `fields.ParseSelector` does, keeping each part's position. */
 
-import { compareUtf8 } from '../../../common/goText';
+import { compareUtf8 } from '#common/goText';
 import { unescapeFieldValue } from './fieldEscape';
 import { fieldSelectorOf } from './fieldSelector';
 import {
@@ -9,7 +9,7 @@ import {
   type FieldTransform,
   SelectorError,
 } from './types';
-import type { Span } from '../../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 
 export type FieldTokenKind = 'Field' | 'Operator' | 'Value' | 'Comma';
 

@@ -1,6 +1,6 @@
 /** Tokens of a label selector's text. */
 
-import type { Span } from '../../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 
 /** Upstream's names of tokens. Its error token is left out: no text produces one. */
 export type LabelTokenKind =

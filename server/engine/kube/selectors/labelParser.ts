@@ -1,6 +1,6 @@
 /** Parses a label selector as `labels.Parse` does, keeping each part's position. */
 
-import { compareUtf8 } from '../../../common/goText';
+import { compareUtf8 } from '#common/goText';
 import { aggregateText } from './fieldErrors';
 import { type LabelToken, type LabelTokenKind, lexLabelSelector } from './labelLexer';
 import {
@@ -11,7 +11,7 @@ import {
 } from './labelRequirement';
 import { labelSelectorOf, sortRequirements } from './labelSelector';
 import { type LabelRequirement, type LabelSelector, type Operator, SelectorError } from './types';
-import type { Span } from '../../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 
 export interface SelectorPart {
   readonly text: string;

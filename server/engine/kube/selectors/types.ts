@@ -1,5 +1,5 @@
 /** What the engine, the editor features and the command line see of selectors. */
-import type { Span } from '../../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 
 export type { Span };
 

@@ -1,7 +1,7 @@
 /** Where `resolveResource` finds out which resources a cluster has. */
-import { qualifiedName } from '../../../common/groupResource';
-import { isEtcdError } from '../../etcd/errors';
-import type { Resource } from '../../kube/resources/resources';
+import { qualifiedName } from '#common/groupResource';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { Resource } from '#engine/kube/resources/resources';
 import type { CustomDefinition } from './customDefinition';
 import {
   definitionNames,

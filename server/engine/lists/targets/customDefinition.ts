@@ -1,12 +1,12 @@
 /** Parses a stored CustomResourceDefinition. API servers store it as JSON in `v1beta1`. */
-import { isObject, member, parseJsonObject } from '../../kube/decode/jsonText';
-import { DecodeError } from '../../kube/decode/errors';
-import { toServedVersion } from '../../kube/convert/convert';
-import type { ColumnDefinition } from '../../kube/columns/customColumns';
-import { numberAt } from '../../kube/columns/values';
-import { compareApiVersions } from '../../kube/resources/versionPriority';
+import { isObject, member, parseJsonObject } from '#engine/kube/decode/jsonText';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { toServedVersion } from '#engine/kube/convert/convert';
+import type { ColumnDefinition } from '#engine/kube/columns/customColumns';
+import { numberAt } from '#engine/kube/columns/values';
+import { compareApiVersions } from '#engine/kube/resources/versionPriority';
 import { listAt, textAt, valueAt } from './jsonFields';
-import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 
 export interface CustomDefinition {
   readonly group: string;

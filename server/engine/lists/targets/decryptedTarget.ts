@@ -1,22 +1,22 @@
 /** Lists over values that are encrypted at rest or compressed. */
-import { copyBytes } from '../../../common/bytes';
-import { encryptionKeyOf, type EncryptionKey } from '../../kube/decode/encoding';
-import { TransformError } from '../../kube/decode/errors';
-import { readUnencrypted } from '../../kube/decode/readUnencrypted';
-import { EncryptedObject, type KeyOwner } from '../../kube/encryption/encryptedObject';
+import { copyBytes } from '#common/bytes';
+import { encryptionKeyOf, type EncryptionKey } from '#engine/kube/decode/encoding';
+import { TransformError } from '#engine/kube/decode/errors';
+import { readUnencrypted } from '#engine/kube/decode/readUnencrypted';
+import { EncryptedObject, type KeyOwner } from '#engine/kube/encryption/encryptedObject';
 import {
   readIfPossible,
   type EncryptedStorage,
   type ValueReader,
-} from '../../kube/encryption/encryption';
-import { isEncrypted } from '../../kube/encryption/transformer';
+} from '#engine/kube/encryption/encryption';
+import { isEncrypted } from '#engine/kube/encryption/transformer';
 import {
   BUILT_IN,
   itemTypeOf,
   resourceOfOwner,
   resourceOfPrefix,
-} from '../../kube/resources/resources';
-import type { ItemContext, ItemDecoder } from '../../store/interfaces';
+} from '#engine/kube/resources/resources';
+import type { ItemContext, ItemDecoder } from '#engine/store/interfaces';
 import type { ListTarget, StoredValue } from './target';
 
 type Decoder = ItemDecoder<StoredValue>;

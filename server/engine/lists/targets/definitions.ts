@@ -1,9 +1,9 @@
 /** Reads CustomResourceDefinitions out of etcd. */
-import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '../../../common/bytes';
-import type { EtcdReader, KeyValue } from '../../etcd/interfaces';
-import { DecodeError, TransformError } from '../../kube/decode/errors';
-import { readByKey, type Encryption } from '../../kube/encryption/encryption';
-import { rootBytes } from '../../kube/resources/resources';
+import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { readByKey, type Encryption } from '#engine/kube/encryption/encryption';
+import { rootBytes } from '#engine/kube/resources/resources';
 import { DEFINITIONS_PREFIX, parseDefinition, type CustomDefinition } from './customDefinition';
 
 export interface StorageRead {

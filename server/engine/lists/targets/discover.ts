@@ -1,7 +1,7 @@
 /** Discovers the stored prefixes with keys-only reads of one key each. */
-import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '../../../common/bytes';
-import type { EtcdReader } from '../../etcd/interfaces';
-import { discoverNextProbe } from '../../kube/resources/resources';
+import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { discoverNextProbe } from '#engine/kube/resources/resources';
 
 /** Discovery stops here. A real cluster has a few hundred prefixes. */
 export const MAX_PREFIXES = 5000;

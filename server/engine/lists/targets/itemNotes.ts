@@ -1,11 +1,11 @@
 /** Notes about listed objects that are encrypted, named unlike their etcd key, or in another version. */
-import { utf8Lossy } from '../../../common/bytes';
-import { namesOf } from '../../kube/decode/object';
-import type { StoredObject } from '../../kube/decode/storedObject';
-import { EncryptedObject } from '../../kube/encryption/encryptedObject';
-import { canConvert, printedVersion, type WantedForm } from '../../kube/convert/convert';
-import { isSecretKey, maskOverrun } from '../../kube/print/secrets';
-import type { ListItem } from '../../store/interfaces';
+import { utf8Lossy } from '#common/bytes';
+import { namesOf } from '#engine/kube/decode/object';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
+import { EncryptedObject } from '#engine/kube/encryption/encryptedObject';
+import { canConvert, printedVersion, type WantedForm } from '#engine/kube/convert/convert';
+import { isSecretKey, maskOverrun } from '#engine/kube/print/secrets';
+import type { ListItem } from '#engine/store/interfaces';
 import type { ListTarget, StoredValue } from './target';
 
 /**

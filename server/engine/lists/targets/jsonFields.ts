@@ -1,6 +1,6 @@
 /** Reads the fields of JSON that may have any shape. */
-import { isObject, member } from '../../kube/decode/jsonText';
-import type { JsonValue } from '../../kube/decode/jsonValue';
+import { isObject, member } from '#engine/kube/decode/jsonText';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 export function valueAt(
   value: JsonValue | undefined,

@@ -1,11 +1,11 @@
 /** Finds the resource for a word, as kubectl does, from stored definitions or from discovery. */
-import { qualifiedName } from '../../../common/groupResource';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import { isEtcdError } from '../../etcd/errors';
-import { DecodeError, TransformError } from '../../kube/decode/errors';
-import { findResource, type FoundResource } from '../../kube/resources/resources';
-import { nearestText, suggestResources } from '../../kube/resources/suggest';
+import { qualifiedName } from '#common/groupResource';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import { isEtcdError } from '#engine/etcd/errors';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { findResource, type FoundResource } from '#engine/kube/resources/resources';
+import { nearestText, suggestResources } from '#engine/kube/resources/suggest';
 import {
   kubectlVersion,
   servedVersions,

@@ -3,9 +3,9 @@
  *
  * Upstream: `expandResourceShortcut` in `client-go/restmapper/shortcut.go`.
  */
-import { compareUtf8 } from '../../../common/goText';
-import { qualifiedName } from '../../../common/groupResource';
-import { BUILT_IN, type Resource } from '../../kube/resources/resources';
+import { compareUtf8 } from '#common/goText';
+import { qualifiedName } from '#common/groupResource';
+import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
 import type { CustomDefinition } from './customDefinition';
 import { matchDefinitions, definitionName, type DefinitionMatch } from './matchDefinitions';
 import type { Lookup } from './lookup';

@@ -1,5 +1,5 @@
 /** How one value is stored in etcd: its API version and its encryption key. */
-import { encryptionKeyOf, type EncryptionKey } from '../../kube/decode/encoding';
+import { encryptionKeyOf, type EncryptionKey } from '#engine/kube/decode/encoding';
 import type { StoredValue } from './target';
 
 /** All texts are untrusted. */

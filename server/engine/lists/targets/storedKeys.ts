@@ -1,6 +1,6 @@
 /** Finds resources and storage roots by their keys, without definitions. */
-import { utf8Lossy } from '../../../common/bytes';
-import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
+import { utf8Lossy } from '#common/bytes';
+import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
 import {
   BUILT_IN,
   KNOWN_ROOTS,
@@ -9,7 +9,7 @@ import {
   resourceOfPrefix,
   rootBytes,
   type Resource,
-} from '../../kube/resources/resources';
+} from '#engine/kube/resources/resources';
 import { readNamesBelow, type StorageRead } from './definitions';
 import { discoverPrefixes, type StoredPrefix } from './discover';
 import { parseResourceWord } from './matchDefinitions';

@@ -1,35 +1,35 @@
 /** What a list reads: prefix, scope, fields and decoder. */
-import { parseRawPrefix, rawPrefixWord } from '../../../common/rawPrefix';
-import { copyBytes } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
-import type { EncryptionKey } from '../../kube/decode/encoding';
-import type { ItemType } from '../../kube/decode/envelope';
+import { parseRawPrefix, rawPrefixWord } from '#common/rawPrefix';
+import { copyBytes } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import type { EncryptionKey } from '#engine/kube/decode/encoding';
+import type { ItemType } from '#engine/kube/decode/envelope';
 import {
   attributesOf as objectAttributes,
   type CheckScope,
   decodeObject,
   inVersion,
-} from '../../kube/decode/object';
-import { DecodeError } from '../../kube/decode/errors';
-import { customFieldTransform, fieldTransformFor } from '../../kube/fields/fieldLabels';
+} from '#engine/kube/decode/object';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { customFieldTransform, fieldTransformFor } from '#engine/kube/fields/fieldLabels';
 import {
   customSelectableFields,
   isPlainPath,
   metadataFields,
   selectableFieldsOf,
   type SelectableFields,
-} from '../../kube/fields/selectableFields';
-import { builtInColumns } from '../../kube/columns/builtInColumns';
-import { customColumns, type ColumnDefinition } from '../../kube/columns/customColumns';
-import type { TableColumns } from '../../kube/columns/tableColumns';
-import type { WantedForm } from '../../kube/convert/convert';
-import { itemTypeOf, type FoundResource } from '../../kube/resources/resources';
-import type { FieldTransform } from '../../kube/selectors/types';
-import type { GroupResource, InPlaceDecoder, ItemDecoder } from '../../store/interfaces';
-import { objectDecoder } from '../../store/objectDecoder';
+} from '#engine/kube/fields/selectableFields';
+import { builtInColumns } from '#engine/kube/columns/builtInColumns';
+import { customColumns, type ColumnDefinition } from '#engine/kube/columns/customColumns';
+import type { TableColumns } from '#engine/kube/columns/tableColumns';
+import type { WantedForm } from '#engine/kube/convert/convert';
+import { itemTypeOf, type FoundResource } from '#engine/kube/resources/resources';
+import type { FieldTransform } from '#engine/kube/selectors/types';
+import type { GroupResource, InPlaceDecoder, ItemDecoder } from '#engine/store/interfaces';
+import { objectDecoder } from '#engine/store/objectDecoder';
 import { shownVersion, type CustomDefinition } from './customDefinition';
 import type { DiscoveredResource } from './storedKeys';
-import type { StoredObject } from '../../kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /**
  * A stored value. `object` is undefined if it is not a Kubernetes object, which only lists by

@@ -1,13 +1,13 @@
 /** The paths under which an API server serves a resource, and its replies as JSON. */
 import { text } from 'node:stream/consumers';
-import { cellText } from '../../../common/text/escape';
-import { parseJsonValue } from '../../kube/decode/jsonText';
-import { escapeFieldValue } from '../../kube/selectors';
-import type { ListRequest } from '../../lists/request';
-import type { ListTarget } from '../../lists/targets/target';
+import { cellText } from '#common/text/escape';
+import { parseJsonValue } from '#engine/kube/decode/jsonText';
+import { escapeFieldValue } from '#engine/kube/selectors/index';
+import type { ListRequest } from '#engine/lists/request';
+import type { ListTarget } from '#engine/lists/targets/target';
 import { ClusterError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import type { JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 export async function getJson(get: GetPath, path: string): Promise<JsonValue> {
   return parseReply(await text(get(path)), path);

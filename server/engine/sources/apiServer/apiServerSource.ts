@@ -1,35 +1,35 @@
 /** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
-import { definitionName } from '../../lists/targets/matchDefinitions';
+import { definitionName } from '#engine/lists/targets/matchDefinitions';
 import { MeasuredStore } from './apiServerStore';
 import { ContextClient, type ClientOptions } from './client/contextClient';
 import { AllNamespacesError, ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { startCounting, type UnknownCost } from './serverCost';
-import type { Clock } from '../../../common/clock';
-import { DEFAULT_ROOT, findResource } from '../../kube/resources/resources';
+import type { Clock } from '#common/clock';
+import { DEFAULT_ROOT, findResource } from '#engine/kube/resources/resources';
 import {
   checkListRequest,
   listForTarget,
   resolveTarget,
   type PreparedList,
   type PrepareOptions,
-} from '../../lists/prepare';
-import { isPrefix, type ListRequest } from '../../lists/request';
-import type { SampleRequest, ServedSample } from '../../lists/servedSample';
-import type { Scrape } from '../../scrape/model';
-import type { LiveScrapes } from '../../scrape/serverHealth';
-import { readScrape } from '../../scrape/readScrape';
-import type { ServerUsage } from '../../scrape/serverUsage';
-import type { StoredResource } from '../../../protocol/explorer';
-import type { CustomDefinition } from '../../lists/targets/customDefinition';
-import { MAX_DEFINITIONS } from '../../lists/targets/definitions';
+} from '#engine/lists/prepare';
+import { isPrefix, type ListRequest } from '#engine/lists/request';
+import type { SampleRequest, ServedSample } from '#engine/lists/servedSample';
+import type { Scrape } from '#engine/scrape/model';
+import type { LiveScrapes } from '#engine/scrape/serverHealth';
+import { readScrape } from '#engine/scrape/readScrape';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { StoredResource } from '#protocol/explorer';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { MAX_DEFINITIONS } from '#engine/lists/targets/definitions';
 import {
   customTarget,
   namesBuiltInVersion,
   type ListTarget,
   type StoredValue,
-} from '../../lists/targets/target';
-import type { TokenOnEtcd, TokenPosition, TokenSearch } from '../../lists/targets/tokenOnEtcd';
+} from '#engine/lists/targets/target';
+import type { TokenOnEtcd, TokenPosition, TokenSearch } from '#engine/lists/targets/tokenOnEtcd';
 import type {
   ListedObject,
   OpenList,
@@ -38,8 +38,8 @@ import type {
   ResourceNames,
   Source,
 } from '../source';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
-import type { ListWatchEvent, ListWatchOptions } from '../../store/watchList';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import type { ListWatchEvent, ListWatchOptions } from '#engine/store/watchList';
 import { describeScrape } from '../describe/describeScrape';
 import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery } from './discovery';

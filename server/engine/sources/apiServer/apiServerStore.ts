@@ -1,22 +1,22 @@
 /** Reads the pages of one list from an API server. */
-import type { Clock } from '../../../common/clock';
-import { RequestError } from '../../lists/errors';
-import type { ListPage, PageStore } from '../../lists/pages';
-import type { PreparedList } from '../../lists/prepare';
-import { parseFilters, type ListRequest } from '../../lists/request';
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
-import type { StoredValue } from '../../lists/targets/target';
-import type { ServedPage } from '../../../protocol/served';
-import { decodeContinue, encodeContinue, TokenError } from '../../store/continueToken';
-import { StoreError, type StoreErrorCode } from '../../store/errors';
-import type { ListHooks, ListOptions } from '../../store/interfaces';
+import type { Clock } from '#common/clock';
+import { RequestError } from '#engine/lists/errors';
+import type { ListPage, PageStore } from '#engine/lists/pages';
+import type { PreparedList } from '#engine/lists/prepare';
+import { parseFilters, type ListRequest } from '#engine/lists/request';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { StoredValue } from '#engine/lists/targets/target';
+import type { ServedPage } from '#protocol/served';
+import { decodeContinue, encodeContinue, TokenError } from '#engine/store/continueToken';
+import { StoreError, type StoreErrorCode } from '#engine/store/errors';
+import type { ListHooks, ListOptions } from '#engine/store/interfaces';
 import { getJson, isGet, requestPath } from './apiPath';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetOptions, GetPath } from './client/kubectl';
-import { cellText } from '../../../common/text/escape';
-import { isInteger, isObject } from '../../kube/decode/jsonText';
+import { cellText } from '#common/text/escape';
+import { isInteger, isObject } from '#engine/kube/decode/jsonText';
 import { resourceVersionOf, servedItem } from './servedItem';
-import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 
 type Page = ListPage<StoredValue>;
 

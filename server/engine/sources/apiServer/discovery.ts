@@ -1,25 +1,25 @@
 /** An API server's discovery, as the catalog that resource names are resolved from. */
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { getJson, versionPath } from './apiPath';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { compareUtf8 } from '../../../common/goText';
-import { cellText } from '../../../common/text/escape';
-import { isObject } from '../../kube/decode/jsonText';
-import { DOTTED_GROUPS } from '../../kube/resources/builtIn';
-import { DEFAULT_ROOT, type Resource } from '../../kube/resources/resources';
-import type { Catalog } from '../../lists/targets/catalog';
-import { toCustomDefinition, type CustomDefinition } from '../../lists/targets/customDefinition';
-import type { DefinitionsRead } from '../../lists/targets/definitions';
-import type { LookupNotice } from '../../lists/targets/lookupNotice';
+import { compareUtf8 } from '#common/goText';
+import { cellText } from '#common/text/escape';
+import { isObject } from '#engine/kube/decode/jsonText';
+import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
+import { DEFAULT_ROOT, type Resource } from '#engine/kube/resources/resources';
+import type { Catalog } from '#engine/lists/targets/catalog';
+import { toCustomDefinition, type CustomDefinition } from '#engine/lists/targets/customDefinition';
+import type { DefinitionsRead } from '#engine/lists/targets/definitions';
+import type { LookupNotice } from '#engine/lists/targets/lookupNotice';
 import {
   definitionName,
   matchDefinitions,
   mayMatch,
   splitDefinitionName,
-} from '../../lists/targets/matchDefinitions';
-import { customTarget, type ListTarget } from '../../lists/targets/target';
-import type { JsonValue } from '../../kube/decode/jsonValue';
+} from '#engine/lists/targets/matchDefinitions';
+import { customTarget, type ListTarget } from '#engine/lists/targets/target';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 const MAX_PARALLEL_GROUPS = 8;
 

@@ -1,14 +1,14 @@
 /** Asks API servers for their readiness and their requests in flight, and notes how they answer us. */
 import { text as readText } from 'node:stream/consumers';
-import type { Clock } from '../../../common/clock';
-import { findFailedChecks } from '../../../common/findFailedChecks';
-import { DUMP_PATH, RequestCounter, type RequestSample } from '../../scrape/requestsInFlight';
+import type { Clock } from '#common/clock';
+import { findFailedChecks } from '#common/findFailedChecks';
+import { DUMP_PATH, RequestCounter, type RequestSample } from '#engine/scrape/requestsInFlight';
 import type {
   ServerOutage,
   ServerReadiness,
   ServerHealth,
   SlowRequest,
-} from '../../scrape/serverHealth';
+} from '#engine/scrape/serverHealth';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetOptions, GetPath } from './client/kubectl';
 import { pause } from './timers';

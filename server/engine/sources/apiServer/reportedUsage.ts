@@ -1,18 +1,18 @@
 /** Asks an API server what it stores: its metrics, and a list of one object where they lack a count. */
-import type { Clock } from '../../../common/clock';
-import { findResource } from '../../kube/resources/resources';
-import type { CustomDefinition } from '../../lists/targets/customDefinition';
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
-import { definitionName } from '../../lists/targets/matchDefinitions';
-import { readScrape } from '../../scrape/readScrape';
+import type { Clock } from '#common/clock';
+import { findResource } from '#engine/kube/resources/resources';
+import type { CustomDefinition } from '#engine/lists/targets/customDefinition';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { definitionName } from '#engine/lists/targets/matchDefinitions';
+import { readScrape } from '#engine/scrape/readScrape';
 import {
   isEmptyUsage,
   rankResources,
   serverUsage,
   type ReportedResource,
   type ServerUsage,
-} from '../../scrape/serverUsage';
-import { STORAGE_ROLES } from '../../scrape/storageRoles';
+} from '#engine/scrape/serverUsage';
+import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { getJson, versionPath } from './apiPath';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';

@@ -1,24 +1,24 @@
 /** Measures a list through an API server, with small requests that all have a limit. */
-import { concatBytes, utf8 } from '../../../common/bytes';
-import { isInteger } from '../../kube/decode/jsonText';
-import { compactJson } from '../../kube/print/json';
-import { listForTarget } from '../../lists/prepare';
-import { activeFilters, plainRequest, type ListRequest } from '../../lists/request';
+import { concatBytes, utf8 } from '#common/bytes';
+import { isInteger } from '#engine/kube/decode/jsonText';
+import { compactJson } from '#engine/kube/print/json';
+import { listForTarget } from '#engine/lists/prepare';
+import { activeFilters, plainRequest, type ListRequest } from '#engine/lists/request';
 import type {
   SampleRequest,
   ServedMatches,
   ServedSample,
   SizedPlace,
-} from '../../lists/servedSample';
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
-import { encodeContinue } from '../../store/continueToken';
-import { MAX_METADATA_BYTES, SampleBudget } from '../../samples/sampleBudget';
+} from '#engine/lists/servedSample';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { encodeContinue } from '#engine/store/continueToken';
+import { MAX_METADATA_BYTES, SampleBudget } from '#engine/samples/sampleBudget';
 import { getJson, requestPath } from './apiPath';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { resourceVersionOf } from './servedItem';
 import { metadataOnlyRead, readNamespaces } from './smallReads';
-import type { JsonValue } from '../../kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** Full objects to read at each place in the key range, to measure their size. */
 const MAX_OBJECTS_PER_PLACE = 3;

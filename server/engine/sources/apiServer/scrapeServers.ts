@@ -1,10 +1,10 @@
 /** Reads the metrics of all API servers behind one address: once, or before and after an interval. */
-import type { Clock } from '../../../common/clock';
-import { counted } from '../../../common/text/numbers';
-import type { ClusterScrapes, Scrape } from '../../scrape/model';
-import { countRunningServers, resourceLoads } from '../../scrape/resourceLoads';
-import { isSick, type LiveScrapes, type ServerHealth } from '../../scrape/serverHealth';
-import type { Watching } from '../../scrape/serverReading';
+import type { Clock } from '#common/clock';
+import { counted } from '#common/text/numbers';
+import type { ClusterScrapes, Scrape } from '#engine/scrape/model';
+import { countRunningServers, resourceLoads } from '#engine/scrape/resourceLoads';
+import { isSick, type LiveScrapes, type ServerHealth } from '#engine/scrape/serverHealth';
+import type { Watching } from '#engine/scrape/serverReading';
 import { ClusterError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { HealthMonitor, isServerFault, SPARE_CONNECTION } from './healthMonitor';

@@ -1,12 +1,12 @@
 /** An object from an API server's reply, as a row of a list. */
-import { utf8 } from '../../../common/bytes';
-import { jsonMetadata } from '../../kube/decode/jsonMetadata';
-import { compactJson } from '../../kube/print/json';
-import { textAt } from '../../lists/targets/jsonFields';
-import type { ListItem } from '../../store/interfaces';
-import type { ListTarget, StoredValue } from '../../lists/targets/target';
-import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
-import type { StoredObject } from '../../kube/decode/storedObject';
+import { utf8 } from '#common/bytes';
+import { jsonMetadata } from '#engine/kube/decode/jsonMetadata';
+import { compactJson } from '#engine/kube/print/json';
+import { textAt } from '#engine/lists/targets/jsonFields';
+import type { ListItem } from '#engine/store/interfaces';
+import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** Zero if an aggregated API server sends no resourceVersion, or one that is not a number. */
 export const resourceVersionOf = (object: JsonValue): bigint =>

@@ -1,13 +1,13 @@
 /** Measures the cost of a resource's lists with the API server's own counters. */
-import { ScrapeError } from '../../scrape/errors';
-import { increases } from '../../scrape/increases';
-import type { CacheLists, EtcdLists } from '../../scrape/listCounts';
-import type { Scrape } from '../../scrape/model';
-import { readScrape, type ReadScrape } from '../../scrape/readScrape';
-import { resourceLoads, type ResourceLoad } from '../../scrape/resourceLoads';
-import { nameResolver } from '../../scrape/resourceNames';
-import type { ListTarget } from '../../lists/targets/target';
-import type { ServerCounts } from '../../../protocol/served';
+import { ScrapeError } from '#engine/scrape/errors';
+import { increases } from '#engine/scrape/increases';
+import type { CacheLists, EtcdLists } from '#engine/scrape/listCounts';
+import type { Scrape } from '#engine/scrape/model';
+import { readScrape, type ReadScrape } from '#engine/scrape/readScrape';
+import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
+import { nameResolver } from '#engine/scrape/resourceNames';
+import type { ListTarget } from '#engine/lists/targets/target';
+import type { ServerCounts } from '#protocol/served';
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 

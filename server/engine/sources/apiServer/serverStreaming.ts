@@ -1,7 +1,7 @@
 /** Whether an API server reads etcd with RangeStream, from its metrics. */
-import type { Scrape, ServerScrape } from '../../scrape/model';
-import type { RangeStreamAnswer } from '../../../protocol/status';
-import type { MetricRole } from '../../scrape/metricRole';
+import type { Scrape, ServerScrape } from '#engine/scrape/model';
+import type { RangeStreamAnswer } from '#protocol/status';
+import type { MetricRole } from '#engine/scrape/metricRole';
 
 export interface ServerStreaming {
   readonly rangeStream: RangeStreamAnswer;

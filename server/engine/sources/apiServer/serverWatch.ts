@@ -1,14 +1,14 @@
 /** One watch request to an API server, which sends one JSON event on each line. */
 import { text } from 'node:stream/consumers';
-import { maskMessage } from '../../../common/maskSecrets';
-import { cellText } from '../../../common/text/escape';
-import type { JsonValue } from '../../kube/decode/jsonValue';
-import { wholeList } from '../../lists/followList';
-import type { PreparedList } from '../../lists/prepare';
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
-import type { StoredValue } from '../../lists/targets/target';
-import { API_SERVER_PING_MS, unlessHung } from '../../store/watchHangs';
-import type { ListWatchEvent, ListWatchOptions } from '../../store/watchList';
+import { maskMessage } from '#common/maskSecrets';
+import { cellText } from '#common/text/escape';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
+import { wholeList } from '#engine/lists/followList';
+import type { PreparedList } from '#engine/lists/prepare';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { StoredValue } from '#engine/lists/targets/target';
+import { API_SERVER_PING_MS, unlessHung } from '#engine/store/watchHangs';
+import type { ListWatchEvent, ListWatchOptions } from '#engine/store/watchList';
 import { getJson, isGet, parseReply, requestPath } from './apiPath';
 import { listError, requireObject } from './apiServerStore';
 import { ClusterError, StatusError } from './client/errors';

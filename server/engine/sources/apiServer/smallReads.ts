@@ -1,14 +1,14 @@
 /** Our own small reads from an API server: one object, or the names of the namespaces. */
-import { listAt, textAt } from '../../lists/targets/jsonFields';
+import { listAt, textAt } from '#engine/lists/targets/jsonFields';
 import { getJson } from './apiPath';
 import { StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { utf8Lossy } from '../../../common/bytes';
-import { keyPrefixOf, listForTarget } from '../../lists/prepare';
-import { plainRequest, type ListRequest } from '../../lists/request';
-import { StoreError } from '../../store/errors';
-import type { ListItem } from '../../store/interfaces';
-import type { ListTarget, StoredValue } from '../../lists/targets/target';
+import { utf8Lossy } from '#common/bytes';
+import { keyPrefixOf, listForTarget } from '#engine/lists/prepare';
+import { plainRequest, type ListRequest } from '#engine/lists/request';
+import { StoreError } from '#engine/store/errors';
+import type { ListItem } from '#engine/store/interfaces';
+import type { ListTarget, StoredValue } from '#engine/lists/targets/target';
 import { MAX_NAMESPACES, type ListedObject, type ReadObject } from '../source';
 import { ApiServerStore } from './apiServerStore';
 

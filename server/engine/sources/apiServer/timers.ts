@@ -1,6 +1,6 @@
 /** Waits and time limits that end with a signal. */
-import { delay } from '../../../common/clock';
-import { MAX_TIMER_MS } from '../../etcd/limits';
+import { delay } from '#common/clock';
+import { MAX_TIMER_MS } from '#engine/etcd/limits';
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
 export const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>

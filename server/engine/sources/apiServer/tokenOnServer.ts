@@ -1,20 +1,20 @@
 /** Checks a continue token through an API server: with lists of one name at the token's revision. */
 import { ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { utf8Lossy } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
-import { DEFAULT_ROOT, resourceOfPrefix } from '../../kube/resources/resources';
-import { RequestError } from '../../lists/errors';
-import { isStoreError } from '../../store/errors';
-import { TargetError } from '../../lists/targets/errors';
-import type { ListTarget } from '../../lists/targets/target';
+import { utf8Lossy } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import { DEFAULT_ROOT, resourceOfPrefix } from '#engine/kube/resources/resources';
+import { RequestError } from '#engine/lists/errors';
+import { isStoreError } from '#engine/store/errors';
+import { TargetError } from '#engine/lists/targets/errors';
+import type { ListTarget } from '#engine/lists/targets/target';
 import {
   checkTokenInStore,
   type KeyLookup,
   type TokenOnEtcd,
   type TokenPosition,
   type TokenSearch,
-} from '../../lists/targets/tokenOnEtcd';
+} from '#engine/lists/targets/tokenOnEtcd';
 import { isExpiredAnswer, metadataOnlyRead, readAtRevision } from './smallReads';
 
 export interface ServerLookup {

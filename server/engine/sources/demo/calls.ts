@@ -8,8 +8,8 @@ import {
   type ServerWritableStream,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import { systemClock } from '../../../common/clock';
-import type { Codec } from '../../etcd/rpc/codec';
+import { systemClock } from '#common/clock';
+import type { Codec } from '#engine/etcd/rpc/codec';
 import { CallFailure } from './failures';
 
 /** Runs before a call is served; a promise delays it, and what it throws refuses it. */

@@ -1,5 +1,5 @@
 /** The embedded etcd's identity: a cluster of one member. */
-import type { MemberListResponse, ResponseHeader, StatusResponse } from '../../etcd/rpc/messages';
+import type { MemberListResponse, ResponseHeader, StatusResponse } from '#engine/etcd/rpc/messages';
 import type { MvccStore } from './mvcc';
 
 const clusterId = 0x0de3_0e7c_d000_0001n;

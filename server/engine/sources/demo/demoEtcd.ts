@@ -1,7 +1,7 @@
 /** An etcd inside this process, reachable over gRPC on the loopback interface only. */
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { promisify } from 'node:util';
-import type { WatchCreateRequest } from '../../etcd/rpc/messages';
+import type { WatchCreateRequest } from '#engine/etcd/rpc/messages';
 import type { CallRecord, OnCall } from './calls';
 import { MvccStore } from './mvcc';
 import { addServices, grpcOverheadBytes } from './services';

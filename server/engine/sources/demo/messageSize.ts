@@ -1,6 +1,6 @@
 /** The encoded size of a range reply, without encoding it: values are large and would be copied. */
-import { sum } from '../../../common/sum';
-import type { WireKeyValue, RangeResponse, ResponseHeader } from '../../etcd/rpc/messages';
+import { sum } from '#common/sum';
+import type { WireKeyValue, RangeResponse, ResponseHeader } from '#engine/etcd/rpc/messages';
 
 /** Smaller numbers are exact as doubles, which are much faster. */
 const exact = 2n ** 53n;

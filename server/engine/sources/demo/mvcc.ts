@@ -2,9 +2,9 @@
  * A multi-version key-value store with etcd's revisions, in memory (upstream: `storage/mvcc`). The
  * empty store is at revision 1, hence the first write makes revision 2.
  */
-import { compareBytes, copyBytes } from '../../../common/bytes';
-import { firstIndex } from '../../../common/firstIndex';
-import type { WireKeyValue } from '../../etcd/rpc/messages';
+import { compareBytes, copyBytes } from '#common/bytes';
+import { firstIndex } from '#common/firstIndex';
+import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 import { failures } from './failures';
 import { isDead, KeyIndex, valueAtRevision, type DemoKeyHistory, type KeyChange } from './keyIndex';
 

@@ -1,10 +1,10 @@
 /** A Range request on the store (upstream: `etcdserver/txn/range.go` and the checks of `v3rpc/key.go`). */
-import { compareBytes } from '../../../common/bytes';
+import { compareBytes } from '#common/bytes';
 import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
-} from '../../etcd/rpc/generated/rpc_pb';
-import type { WireKeyValue, WireRangeRequest, RangeResponse } from '../../etcd/rpc/messages';
+} from '#engine/etcd/rpc/generated/rpc_pb';
+import type { WireKeyValue, WireRangeRequest, RangeResponse } from '#engine/etcd/rpc/messages';
 import { failures } from './failures';
 import { rangeEndOf, type RangeQuery, type RangeResult } from './mvcc';
 

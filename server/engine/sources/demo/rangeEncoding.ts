@@ -4,8 +4,8 @@
  * costs more than all else. The bytes are those the general codec makes.
  */
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { responseHeader } from '../../etcd/rpc/codecs';
-import type { WireKeyValue, RangeResponse, RangeStreamResponse } from '../../etcd/rpc/messages';
+import { responseHeader } from '#engine/etcd/rpc/codecs';
+import type { WireKeyValue, RangeResponse, RangeStreamResponse } from '#engine/etcd/rpc/messages';
 import {
   integerFieldSize,
   keyValueSize,

@@ -1,6 +1,6 @@
 /** RangeStream as etcd 3.7 serves it (upstream: `EtcdServer.rangeStream` in `etcdserver/v3_server.go`). */
-import { nextKey } from '../../../common/bytes';
-import type { WireRangeRequest, RangeResponse, ResponseHeader } from '../../etcd/rpc/messages';
+import { nextKey } from '#common/bytes';
+import type { WireRangeRequest, RangeResponse, ResponseHeader } from '#engine/etcd/rpc/messages';
 import { failures } from './failures';
 import { checkRangeRequest, executeRange, hasRevisionFilters, isDefaultOrder } from './range';
 import type { Readable } from './range';

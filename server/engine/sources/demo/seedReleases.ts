@@ -2,8 +2,8 @@
  * What a release brings besides its Deployment: a Service, a ConfigMap and a Secret in their stored
  * form. Field numbers: `k8s.io/api/core/v1/generated.proto`.
  */
-import { utf8 } from '../../../common/bytes';
-import type { MetaInput } from '../../kube/encode';
+import { utf8 } from '#common/bytes';
+import type { MetaInput } from '#engine/kube/encode';
 import type { DemoObject } from './mvcc';
 import { manager, ownedMetadata, type OwnedFields } from './seedManagers';
 import type { Workload } from './seedPlan';

@@ -3,7 +3,7 @@
  * of the calls; Kubernetes writes them in the order of their numbers.
  */
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { writeEnvelope, writeObjectMeta, type MetaInput } from '../../kube/encode';
+import { writeEnvelope, writeObjectMeta, type MetaInput } from '#engine/kube/encode';
 import type { Random } from './seedRandom';
 
 export type SeedEntries = Iterable<readonly [string, string]>;

@@ -1,8 +1,8 @@
 /** etcd's gRPC services on a store (upstream: `etcdserver/api/v3rpc`). */
-import * as rpc from '../../etcd/rpc/codecs';
-import type * as m from '../../etcd/rpc/messages';
-import { methods } from '../../etcd/rpc/methods';
-import type { Codec } from '../../etcd/rpc/codec';
+import * as rpc from '#engine/etcd/rpc/codecs';
+import type * as m from '#engine/etcd/rpc/messages';
+import { methods } from '#engine/etcd/rpc/methods';
+import type { Codec } from '#engine/etcd/rpc/codec';
 import { refuseMethod, serveDuplex, serveStream, serveUnary, type CallContext } from './calls';
 import { clusterHeader, clusterStatus, filledHeader, memberList } from './cluster';
 import { failures, unknownMethod } from './failures';

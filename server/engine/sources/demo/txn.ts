@@ -1,10 +1,10 @@
 /** Transactions on the store (upstream: `etcdserver/txn/txn.go`). */
-import { compareBytes } from '../../../common/bytes';
+import { compareBytes } from '#common/bytes';
 import {
   Compare_CompareResult as CompareResult,
   Compare_CompareTarget as CompareTarget,
-} from '../../etcd/rpc/generated/rpc_pb';
-import type * as m from '../../etcd/rpc/messages';
+} from '#engine/etcd/rpc/generated/rpc_pb';
+import type * as m from '#engine/etcd/rpc/messages';
 import { failures } from './failures';
 import { rangeEndOf, tombstone, type MvccStore, type WriteTxn } from './mvcc';
 import { executeRange } from './range';

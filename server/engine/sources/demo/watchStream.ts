@@ -3,9 +3,9 @@
  * `etcdserver/api/v3rpc/watch.go`). Events are sent as soon as they are committed, those of one
  * revision in one response; a stream whose reader is slow catches up from the store's history.
  */
-import { compareBytes } from '../../../common/bytes';
-import { watchResponse } from '../../etcd/rpc/codecs';
-import type * as m from '../../etcd/rpc/messages';
+import { compareBytes } from '#common/bytes';
+import { watchResponse } from '#engine/etcd/rpc/codecs';
+import type * as m from '#engine/etcd/rpc/messages';
 import { clusterHeader } from './cluster';
 import type { MvccStore } from './mvcc';
 import { Watcher } from './watcher';

@@ -1,7 +1,7 @@
 /** One watch of a watch stream: what it asked for and how far it has come (upstream: `storage/mvcc/watcher.go`). */
-import { Event_EventType as EventType } from '../../etcd/rpc/generated/kv_pb';
-import { WatchCreateRequest_FilterType as FilterType } from '../../etcd/rpc/generated/rpc_pb';
-import type { Event, WatchCreateRequest } from '../../etcd/rpc/messages';
+import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
+import { WatchCreateRequest_FilterType as FilterType } from '#engine/etcd/rpc/generated/rpc_pb';
+import type { Event, WatchCreateRequest } from '#engine/etcd/rpc/messages';
 import type { KeyChange } from './keyIndex';
 import { inRange, rangeEndOf, type MvccStore } from './mvcc';
 

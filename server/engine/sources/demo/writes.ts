@@ -1,5 +1,5 @@
 /** Put and DeleteRange on the store (upstream: `etcdserver/txn/put.go`, `delete.go`). */
-import type * as m from '../../etcd/rpc/messages';
+import type * as m from '#engine/etcd/rpc/messages';
 import { failures } from './failures';
 import { rangeEndOf, type WriteTxn } from './mvcc';
 import type { Readable } from './range';

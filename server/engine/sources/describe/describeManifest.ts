@@ -1,7 +1,7 @@
 /** Describes an API server from the image tag and flags of its Pod. */
-import { parseBool } from '../../../common/goText';
-import { splitList } from '../../../common/splitList';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { parseBool } from '#common/goText';
+import { splitList } from '#common/splitList';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { podContainers, type PodContainer } from '../import/podFlags';
 
 /** Empty if no container is an API server. Throws `ImportError`. */

@@ -1,7 +1,7 @@
 /** Derives from the versions of etcd's members whether an API server can trust watch progress. */
-import { cellText } from '../../../common/text/escape';
-import { progressIsSound } from '../../etcd/features';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { cellText } from '#common/text/escape';
+import { progressIsSound } from '#engine/etcd/features';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 
 export interface MemberVersion {
   readonly endpoint: string;

@@ -1,7 +1,7 @@
 /** Describes an API server from its metrics. */
-import { TRANSFORMATIONS } from '../../scrape/families';
-import { samplesNamed, type Scrape } from '../../scrape/model';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { TRANSFORMATIONS } from '#engine/scrape/families';
+import { samplesNamed, type Scrape } from '#engine/scrape/model';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { rangeStreamFrom } from '../apiServer/serverStreaming';
 
 /** With several servers, uses the first one that reports its version. */

@@ -1,15 +1,15 @@
 /** Finds the API server's own Pod in the stored data. kubeadm, kOps, RKE2 and Talos run it as one. */
-import { prefixEnd, concatBytes, utf8 } from '../../../common/bytes';
-import { isEtcdError } from '../../etcd/errors';
-import { DecodeError, TransformError } from '../../kube/decode/errors';
-import { decodeObject } from '../../kube/decode/object';
-import { readByKey } from '../../kube/encryption/encryption';
-import { metadataFields } from '../../kube/fields/selectableFields';
-import { compactJson } from '../../kube/print/json';
-import { toPrintable } from '../../kube/print/printable';
-import { rootBytes } from '../../kube/resources/resources';
-import type { StorageRead } from '../../lists/targets/definitions';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import { prefixEnd, concatBytes, utf8 } from '#common/bytes';
+import { isEtcdError } from '#engine/etcd/errors';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { decodeObject } from '#engine/kube/decode/object';
+import { readByKey } from '#engine/kube/encryption/encryption';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { compactJson } from '#engine/kube/print/json';
+import { toPrintable } from '#engine/kube/print/printable';
+import { rootBytes } from '#engine/kube/resources/resources';
+import type { StorageRead } from '#engine/lists/targets/definitions';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import { ImportError } from '../import/importedConnection';
 import { describeManifest } from './describeManifest';
 

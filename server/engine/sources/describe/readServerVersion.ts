@@ -1,9 +1,9 @@
 /** Asks an API server for its version. */
-import { textAt } from '../../lists/targets/jsonFields';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import { getJson } from '../apiServer/apiPath';
 import { StatusError } from '../apiServer/client/errors';
 import type { GetPath } from '../apiServer/client/kubectl';
-import type { ServerDescription } from '../../store/cache/versions/serverDescription';
+import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 
 /** Empty if the server hides its version. Throws `ClusterError`. */
 export async function readServerVersion(get: GetPath): Promise<ServerDescription> {

@@ -1,7 +1,7 @@
 /** Judges the certificates of both sides once a TLS connection is open, or was refused. */
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { cellText } from '../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { DiagnosedConnection, DoctorFinding } from './model';
 
 type Subject = Pick<DiagnosedConnection, 'tls' | 'words'>;

@@ -1,10 +1,10 @@
 /** Checks one endpoint from its name to HTTP/2, before any etcd call. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { cellText } from '../../../common/text/escape';
-import { ConnectionConfigError } from '../../etcd/configError';
-import type { Endpoint } from '../../etcd/endpoints';
-import { secureContext } from '../../etcd/secureContext';
+import { cellText } from '#common/text/escape';
+import { ConnectionConfigError } from '#engine/etcd/configError';
+import type { Endpoint } from '#engine/etcd/endpoints';
+import { secureContext } from '#engine/etcd/secureContext';
 import { clientCertificate, serverCertificate } from './certificateChecks';
 import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
 import {

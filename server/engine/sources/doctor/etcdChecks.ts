@@ -1,16 +1,16 @@
 /** Checks by reads what an etcd is, and what this user may read there. */
-import { prefixEnd } from '../../../common/bytes';
-import { NEARLY_FULL } from '../../../common/databaseLimit';
-import { cellText } from '../../../common/text/escape';
-import { shareText } from '../../../common/text/figures';
-import { counted } from '../../../common/text/numbers';
-import { describeEtcdError } from '../../etcd/describe';
-import { isEtcdError, type EtcdErrorCode } from '../../etcd/errors';
-import type { EtcdReader, MemberStatus, RangeReply } from '../../etcd/interfaces';
-import { probeRangeStream } from '../../etcd/probe';
-import { normalizeRoot, rootBytes } from '../../kube/resources/resources';
-import { findEmptyRoot } from '../../lists/targets/storedKeys';
-import { hasAlarm } from '../../../protocol/etcdUsage';
+import { prefixEnd } from '#common/bytes';
+import { NEARLY_FULL } from '#common/databaseLimit';
+import { cellText } from '#common/text/escape';
+import { shareText } from '#common/text/figures';
+import { counted } from '#common/text/numbers';
+import { describeEtcdError } from '#engine/etcd/describe';
+import { isEtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
+import type { EtcdReader, MemberStatus, RangeReply } from '#engine/etcd/interfaces';
+import { probeRangeStream } from '#engine/etcd/probe';
+import { normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
+import { findEmptyRoot } from '#engine/lists/targets/storedKeys';
+import { hasAlarm } from '#protocol/etcdUsage';
 import { parseAlarms } from '../usage/alarms';
 import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
 

@@ -1,8 +1,8 @@
 /** What a diagnosis of a connection finds out, in the order in which it is checked. */
-import type { AuthConfig } from '../../etcd/authenticator';
-import type { EtcdReader } from '../../etcd/interfaces';
-import type { TlsConfig } from '../../etcd/secureContext';
-import type { ConnectionField, DiagnosisCheck } from '../../../protocol/connections';
+import type { AuthConfig } from '#engine/etcd/authenticator';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { TlsConfig } from '#engine/etcd/secureContext';
+import type { ConnectionField, DiagnosisCheck } from '#protocol/connections';
 
 export const CHECK_NAMES = [
   'Name',

@@ -1,7 +1,7 @@
 /** Compares revisions of an object, and finds the writer in `managedFields`. It never returns a field's value. */
-import { isObject, member } from '../../kube/decode/jsonText';
-import { listAt, textAt, valueAt } from '../../lists/targets/jsonFields';
-import type { JsonObject, JsonValue } from '../../kube/decode/jsonValue';
+import { isObject, member } from '#engine/kube/decode/jsonText';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** Member names. An item of a list is `[]`. */
 export type Path = readonly string[];

@@ -1,13 +1,13 @@
 /** Finds the resource, namespace and name of any key, also of a deleted one. */
-import { latin1, nextKey, utf8Lossy } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
-import type { RangeRequest } from '../../etcd/interfaces';
+import { latin1, nextKey, utf8Lossy } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import type { RangeRequest } from '#engine/etcd/interfaces';
 import {
   discoverNextProbe,
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
-} from '../../kube/resources/resources';
+} from '#engine/kube/resources/resources';
 import { Heaviest } from './heaviest';
 
 /** A key with one character for each byte: it sorts as in etcd, and can be the key of a map. */

@@ -1,6 +1,6 @@
 /** Reads keys as they were at older revisions. */
-import { isEtcdError } from '../../etcd/errors';
-import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '../../etcd/interfaces';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 import { keyBytes, type RawKey } from './keyPlaces';
 
 /** Revisions are numbers here, for arithmetic. They are exact up to 2^53. 0 is the latest. */

@@ -1,5 +1,5 @@
 /** Finds writes in one pass over a snapshot. */
-import type { EtcdReader, StoredRevision } from '../../etcd/interfaces';
+import type { EtcdReader, StoredRevision } from '#engine/etcd/interfaces';
 import type { RawKey } from './keyPlaces';
 import { keepNewest, type FoundWrites, type Search, type Write } from './search';
 

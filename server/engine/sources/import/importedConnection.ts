@@ -1,5 +1,5 @@
 /** A connection to etcd as a manifest, a folder of certificates or an `etcdctl` command describes it. */
-import { cellText } from '../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 
 export interface ImportedConnection {
   /** Suggested name; empty without one. */

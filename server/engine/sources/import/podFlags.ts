@@ -1,7 +1,7 @@
 /** Reads the flags of containers from the manifests of Pods, with the files of the node that they name. */
 import { posix } from 'node:path';
-import { lineOfOffset, parseYamlData, YamlDataError } from '../../kube/decode/yamlData';
-import { splitShell } from '../../../common/shell/splitCommand';
+import { lineOfOffset, parseYamlData, YamlDataError } from '#engine/kube/decode/yamlData';
+import { splitShell } from '#common/shell/splitCommand';
 import {
   ContainerVariables,
   MAX_EXPANDED_CHARACTERS,

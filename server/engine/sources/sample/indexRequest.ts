@@ -1,9 +1,9 @@
-import { customFieldTransform } from '../../kube/fields/fieldLabels';
-import { findResource } from '../../kube/resources/resources';
-import { resourceNoun } from '../../labelIndex/resourceNoun';
-import type { IndexedResource } from '../../labelIndex/labelIndex';
-import type { ListTarget } from '../../lists/targets/target';
-import type { SampleShape } from '../../samples/sampleRange';
+import { customFieldTransform } from '#engine/kube/fields/fieldLabels';
+import { findResource } from '#engine/kube/resources/resources';
+import { resourceNoun } from '#engine/labelIndex/resourceNoun';
+import type { IndexedResource } from '#engine/labelIndex/labelIndex';
+import type { ListTarget } from '#engine/lists/targets/target';
+import type { SampleShape } from '#engine/samples/sampleRange';
 import type { Source } from '../source';
 
 export interface IndexRequest {

@@ -3,20 +3,20 @@
  * only fair way is to read the metadata of all. If that is too much, it reads a few runs of
  * neighbours, which give labels to complete but no counts.
  */
-import { compareBytes, concatBytes, utf8 } from '../../../common/bytes';
-import { LabelIndexBuilder, type LabelIndex } from '../../labelIndex/labelIndex';
-import type { ListPage } from '../../lists/pages';
-import { listForTarget, type PreparedList } from '../../lists/prepare';
-import { plainRequest, type ListRequest } from '../../lists/request';
-import type { StoredValue } from '../../lists/targets/target';
-import { encodeContinue } from '../../store/continueToken';
-import type { ListItem, ObjectAttributes } from '../../store/interfaces';
+import { compareBytes, concatBytes, utf8 } from '#common/bytes';
+import { LabelIndexBuilder, type LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { ListPage } from '#engine/lists/pages';
+import { listForTarget, type PreparedList } from '#engine/lists/prepare';
+import { plainRequest, type ListRequest } from '#engine/lists/request';
+import type { StoredValue } from '#engine/lists/targets/target';
+import { encodeContinue } from '#engine/store/continueToken';
+import type { ListItem, ObjectAttributes } from '#engine/store/interfaces';
 import {
   FIRST_PAGE_SIZE,
   MAX_METADATA_BYTES,
   MAX_PLACES,
   SampleBudget,
-} from '../../samples/sampleBudget';
+} from '#engine/samples/sampleBudget';
 import { ClusterError } from '../apiServer/client/errors';
 import type { IndexRequest } from './indexRequest';
 

@@ -1,14 +1,14 @@
 /** Reads a label index from etcd or a snapshot. */
-import { prefixEnd } from '../../../common/bytes';
-import type { KeyValue } from '../../etcd/interfaces';
-import { DecodeError, TransformError } from '../../kube/decode/errors';
-import { LabelIndexBuilder, type LabelIndex } from '../../labelIndex/labelIndex';
-import { listForTarget, type ListConnection } from '../../lists/prepare';
-import { plainRequest } from '../../lists/request';
-import { decryptedTarget } from '../../lists/targets/decryptedTarget';
-import type { ObjectAttributes } from '../../store/interfaces';
-import { FIRST_PAGE_SIZE } from '../../samples/sampleBudget';
-import { sampleRange } from '../../samples/sampleRange';
+import { prefixEnd } from '#common/bytes';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { DecodeError, TransformError } from '#engine/kube/decode/errors';
+import { LabelIndexBuilder, type LabelIndex } from '#engine/labelIndex/labelIndex';
+import { listForTarget, type ListConnection } from '#engine/lists/prepare';
+import { plainRequest } from '#engine/lists/request';
+import { decryptedTarget } from '#engine/lists/targets/decryptedTarget';
+import type { ObjectAttributes } from '#engine/store/interfaces';
+import { FIRST_PAGE_SIZE } from '#engine/samples/sampleBudget';
+import { sampleRange } from '#engine/samples/sampleRange';
 import type { IndexRequest } from './indexRequest';
 
 /** Rejects if a read fails, or if no object of the first page can be decoded. */

@@ -1,7 +1,7 @@
 /** Reads the revisions of a snapshot in the order of their writes. It keeps none of them. */
 import { fstatSync } from 'node:fs';
-import type { KeyValue, OldRevision, StoredRevision } from '../../etcd/interfaces';
-import { keyValue } from '../../etcd/rpc/codecs';
+import type { KeyValue, OldRevision, StoredRevision } from '#engine/etcd/interfaces';
+import { keyValue } from '#engine/etcd/rpc/codecs';
 import { BoltFile, elementOf, type LeafPage, type PageFilter } from './boltFile';
 import { REVISION_BYTES } from './losses';
 import { keyOf, type StoredState } from './storedState';

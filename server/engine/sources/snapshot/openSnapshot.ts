@@ -1,10 +1,10 @@
 /** Opens a snapshot, packed or not, or etcd's data file or folder. */
 import { closeSync, fstatSync } from 'node:fs';
 import { basename } from 'node:path';
-import { GzipError } from '../../../common/unpackGzip';
-import { UnpackLimitError } from '../../../common/unpackLimit';
-import { ZipError } from '../../../common/zipEntries';
-import type { SnapshotHealth } from '../../../protocol/snapshotHealth';
+import { GzipError } from '#common/unpackGzip';
+import { UnpackLimitError } from '#common/unpackLimit';
+import { ZipError } from '#common/zipEntries';
+import type { SnapshotHealth } from '#protocol/snapshotHealth';
 import { BoltFile } from './boltFile';
 import { openDataFile } from './dataFile';
 import { BoltError, SnapshotFileError, UnusableSnapshotError } from './errors';

@@ -1,10 +1,10 @@
 /** Serves etcd reads from a snapshot or a copied data file. */
 import { closeSync, readSync } from 'node:fs';
-import { latin1, nextKey } from '../../../common/bytes';
-import type { Clock } from '../../../common/clock';
-import { firstIndex } from '../../../common/firstIndex';
-import { Turns } from '../../../common/turns';
-import { EtcdError } from '../../etcd/errors';
+import { latin1, nextKey } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import { firstIndex } from '#common/firstIndex';
+import { Turns } from '#common/turns';
+import { EtcdError } from '#engine/etcd/errors';
 import type {
   CallOptions,
   EtcdReader,
@@ -17,9 +17,9 @@ import type {
   RangeStreamChunk,
   StoredRevision,
   WatchStream,
-} from '../../etcd/interfaces';
-import { keyValue } from '../../etcd/rpc/codecs';
-import type { SnapshotHealth } from '../../../protocol/snapshotHealth';
+} from '#engine/etcd/interfaces';
+import { keyValue } from '#engine/etcd/rpc/codecs';
+import type { SnapshotHealth } from '#protocol/snapshotHealth';
 import { keyBounds } from '../history/keyPlaces';
 import type { PageFilter } from './boltFile';
 import { BoltError, UnusableSnapshotError } from './errors';

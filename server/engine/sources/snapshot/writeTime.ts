@@ -1,9 +1,9 @@
 /** etcd stores no times, and a copy changes a file's date. So the objects say when a backup was taken. */
-import { isEtcdError } from '../../etcd/errors';
-import type { StoredRevision } from '../../etcd/interfaces';
-import type { JsonObject } from '../../kube/decode/jsonValue';
-import { toPrintable } from '../../kube/print/printable';
-import { textAt } from '../../lists/targets/jsonFields';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { StoredRevision } from '#engine/etcd/interfaces';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { toPrintable } from '#engine/kube/print/printable';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import { findWriteTime as findManagedTime } from '../history/changes';
 import { withObject } from '../history/compareStates';
 import type { EtcdAccess, Source } from '../source';

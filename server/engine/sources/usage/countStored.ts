@@ -1,10 +1,10 @@
 /** Counts what is stored of some resources, and looks at a few objects of each for their size. */
-import { prefixEnd, utf8 } from '../../../common/bytes';
-import type { EtcdReader } from '../../etcd/interfaces';
-import { readIfPossible, type EncryptedStorage } from '../../kube/encryption/encryption';
-import { customResource, findResource } from '../../kube/resources/resources';
-import type { StoredObjects } from '../../scrape/storedCounts';
-import type { SampleShape } from '../../samples/sampleRange';
+import { prefixEnd, utf8 } from '#common/bytes';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { readIfPossible, type EncryptedStorage } from '#engine/kube/encryption/encryption';
+import { customResource, findResource } from '#engine/kube/resources/resources';
+import type { StoredObjects } from '#engine/scrape/storedCounts';
+import type { SampleShape } from '#engine/samples/sampleRange';
 import { sampleSize } from './sampleSize';
 
 const PER_RESOURCE: Partial<SampleShape> = { objects: 60, places: 9, probes: 12 };

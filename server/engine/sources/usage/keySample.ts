@@ -2,16 +2,9 @@
  * A random sample of a range, drawn by position among its keys. Objects of one namespace are often
  * alike, and so are neighbours whose names start alike. Each such group has a share of its own.
  */
-import {
-  concatBytes,
-  copyBytes,
-  nextKey,
-  startsWithBytes,
-  utf8,
-  utf8Lossy,
-} from '../../../common/bytes';
-import { seededRandom } from '../../../common/seededRandom';
-import type { KeyValue } from '../../etcd/interfaces';
+import { concatBytes, copyBytes, nextKey, startsWithBytes, utf8, utf8Lossy } from '#common/bytes';
+import { seededRandom } from '#common/seededRandom';
+import type { KeyValue } from '#engine/etcd/interfaces';
 import { namespaceBytes } from './tally';
 
 export interface KeySampleBudget {

@@ -1,10 +1,10 @@
 /** Finds out what takes the space in an etcd: its resources, and the data files of its members. */
-import { prefixEnd, utf8, utf8Lossy } from '../../../common/bytes';
-import { qualifiedName } from '../../../common/groupResource';
-import { isEtcdError } from '../../etcd/errors';
-import type { EtcdReader } from '../../etcd/interfaces';
-import { resourceOfOwner, resourceOfPrefix, rootBytes } from '../../kube/resources/resources';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '../../lists/targets/discover';
+import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import { qualifiedName } from '#common/groupResource';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { resourceOfOwner, resourceOfPrefix, rootBytes } from '#engine/kube/resources/resources';
+import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '#engine/lists/targets/discover';
 import {
   spaceInUse,
   totalOf,
@@ -12,7 +12,7 @@ import {
   type MeasuredUsage,
   type ResourceUsage,
   type Usage,
-} from '../../../protocol/etcdUsage';
+} from '#protocol/etcdUsage';
 import { chooseBudget } from './readBudget';
 import { readSizes, type RangeVisitor, type ReadBudget } from './readSizes';
 import { CountingReader, PinnedReader } from './readers';

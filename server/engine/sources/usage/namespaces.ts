@@ -1,7 +1,7 @@
 /** Counts the keys of each namespace without reading them: one request for each namespace. */
-import { concatBytes, prefixEnd, utf8, utf8Lossy } from '../../../common/bytes';
-import type { EtcdReader } from '../../etcd/interfaces';
-import type { StoredNamespaces } from '../../../protocol/explorer';
+import { concatBytes, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { StoredNamespaces } from '#protocol/explorer';
 
 const MAX_NAMESPACES = 500;
 const SLASH = 0x2f;

@@ -1,9 +1,9 @@
 /** Measures a range of keys: exactly as far as a budget allows, and the rest from a sample. */
-import { nextKey } from '../../../common/bytes';
-import type { KeyValue, RangeReply } from '../../etcd/interfaces';
+import { nextKey } from '#common/bytes';
+import type { KeyValue, RangeReply } from '#engine/etcd/interfaces';
 import { estimateSize, type SampledSize } from './estimateSize';
 import { KeySample, type KeySampleBudget } from './keySample';
-import { readKeyPages, readValuePages, type KeyRange } from '../../store/readPages';
+import { readKeyPages, readValuePages, type KeyRange } from '#engine/store/readPages';
 import { UsageTally } from './tally';
 
 /** The bytes are views into a whole reply: copy what you keep. */

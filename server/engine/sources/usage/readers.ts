@@ -1,6 +1,6 @@
 /** Wrappers around the etcd reader of a measurement. */
-import { isEtcdError } from '../../etcd/errors';
-import type { CallOptions, EtcdReader, RangeReply, RangeRequest } from '../../etcd/interfaces';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { CallOptions, EtcdReader, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 
 /** Counts the requests, keys and bytes that a reader reads. */
 export class CountingReader {

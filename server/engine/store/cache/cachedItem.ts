@@ -1,6 +1,6 @@
 /** A cached object. It never shares memory with an etcd reply. */
-import { copyBytes } from '../../../common/bytes';
-import { TransformError } from '../../kube/decode/errors';
+import { copyBytes } from '#common/bytes';
+import { TransformError } from '#engine/kube/decode/errors';
 import { asError } from '../errors';
 import { transformFailed } from '../errorTexts';
 import type { ItemDecoder, ListItem } from '../interfaces';

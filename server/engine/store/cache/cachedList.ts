@@ -1,5 +1,5 @@
 /** Serves one list from the cache's memory. */
-import { naiveRequests } from '../../../common/text/addReceipts';
+import { naiveRequests } from '#common/text/addReceipts';
 import { checkListVersion } from '../resourceVersion';
 import { NO_CONTINUE, type PreparedContinue } from '../continueToken';
 import type { ListHooks, ListOptions, ListResult, TotalRecord } from '../interfaces';

@@ -3,9 +3,9 @@
  * the revision of their last compaction into a key, which is read every 15 seconds. Upstream:
  * `pkg/storage/cacher/compactor.go`, `pkg/storage/etcd3/compact.go`.
  */
-import { utf8, utf8Lossy } from '../../../common/bytes';
-import { delay } from '../../../common/clock';
-import { isEtcdError } from '../../etcd/errors';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { delay } from '#common/clock';
+import { isEtcdError } from '#engine/etcd/errors';
 import type { StoreConfig } from '../list';
 
 const POLL_MS = 15_000;

@@ -3,7 +3,7 @@
  * remaining. Upstream: `Indexers` of `pkg/registry/core/pod`, `GetByIndexSnapshot` in
  * `pkg/storage/cacher/store`.
  */
-import { TransformError } from '../../kube/decode/errors';
+import { TransformError } from '#engine/kube/decode/errors';
 import type { GroupResource, ItemDecoder, ListItem, Predicate } from '../interfaces';
 import { matcherIndex } from '../predicate';
 import { readAttributes, type CachedItem } from './cachedItem';

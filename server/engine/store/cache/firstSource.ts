@@ -2,7 +2,7 @@
  * Decides who serves a list or get (rules C2, C4, C5): the watch cache, etcd, or etcd after the
  * cache failed. Upstream: `pkg/storage/cacher/delegator.go`, `util.go`.
  */
-import type { ConsistentReadOutcome } from '../../ownMetrics/cacheMetrics';
+import type { ConsistentReadOutcome } from '#engine/ownMetrics/cacheMetrics';
 import { isStoreError, StoreError, type Oversize, type StoreErrorDetail } from '../errors';
 import type { ListOptions } from '../interfaces';
 import { isUnfiltered } from '../predicate';

@@ -1,5 +1,5 @@
 /** The public interface of one resource's watch cache. */
-import type { CacheMetrics } from '../../ownMetrics/cacheMetrics';
+import type { CacheMetrics } from '#engine/ownMetrics/cacheMetrics';
 import type { ListStore } from '../interfaces';
 import type { StoreConfig } from '../list';
 import type { FeedSource } from '../watchInterfaces';

@@ -1,8 +1,8 @@
 /** Estimates the memory of a watch cache before it is filled. */
-import { prefixEnd } from '../../../common/bytes';
-import { sum } from '../../../common/sum';
-import type { KeyValue } from '../../etcd/interfaces';
-import { decompressIfReadable } from '../../kube/compression';
+import { prefixEnd } from '#common/bytes';
+import { sum } from '#common/sum';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import { decompressIfReadable } from '#engine/kube/compression';
 import { readSample } from '../guard';
 import { plainReadError } from '../readErrors';
 import { readAndRecord, type RangeContext } from '../recordedRange';

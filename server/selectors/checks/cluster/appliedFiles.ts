@@ -1,13 +1,13 @@
 /** Decides which objects of the files are applied as they are written, and to which namespace. */
-import { isTemplate } from '../../helm/find';
-import type { CheckedTemplate, RenderedRelease } from '../../helm/model';
-import type { ObjectIndex } from '../../language/across/objectIndex';
-import type { Overlays } from '../../language/kustomize/overlays';
-import { movesFile } from '../../language/kustomize/repository';
-import { cached } from '../../language/cached';
-import { identityOf } from '../../language/manifest/foldOwned';
-import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
-import { groupBy } from '../../../common/groupBy';
+import { isTemplate } from '#selectors/helm/find';
+import type { CheckedTemplate, RenderedRelease } from '#selectors/helm/model';
+import type { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Overlays } from '#selectors/language/kustomize/overlays';
+import { movesFile } from '#selectors/language/kustomize/repository';
+import { cached } from '#selectors/language/cached';
+import { identityOf } from '#selectors/language/manifest/foldOwned';
+import type { ObjectSelection, ObjectSummary } from '#selectors/language/manifest/summary';
+import { groupBy } from '#common/groupBy';
 
 /** Why we do not know what a file will apply. */
 export type Uncertainty = 'overlay' | 'template' | 'duplicate' | 'namespace';

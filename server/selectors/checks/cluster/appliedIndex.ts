@@ -1,17 +1,17 @@
 /** The objects of a cluster as they will be after the files are applied. */
 import { sep } from 'node:path';
-import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
-import { addTo } from '../../language/kustomize/overlays';
-import { isMet, some } from '../../language/across/search';
-import { cached } from '../../language/cached';
-import { foldOwned, identityOf } from '../../language/manifest/foldOwned';
+import { ObjectIndex, type IndexedObject } from '#selectors/language/across/objectIndex';
+import { addTo } from '#selectors/language/kustomize/overlays';
+import { isMet, some } from '#selectors/language/across/search';
+import { cached } from '#selectors/language/cached';
+import { foldOwned, identityOf } from '#selectors/language/manifest/foldOwned';
 import {
   CONTROLLER_LABEL,
   isJob,
   NAMESPACE_NAME_LABEL,
   WORKLOAD_ENTRY,
-} from '../../language/manifest/roles';
-import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
+} from '#selectors/language/manifest/roles';
+import type { ObjectSelection, ObjectSummary } from '#selectors/language/manifest/summary';
 import { kindAndName, type AppliedFiles } from './appliedFiles';
 import { isLabel } from './checkImmutable';
 import { ALL, type StoredObjects } from './storedObjects';

@@ -1,15 +1,19 @@
 /** What the selectors of a cluster lose when an object gets other labels, or is deleted. */
-import { ObjectIndex, type IndexedObject } from '../../language/across/objectIndex';
-import { describeEntry, relatedTo, titleOf } from '../../language/across/places';
-import { isMet, some, take } from '../../language/across/search';
-import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { EMPTY_ANALYSIS } from '../../language/documentAnalysis';
-import { TARGETS, type ObjectSelection, type ObjectSummary } from '../../language/manifest/summary';
-import type { DiagnosticCode } from '../../language/rules';
+import { ObjectIndex, type IndexedObject } from '#selectors/language/across/objectIndex';
+import { describeEntry, relatedTo, titleOf } from '#selectors/language/across/places';
+import { isMet, some, take } from '#selectors/language/across/search';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
+import {
+  TARGETS,
+  type ObjectSelection,
+  type ObjectSummary,
+} from '#selectors/language/manifest/summary';
+import type { DiagnosticCode } from '#selectors/language/rules';
 import { selects, type AppliedIndex, type OwnedSelection } from './appliedIndex';
 import { textOf } from './checkImmutable';
 import { toolNote } from './toolLabels';
-import { runRules } from '../../language/across/runRules';
+import { runRules } from '#selectors/language/across/runRules';
 
 /** Maximum number of a selector's other matches that are compared with the lost one. */
 const MAX_COMPARED = 20;

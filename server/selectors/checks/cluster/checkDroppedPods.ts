@@ -1,11 +1,11 @@
 /** What a changed selector loses. It counts at once, but Pods get new labels only in a rollout. */
-import { relatedTo, titleOf } from '../../language/across/places';
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { isMet, take } from '../../language/across/search';
-import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { WORKLOAD_ENTRY } from '../../language/manifest/roles';
-import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
-import { canonicalRequirement } from '../../language/selectors/contradictions';
+import { relatedTo, titleOf } from '#selectors/language/across/places';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { isMet, take } from '#selectors/language/across/search';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { WORKLOAD_ENTRY } from '#selectors/language/manifest/roles';
+import type { ObjectSelection, ObjectSummary } from '#selectors/language/manifest/summary';
+import { canonicalRequirement } from '#selectors/language/selectors/contradictions';
 import { breakableSelectors, namespacesOf, selects, type AppliedIndex } from './appliedIndex';
 import { describeLoss, isHarmful, keptNote } from './checkChange';
 import { textOf } from './checkImmutable';

@@ -1,10 +1,10 @@
 /** Finds the changes of a stored object that the API server refuses. */
-import { labelSelectorOf, sortRequirements } from '../../../engine/kube/selectors';
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { relatedTo, titleOf } from '../../language/across/places';
-import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import type { ClaimTemplate, ObjectSummary, PodLabels } from '../../language/manifest/summary';
-import type { SelectorRequirement } from '../../language/model';
+import { labelSelectorOf, sortRequirements } from '#engine/kube/selectors/index';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { relatedTo, titleOf } from '#selectors/language/across/places';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import type { ClaimTemplate, ObjectSummary, PodLabels } from '#selectors/language/manifest/summary';
+import type { SelectorRequirement } from '#selectors/language/model';
 import { toolNote } from './toolLabels';
 
 const IMMUTABLE = /^(?:Deployment|StatefulSet|DaemonSet|ReplicaSet)$/;

@@ -1,10 +1,10 @@
 /** What follows when a Helm upgrade deletes an object that the chart no longer has. */
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { relatedTo, titleOf } from '../../language/across/places';
-import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { identityOf } from '../../language/manifest/foldOwned';
-import { isJob } from '../../language/manifest/roles';
-import type { ObjectSummary } from '../../language/manifest/summary';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { relatedTo, titleOf } from '#selectors/language/across/places';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { identityOf } from '#selectors/language/manifest/foldOwned';
+import { isJob } from '#selectors/language/manifest/roles';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import type { AppliedIndex, OwnedSelection } from './appliedIndex';
 import { describeLoss } from './checkChange';
 

@@ -1,8 +1,8 @@
 /** Warns about a file's object whose kind could not be read: it would otherwise pass as a new one. */
-import { pluralOf, qualifiedName } from '../../../common/groupResource';
-import { diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { shiftDiagnostic } from '../../language/manifest/manifestFile';
-import type { ObjectSummary } from '../../language/manifest/summary';
+import { pluralOf, qualifiedName } from '#common/groupResource';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { shiftDiagnostic } from '#selectors/language/manifest/manifestFile';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import { WHY_UNREAD } from './clusterText';
 import { ALL, type StoredObjects } from './storedObjects';
 

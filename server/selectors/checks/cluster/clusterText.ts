@@ -1,7 +1,7 @@
 /** What the terminal and the editor say about a cluster: what was not read, and what the reads cost. */
-import { groupBy } from '../../../common/groupBy';
-import { cellText } from '../../../common/text/escape';
-import { bytesText, counted } from '../../../common/text/numbers';
+import { groupBy } from '#common/groupBy';
+import { cellText } from '#common/text/escape';
+import { bytesText, counted } from '#common/text/numbers';
 import type { ReadCost } from './clusterReader';
 import { ALL, type Unread } from './storedObjects';
 

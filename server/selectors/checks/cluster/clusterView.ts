@@ -1,22 +1,22 @@
 /** Runs the rules of `language/across` on the cluster as it will be, and adds what only a cluster shows. Start here. */
-import { groupBy } from '../../../common/groupBy';
-import { labelSelectorOf } from '../../../engine/kube/selectors';
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { titleOf } from '../../language/across/places';
-import { Distance, Search, some, unlessTooMany } from '../../language/across/search';
-import { cached } from '../../language/cached';
+import { groupBy } from '#common/groupBy';
+import { labelSelectorOf } from '#engine/kube/selectors/index';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { titleOf } from '#selectors/language/across/places';
+import { Distance, Search, some, unlessTooMany } from '#selectors/language/across/search';
+import { cached } from '#selectors/language/cached';
 import {
   diagnostic,
   sortByPosition,
   type Diagnostic,
   type Severities,
-} from '../../language/diagnostics';
-import { EMPTY_ANALYSIS } from '../../language/documentAnalysis';
-import { shiftDiagnostic } from '../../language/manifest/manifestFile';
-import { SERVER_KINDS } from '../../language/manifest/summarizeMonitoring';
-import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
-import { ruleOf, type DiagnosticCode } from '../../language/rules';
-import { canonicalRequirement } from '../../language/selectors/contradictions';
+} from '#selectors/language/diagnostics';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
+import { shiftDiagnostic } from '#selectors/language/manifest/manifestFile';
+import { SERVER_KINDS } from '#selectors/language/manifest/summarizeMonitoring';
+import type { ObjectSelection, ObjectSummary } from '#selectors/language/manifest/summary';
+import { ruleOf, type DiagnosticCode } from '#selectors/language/rules';
+import { canonicalRequirement } from '#selectors/language/selectors/contradictions';
 import { coverSelectors, type CoveredSelector } from '../coverage';
 import type { AppliedFiles } from './appliedFiles';
 import { AppliedIndex, namespacesOf, type OwnedSelection } from './appliedIndex';
@@ -41,8 +41,8 @@ import {
 } from './withCluster';
 import { ALL, type StoredObjects } from './storedObjects';
 import { withToolNote } from './toolLabels';
-import { runRules } from '../../language/across/runRules';
-import type { SelectorInfo } from '../../language/model';
+import { runRules } from '#selectors/language/across/runRules';
+import type { SelectorInfo } from '#selectors/language/model';
 
 /** What to report on: some files, or the stored objects of a namespace or of `ALL`. */
 export type Subject = { readonly paths: readonly string[] } | { readonly namespace: string };

@@ -1,8 +1,8 @@
 /** The kinds that are read from a cluster. SECURITY.md lists them, with a role that may read them. */
-import { pluralOf } from '../../../common/groupResource';
-import { comparedKinds, type SelectorRule } from '../../language/manifest/selectorFields';
-import type { Target } from '../../language/manifest/summary';
-import { splitDefinitionName } from '../../../engine/lists/targets/matchDefinitions';
+import { pluralOf } from '#common/groupResource';
+import { comparedKinds, type SelectorRule } from '#selectors/language/manifest/selectorFields';
+import type { Target } from '#selectors/language/manifest/summary';
+import { splitDefinitionName } from '#engine/lists/targets/matchDefinitions';
 
 export interface StoredKind {
   /** As kubectl names it. */

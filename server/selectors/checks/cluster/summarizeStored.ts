@@ -1,17 +1,17 @@
 /** Summarizes a stored object with the code for files, from the few fields that the rules read. */
-import { parseJson } from '../../../common/parseJson';
-import { isObject } from '../../../engine/kube/decode/jsonText';
-import type { JsonObject, JsonValue } from '../../../engine/kube/decode/jsonValue';
-import { compactJson } from '../../../engine/kube/print/json';
-import { analyzeYamlDocument } from '../../language/manifest/analyzeDocument';
-import { templatePath } from '../../language/manifest/roles';
+import { parseJson } from '#common/parseJson';
+import { isObject } from '#engine/kube/decode/jsonText';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { compactJson } from '#engine/kube/print/json';
+import { analyzeYamlDocument } from '#selectors/language/manifest/analyzeDocument';
+import { templatePath } from '#selectors/language/manifest/roles';
 import {
   UNREAD_OBJECT,
   type ObjectSummary,
   type StoredFacts,
-} from '../../language/manifest/summary';
-import { ruleOf } from '../../language/rules';
-import { listAt, textAt, valueAt } from '../../../engine/lists/targets/jsonFields';
+} from '#selectors/language/manifest/summary';
+import { ruleOf } from '#selectors/language/rules';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 
 const NOWHERE = { offset: 0, position: { line: 1, column: 1 } };
 

@@ -1,15 +1,15 @@
 /** Argo CD and Flux remove the labels that a file lacks, unless they add them themselves. */
-import type { IndexedObject, ObjectIndex } from '../../language/across/objectIndex';
-import { appliesFile } from '../../language/kustomize/repository';
-import type { Diagnostic } from '../../language/diagnostics';
-import { templatePath } from '../../language/manifest/roles';
+import type { IndexedObject, ObjectIndex } from '#selectors/language/across/objectIndex';
+import { appliesFile } from '#selectors/language/kustomize/repository';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { templatePath } from '#selectors/language/manifest/roles';
 import type {
   ObjectSelection,
   ObjectSummary,
   PodLabels,
   ToolChange,
-} from '../../language/manifest/summary';
-import type { SelectorRequirement } from '../../language/model';
+} from '#selectors/language/manifest/summary';
+import type { SelectorRequirement } from '#selectors/language/model';
 
 /** The selectors to which Kustomize adds its common labels. */
 const LABELLED: readonly ObjectSelection['purpose'][] = ['workload', 'service', 'budget', 'policy'];

@@ -1,9 +1,9 @@
 /** Joins what a cluster shows with what the files show. */
-import type { CheckedTemplate } from '../../helm/model';
-import type { IndexedObject } from '../../language/across/objectIndex';
-import { sortByPosition, type Diagnostic } from '../../language/diagnostics';
-import type { ObjectSelection, ObjectSummary } from '../../language/manifest/summary';
-import { ruleOf, type DiagnosticCode } from '../../language/rules';
+import type { CheckedTemplate } from '#selectors/helm/model';
+import type { IndexedObject } from '#selectors/language/across/objectIndex';
+import { sortByPosition, type Diagnostic } from '#selectors/language/diagnostics';
+import type { ObjectSelection, ObjectSummary } from '#selectors/language/manifest/summary';
+import { ruleOf, type DiagnosticCode } from '#selectors/language/rules';
 
 export const startOf = ({ anchor, span }: Diagnostic): number => (anchor ?? span).start;
 

@@ -2,17 +2,17 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve, win32 } from 'node:path';
 import { expand } from 'brace-expansion';
-import { mayRead } from '../../helm/find';
-import type { Release } from '../../helm/model';
-import { namespaceProblem, releaseNameProblem } from '../../helm/release';
+import { mayRead } from '#selectors/helm/find';
+import type { Release } from '#selectors/helm/model';
+import { namespaceProblem, releaseNameProblem } from '#selectors/helm/release';
 import {
   LEVEL_NAMES,
   levelNamed,
   type Diagnostic,
   type DiagnosticLevel,
   type Severities,
-} from '../../language/diagnostics';
-import { DIAGNOSTICS } from '../../language/rules';
+} from '#selectors/language/diagnostics';
+import { DIAGNOSTICS } from '#selectors/language/rules';
 import { parseGlob, type Glob } from './globs';
 import { YamlField } from './yamlField';
 

@@ -1,11 +1,11 @@
 /** A value of the project file. Each method checks its type, and reports a wrong one at its place. */
 import { isAlias, isMap, isScalar, isSeq, parseDocument } from 'yaml';
-import { nearest } from '../../../common/nearest';
-import { clipped } from '../../../common/text/shorten';
-import { changeFixes, diagnostic, type Diagnostic } from '../../language/diagnostics';
-import { explainSyntaxError } from '../../language/yaml/syntaxErrors';
-import { normalizeLineBreaks } from '../../language/yaml/templates';
-import { nodeSpan } from '../../language/yaml/yamlTree';
+import { nearest } from '#common/nearest';
+import { clipped } from '#common/text/shorten';
+import { changeFixes, diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import { explainSyntaxError } from '#selectors/language/yaml/syntaxErrors';
+import { normalizeLineBreaks } from '#selectors/language/yaml/templates';
+import { nodeSpan } from '#selectors/language/yaml/yamlTree';
 
 export const MAX_PROJECT_BYTES = 64 * 1024;
 

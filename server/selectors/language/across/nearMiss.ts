@@ -1,6 +1,6 @@
 /** Finds the object that a selector was probably meant for. */
 import { dirname } from 'node:path';
-import { sum } from '../../../common/sum';
+import { sum } from '#common/sum';
 import { hasLabelledFields } from '../kustomize/buildSteps';
 import { isJob } from '../manifest/roles';
 import type { SelectorRequirement } from '../model';

@@ -1,7 +1,7 @@
 /** The labels that completion offers in a selector, from the objects that it can select. */
 import { basename, dirname } from 'node:path';
-import { encodeText } from '../../../common/sourceText/encodeText';
-import { cellText } from '../../../common/text/escape';
+import { encodeText } from '#common/sourceText/encodeText';
+import { cellText } from '#common/text/escape';
 import { isReleaseLabel } from '../manifest/checkVersionLabels';
 import type { ManifestCompletionContext } from '../manifest/completion';
 import { CONTROLLER_LABEL, isJob } from '../manifest/roles';

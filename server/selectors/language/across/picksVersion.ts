@@ -1,5 +1,5 @@
 /** Recognizes blue/green and canary setups, whose selectors have a version on purpose. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import type { SelectorInfo } from '../model';
 import { isMet, take, type Search } from './search';
 

@@ -1,5 +1,5 @@
 /** Runs all rules on an index: that of a workspace, a chart, a build or a cluster. Start here. */
-import { thousands } from '../../../common/text/numbers';
+import { thousands } from '#common/text/numbers';
 import { diagnostic, sortByPosition, type Diagnostic } from '../diagnostics';
 import { shiftDiagnostic } from '../manifest/manifestFile';
 import { checkBudget } from './rules/overlappingBudgets';

@@ -1,5 +1,5 @@
 /** Searches the index from the viewpoint of one file. */
-import { requirementMatcher } from '../../../engine/kube/selectors';
+import { requirementMatcher } from '#engine/kube/selectors/index';
 import type { Diagnostic } from '../diagnostics';
 import type { AddedLabel } from '../kustomize/kustomization';
 import type { SelectorRequirement } from '../model';

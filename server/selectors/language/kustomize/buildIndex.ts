@@ -1,5 +1,5 @@
 /** The objects of one Kustomize build, indexed as if they were one file, like the output of Kustomize. */
-import { contains, type Span } from '../../../common/sourceText/span';
+import { contains, type Span } from '#common/sourceText/span';
 import { diagnostic, type Diagnostic, type RelatedPlace } from '../diagnostics';
 import { bothSides, mismatchMessage } from '../manifest/checkTemplateLabels';
 import type { ObjectSelection } from '../manifest/summary';

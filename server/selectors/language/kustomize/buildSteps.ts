@@ -1,5 +1,5 @@
 /** The steps of a kustomization: which objects and fields each one reaches. */
-import { requirementMatcher } from '../../../engine/kube/selectors';
+import { requirementMatcher } from '#engine/kube/selectors/index';
 import type { AddedLabel, Kustomization } from './kustomization';
 import {
   ID_PARTS,

@@ -1,8 +1,8 @@
 /** Works out the labels and selectors in each build, without running Kustomize, and checks them. */
 import { dirname, relative } from 'node:path';
-import { groupBy } from '../../../common/groupBy';
-import { contains } from '../../../common/sourceText/span';
-import type { Span } from '../../../engine/kube/selectors';
+import { groupBy } from '#common/groupBy';
+import { contains } from '#common/sourceText/span';
+import type { Span } from '#engine/kube/selectors/index';
 import { cached } from '../cached';
 import {
   diagnostic,

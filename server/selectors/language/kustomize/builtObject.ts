@@ -1,5 +1,5 @@
 /** Follows the labels and selectors of one object through the steps of a build. */
-import { labelValueErrors, type Span } from '../../../engine/kube/selectors';
+import { labelValueErrors, type Span } from '#engine/kube/selectors/index';
 import { mayChangeLabels, splitApiVersion } from './patchEdits';
 import type { FieldEdit, FieldPath, PatchTarget } from './patchEdits';
 import type { AddedLabel } from './kustomization';

@@ -1,8 +1,8 @@
 /** Reads what a kustomization says about other files. Upstream: `sigs.k8s.io/kustomize/api/types`. */
 import { resolve } from 'node:path';
-import { LineIndex } from '../../../common/sourceText/lines';
+import { LineIndex } from '#common/sourceText/lines';
 import type { RelatedPlace } from '../diagnostics';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { tryParseYaml } from '../yaml/parseYaml';
 import { isTrue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from '../manifest/checkLabels';

@@ -1,9 +1,9 @@
 /** Finds the kustomizations that build a file, and leaves out the diagnostics that they make wrong. */
 import { readdir, realpath } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
-import { decodeText } from '../../../common/decodedText';
-import { readAtOnce, SKIPPED_FOLDERS } from '../../../common/manifestFiles';
-import { MAX_FILE_BYTES, readSmallFile } from '../../../common/smallFile';
+import { decodeText } from '#common/decodedText';
+import { readAtOnce, SKIPPED_FOLDERS } from '#common/manifestFiles';
+import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
 import { isVersionWarning, type IndexedPath } from '../across/checkAcross';
 import type { ObjectIndex } from '../across/objectIndex';
 import { Overlays, touchesKey, type Changes } from './overlays';

@@ -5,7 +5,7 @@ import {
   labelValueErrors,
   validateLabelExpression,
   type Span,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import type { SelectorRequirement } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
 import { tryParseYaml } from '../yaml/parseYaml';

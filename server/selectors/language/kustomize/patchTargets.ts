@@ -1,5 +1,5 @@
 /** The objects that the `labelSelector` of a patch or replacement selects from. */
-import { labelSelectorOf } from '../../../engine/kube/selectors';
+import { labelSelectorOf } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { resourceOfKind } from '../manifest/kubeObject';
 import { patchTargetsOf } from '../manifest/summary';

@@ -1,5 +1,5 @@
 /** Decides whether every build of a file repairs one of its errors. */
-import { labelValueErrors, requirementMatcher } from '../../../engine/kube/selectors';
+import { labelValueErrors, requirementMatcher } from '#engine/kube/selectors/index';
 import type { Fault } from '../manifest/diagnosticCollector';
 import { isKustomization } from '../manifest/kubeObject';
 import { allEdits, type AddedLabel } from './kustomization';

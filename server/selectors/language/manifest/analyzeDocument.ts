@@ -2,7 +2,7 @@
  * Analyzes one YAML document of a manifest: diagnostics, selectors and summaries of objects. Offsets
  * start at the document.
  */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { summarizeObject } from './summarizeObjects';
 import { UNREAD_OBJECT, type DocumentObject } from './summary';
 import { diagnostic, type Diagnostic, type OmittedCounts, sumCounts } from '../diagnostics';

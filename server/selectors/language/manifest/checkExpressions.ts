@@ -1,6 +1,6 @@
 /** Checks `matchExpressions`, `matchFields` and other lists of requirements. */
 import { isMap, isScalar, isSeq } from 'yaml';
-import { nearest } from '../../../common/nearest';
+import { nearest } from '#common/nearest';
 import {
   labelValueErrors,
   parseInt64,
@@ -13,7 +13,7 @@ import {
   validateNodeFieldRequirement,
   validateNodeRequirement,
   type Operator,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import type { DiagnosticCode, CodeAction } from '../diagnostics';
 import type { TextLocation, SelectorRequirement, CompletionChoice } from '../model';
 import { contradictionText, withLocations } from '../selectors/checkSelector';

@@ -1,11 +1,6 @@
 /** Checks one field that holds a selector or labels. */
 import { isMap, isSeq } from 'yaml';
-import {
-  invalid,
-  labelKeyErrors,
-  required,
-  missingNodeTerms,
-} from '../../../engine/kube/selectors';
+import { invalid, labelKeyErrors, required, missingNodeTerms } from '#engine/kube/selectors/index';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { contradictionText, DUPLICATE } from '../selectors/checkSelector';
 import { findContradictions, findDuplicates } from '../selectors/contradictions';

@@ -1,6 +1,6 @@
 /** Reports labels that are indented too little, so that the selector above them is empty. */
 import { isScalar } from 'yaml';
-import { labelKeyErrors } from '../../../engine/kube/selectors';
+import { labelKeyErrors } from '#engine/kube/selectors/index';
 import { diagnostic } from '../diagnostics';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';

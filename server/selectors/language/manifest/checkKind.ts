@@ -1,6 +1,6 @@
 /** Reports a missing or mistyped `kind` or `apiVersion`, which would hide the object from all checks. */
-import { nearest } from '../../../common/nearest';
-import { BUILT_IN } from '../../../engine/kube/resources/resources';
+import { nearest } from '#common/nearest';
+import { BUILT_IN } from '#engine/kube/resources/resources';
 import { hasPlaceholder } from '../yaml/templates';
 import { stringValue, type YamlEntry } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';

@@ -1,11 +1,6 @@
 /** Parses and checks a map of labels. */
 import { isMap } from 'yaml';
-import {
-  invalid,
-  labelKeyErrors,
-  labelValueErrors,
-  type Span,
-} from '../../../engine/kube/selectors';
+import { invalid, labelKeyErrors, labelValueErrors, type Span } from '#engine/kube/selectors/index';
 import type { SelectorRequirement } from '../model';
 import { withLocations } from '../selectors/checkSelector';
 import { mapKeyText, toText, type ScalarValue } from '../yaml/scalarValue';

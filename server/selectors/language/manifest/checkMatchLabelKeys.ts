@@ -4,7 +4,7 @@
  * `applyLabelKeysToLabelSelector` (`pkg/registry/core/pod/strategy.go`).
  */
 import { isSeq } from 'yaml';
-import { forbidden, invalid } from '../../../engine/kube/selectors';
+import { forbidden, invalid } from '#engine/kube/selectors/index';
 import { CONTROLLER_LABEL } from './roles';
 import type { YamlTree, YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';

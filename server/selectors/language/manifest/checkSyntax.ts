@@ -1,5 +1,5 @@
 /** Reports what keeps kubectl from parsing a YAML document. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { parseYaml } from '../yaml/parseYaml';
 import type { SyntaxFault } from '../yaml/syntaxErrors';

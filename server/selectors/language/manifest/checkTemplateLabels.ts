@@ -5,14 +5,14 @@
  * (`k8s.io/kubernetes/pkg/apis/apps/validation`, `pkg/apis/core/validation`).
  */
 import { isMap, isScalar, isSeq } from 'yaml';
-import { goJsonMap } from '../../../common/goText';
-import { cellText } from '../../../common/text/escape';
+import { goJsonMap } from '#common/goText';
+import { cellText } from '#common/text/escape';
 import {
   invalid,
   requirementMatcher,
   labelSelectorJson,
   labelSelectorOf,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { diagnostic } from '../diagnostics';
 import type { SelectorRequirement } from '../model';
 import { findTypo, type Typo } from '../selectors/typos';

@@ -1,6 +1,6 @@
 /** Reports values of another type than Kubernetes' decoder expects, such as a string in place of a map. */
 import { isMap, isSeq } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { scalarValue, stringValue, type YamlNode, type YamlValue } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { hasPlaceholder } from '../yaml/templates';

@@ -1,6 +1,6 @@
 /** Reports a slip in one of Kubernetes' own label keys, where no file shows the selected objects. */
-import { editDistance } from '../../../common/nearest';
-import { groupBy } from '../../../common/groupBy';
+import { editDistance } from '#common/nearest';
+import { groupBy } from '#common/groupBy';
 import { ADVICE } from '../advice';
 import { diagnostic } from '../diagnostics';
 import type { SelectorInfo } from '../model';

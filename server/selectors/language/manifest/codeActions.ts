@@ -4,21 +4,21 @@ import {
   parseLabelSelectorDetailed,
   labelKeyErrors,
   labelValueErrors,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { type CodeAction, optionalFix } from '../diagnostics';
-import { type Edit, contains, type Span } from '../../../common/sourceText/span';
+import { type Edit, contains, type Span } from '#common/sourceText/span';
 import type { SelectorInfo } from '../model';
 import { expressionToYaml, selectorLines } from '../selectors/copySelector';
 import { textActions } from '../selectors/rewriteSelector';
-import { columnOf } from '../../../common/sourceText/lines';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { columnOf } from '#common/sourceText/lines';
+import { encodeText } from '#common/sourceText/encodeText';
 import {
   documentSpan,
   editsInDocument,
   applyEdits,
   type MappedText,
   offsetInText,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 import {
   indentLines,
   hasSpecialSyntax,

@@ -1,10 +1,10 @@
 /** Finds out what can be completed at the cursor in a manifest. */
 import { isScalar } from 'yaml';
-import { contains, type Span } from '../../../common/sourceText/span';
+import { contains, type Span } from '#common/sourceText/span';
 import type { CompletionContext, SelectorTarget, CompletionKind } from '../model';
 import { fieldCursorAt, labelCursorAt } from '../selectors/completion';
-import { type MappedText, documentSpan, wordEncoding } from '../../../common/sourceText/mappedText';
-import { columnOf } from '../../../common/sourceText/lines';
+import { type MappedText, documentSpan, wordEncoding } from '#common/sourceText/mappedText';
+import { columnOf } from '#common/sourceText/lines';
 import { findControlCharacter, tryParseYaml } from '../yaml/parseYaml';
 import { maskTemplates } from '../yaml/templates';
 import {

@@ -1,6 +1,6 @@
 /** Finds what custom resources can be selected by, in the definitions that YAML or JSON files hold. */
-import { parseYamlData } from '../../../engine/kube/decode/yamlData';
-import { isPlainPath } from '../../../engine/kube/fields/selectableFields';
+import { parseYamlData } from '#engine/kube/decode/yamlData';
+import { isPlainPath } from '#engine/kube/fields/selectableFields';
 import { HAS_DEFINITION } from '../knownResources';
 import type { KnownCustomResource } from '../query/options';
 import { splitYamlDocuments } from '../yaml/splitDocuments';

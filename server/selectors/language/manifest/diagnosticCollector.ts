@@ -2,7 +2,7 @@
  * Collects the diagnostics and selectors of one YAML document. Leaves out what a template or broken YAML
  * may change.
  */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import {
   diagnostic,
   type Diagnostic,

@@ -2,9 +2,9 @@
  * Splits the `List` that `kubectl get -o yaml` or `-o json` prints into its items, without parsing it.
  * Each item is then a document of its own, so the parser never holds more than one object.
  */
-import { applyEdits } from '../../../common/sourceText/mappedText';
-import { MAX_YAML_DEPTH } from '../../../engine/kube/decode/yamlDepth';
-import type { Span } from '../../../engine/kube/selectors';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { MAX_YAML_DEPTH } from '#engine/kube/decode/yamlDepth';
+import type { Span } from '#engine/kube/selectors/index';
 import { JSON_STRING, type YamlDocument } from '../yaml/splitDocuments';
 
 interface Item extends Span {

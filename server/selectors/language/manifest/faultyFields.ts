@@ -4,7 +4,7 @@ import type { Fault, LabelDiagnostic } from './diagnosticCollector';
 import type { KubeObject } from './kubeObject';
 import { splitApiVersion, type FieldPath } from '../kustomize/patchEdits';
 import { metadataLabels, untemplatedTextAt } from './summarizeObjects';
-import { firstIndex } from '../../../common/firstIndex';
+import { firstIndex } from '#common/firstIndex';
 import { isError } from '../diagnostics';
 
 /** YAML 1.2 reads these as strings. */

@@ -1,7 +1,7 @@
 /** Finds the Kubernetes objects of a YAML document. */
 import { isSeq } from 'yaml';
-import { qualifiedName } from '../../../common/groupResource';
-import { BUILT_IN, type Resource } from '../../../engine/kube/resources/resources';
+import { qualifiedName } from '#common/groupResource';
+import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { normalizeKeys } from '../kustomize/kustomizationKeys';
 import { isFragment } from './roles';

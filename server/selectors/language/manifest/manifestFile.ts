@@ -2,7 +2,7 @@
  * A YAML file: manifests, kustomizations, CI files and others that hold selectors. Start here to follow a
  * manifest to its diagnostics.
  */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { summarizeFile } from './summarizeFile';
 import { UNREAD_OBJECT } from './summary';
 import {
@@ -12,7 +12,7 @@ import {
   sumCounts,
   limitDiagnostics,
 } from '../diagnostics';
-import { sum } from '../../../common/sum';
+import { sum } from '#common/sum';
 import { HAS_FIELD_SELECTOR, indexByName, type CustomResourcesByName } from '../knownResources';
 import type { CompletionContext, SelectorInfo, SelectorRequirement } from '../model';
 import { yamlDocumentAt, splitYamlDocuments, type YamlDocument } from '../yaml/splitDocuments';

@@ -1,5 +1,5 @@
 /** Decides by its text how much of a YAML document has to be parsed. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import type { ThrowIfCancelled } from '../model';
 import type { KnownCustomResource } from '../query/options';
 import type { KnownSelectableFields } from '../selectors/selectableFields';

@@ -1,5 +1,5 @@
 /** Reports keys that appear twice in a map: kubectl sends only the last one. */
-import { cellText } from '../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { YamlEntry } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 

@@ -1,8 +1,8 @@
 /** Quick fixes that change one YAML value, and messages about its type. */
-import { labelKeyErrors, labelValueErrors } from '../../../engine/kube/selectors';
+import { labelKeyErrors, labelValueErrors } from '#engine/kube/selectors/index';
 import { type CodeAction, optionalFix, replaceValue, spanFix } from '../diagnostics';
 import type { TextLocation } from '../model';
-import { documentSpan } from '../../../common/sourceText/mappedText';
+import { documentSpan } from '#common/sourceText/mappedText';
 import type { ScalarValue } from '../yaml/scalarValue';
 import type { YamlNode, YamlTree, YamlValue } from '../yaml/yamlTree';
 

@@ -1,6 +1,6 @@
 /** Finds the fields of an object that hold selectors or labels, by the table in `selectorFieldTable.ts`. */
 import { isMap, isSeq } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import type { EmptyMeaning } from '../model';
 import type { YamlEntry, YamlTree, YamlValue } from '../yaml/yamlTree';
 import { BUILT_IN_KINDS, CUSTOM_FRAGMENTS, CUSTOM_KINDS, FRAGMENTS } from './selectorFieldTable';

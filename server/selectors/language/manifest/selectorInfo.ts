@@ -6,8 +6,8 @@ import {
   sortRequirements,
   type LabelSelectorExpression,
   type Span,
-} from '../../../engine/kube/selectors';
-import { contains } from '../../../common/sourceText/span';
+} from '#engine/kube/selectors/index';
+import { contains } from '#common/sourceText/span';
 import type { EmptyMeaning, SelectorTarget, SelectorInfo, SelectorRequirement } from '../model';
 import { isTrue, scalarValue, stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import type { LabelEntry, ParsedLabels } from './checkLabels';

@@ -3,8 +3,8 @@ import { foldOwned } from './foldOwned';
 import { isKustomization } from './kubeObject';
 import { parseKustomization, unreadKustomization } from '../kustomize/kustomization';
 import { MAX_HANDWRITTEN_LENGTH } from './prefilter';
-import { LineIndex } from '../../../common/sourceText/lines';
-import type { Span } from '../../../common/sourceText/span';
+import { LineIndex } from '#common/sourceText/lines';
+import type { Span } from '#common/sourceText/span';
 import { DELETION, type DocumentObject, type FileSummary } from './summary';
 
 export interface SummarizedDocument {

@@ -1,5 +1,5 @@
 /** Summarizes what prometheus-operator's servers select, and the monitors and rules that wait for one. */
-import type { Span } from '../../../common/sourceText/span';
+import type { Span } from '#common/sourceText/span';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { stringValue, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { DEFAULT_LABEL_RULES, parseLabels } from './checkLabels';

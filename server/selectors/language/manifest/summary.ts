@@ -1,12 +1,12 @@
 /** What the checks across files need to know of a file. Plain data, which may cross threads. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { allEdits, type Kustomization } from '../kustomize/kustomization';
 import type { PatchTarget } from '../kustomize/patchEdits';
 import type { Purpose } from './selectorFields';
 import type { Diagnostic } from '../diagnostics';
 import type { Monitoring } from './summarizeMonitoring';
 import type { SelectorInfo, SelectorRequirement } from '../model';
-import type { LinePosition } from '../../../common/sourceText/lines';
+import type { LinePosition } from '#common/sourceText/lines';
 
 /**
  * The resources whose labels are indexed, as kubectl names them, such as `jobs.batch`. Each has its

@@ -1,6 +1,6 @@
 /** Finds and checks selectors written as text anywhere in YAML, also in shell commands. */
 import { isMap, isScalar, isSeq, type Scalar, type YAMLMap } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import type { EmptyMeaning, SelectorTarget } from '../model';
 import { checkSelectorText } from '../selectors/checkSelector';
 import type { KnownSelectableFields } from '../selectors/selectableFields';
@@ -14,8 +14,8 @@ import {
 } from '../shell/kubectlSelectors';
 import { pastedTextDiagnostics } from '../shell/pastedText';
 import { parseScript } from '../shell/script';
-import { literalWord, type ShellWord } from '../../../common/shell/words';
-import { type MappedText, documentSpan } from '../../../common/sourceText/mappedText';
+import { literalWord, type ShellWord } from '#common/shell/words';
+import { type MappedText, documentSpan } from '#common/sourceText/mappedText';
 import { scalarValue, nodeSpan, type YamlTree } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';
 import { SCRIPT_TOO_DEEP, SCRIPT_TOO_LONG, SELECTOR_TOO_LONG } from './limits';

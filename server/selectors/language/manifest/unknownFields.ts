@@ -1,8 +1,8 @@
 /** Reports members of a selector that its type does not have, such as `matchLabel`. */
 import { isMap, isScalar } from 'yaml';
-import { nearest } from '../../../common/nearest';
+import { nearest } from '#common/nearest';
 import type { CodeAction } from '../diagnostics';
-import { columnOf } from '../../../common/sourceText/lines';
+import { columnOf } from '#common/sourceText/lines';
 import { hasPlaceholder } from '../yaml/templates';
 import type { YamlEntry, YamlTree, YamlValue } from '../yaml/yamlTree';
 import type { DiagnosticCollector } from './diagnosticCollector';

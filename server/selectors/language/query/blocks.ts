@@ -1,6 +1,6 @@
 /** Splits a query file into blocks at lines that begin with `###`. */
-import type { Span } from '../../../engine/kube/selectors';
-import { skipBlanks, trimEnd, linesBetween } from '../../../common/sourceText/lines';
+import type { Span } from '#engine/kube/selectors/index';
+import { skipBlanks, trimEnd, linesBetween } from '#common/sourceText/lines';
 import type { WrittenName } from './references';
 
 export interface Block {

@@ -2,15 +2,15 @@
  * The one check of a list's options, for flags, query files and the query bar. An error is what
  * Kubernetes refuses, in its words. Selectors are checked in `selectors/checkSelector.ts`.
  */
-import { utf8 } from '../../../common/bytes';
-import { goQuote } from '../../../common/goText';
-import { hasWebToken, WEB_TOKEN_WARNING } from '../../../common/webTokens';
-import { goParseInt } from '../../../engine/kube/goNumbers';
-import { namespaceNameErrors, pathSegmentNameErrors } from '../../../engine/kube/selectors';
-import { decodeContinue, TokenError } from '../../../engine/store/continueToken';
-import { StoreError } from '../../../engine/store/errors';
-import { requestProblems } from '../../../engine/store/requestOptions';
-import { parseRequestedVersion } from '../../../engine/store/resourceVersion';
+import { utf8 } from '#common/bytes';
+import { goQuote } from '#common/goText';
+import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';
+import { goParseInt } from '#engine/kube/goNumbers';
+import { namespaceNameErrors, pathSegmentNameErrors } from '#engine/kube/selectors/index';
+import { decodeContinue, TokenError } from '#engine/store/continueToken';
+import { StoreError } from '#engine/store/errors';
+import { requestProblems } from '#engine/store/requestOptions';
+import { parseRequestedVersion } from '#engine/store/resourceVersion';
 import { diagnostic } from '../diagnostics';
 import { firstSentence } from '../firstSentence';
 

@@ -1,5 +1,5 @@
 /** Checks the queries of a file in order, because one may use the continue token of an earlier one. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { type Diagnostic, type CodeAction, limitDiagnostics, diagnostic } from '../diagnostics';
 import type { SelectorInfo } from '../model';
 import { textActions, type SelectorText } from '../selectors/rewriteSelector';
@@ -10,7 +10,7 @@ import type { SemanticToken, Query } from './model';
 import { MAX_QUERY_DIAGNOSTICS, type QueryFileOptions } from './options';
 import type { ParsedRequest, WordAtCursor } from './parsedRequest';
 import { QueryNames, type WrittenName } from './references';
-import { contains } from '../../../common/sourceText/span';
+import { contains } from '#common/sourceText/span';
 import type { DocumentAnalysis } from '../documentAnalysis';
 
 export interface ParsedQuery {

@@ -1,16 +1,16 @@
 /** Checks a parsed request and makes the request that the engine runs. */
-import { readFilters } from '../../../common/listFilters';
-import { cellText } from '../../../common/text/escape';
+import { readFilters } from '#common/listFilters';
+import { cellText } from '#common/text/escape';
 import { repairToken } from './repairToken';
-import { hasWebToken } from '../../../common/webTokens';
-import { goQuote } from '../../../common/goText';
-import { nearest } from '../../../common/nearest';
+import { hasWebToken } from '#common/webTokens';
+import { goQuote } from '#common/goText';
+import { nearest } from '#common/nearest';
 import {
   type Span,
   escapeFieldValue,
   parseInt64,
   pathSegmentNameErrors,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import {
   diagnostic,
   notFound,
@@ -30,7 +30,7 @@ import {
   fieldRequirements,
   labelRequirements,
 } from '../selectors/checkSelector';
-import { documentSpan } from '../../../common/sourceText/mappedText';
+import { documentSpan } from '#common/sourceText/mappedText';
 import { append } from './append';
 import { checkListOptions, type OptionProblem } from './checkListOptions';
 import { MATCH_CHOICES } from './choices';

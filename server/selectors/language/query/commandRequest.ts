@@ -1,8 +1,8 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
-import { FILTERS } from '../../../common/listFilters';
-import type { Span } from '../../../engine/kube/selectors';
+import { FILTERS } from '#common/listFilters';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
-import { goParseBool } from '../../../engine/kube/goNumbers';
+import { goParseBool } from '#engine/kube/goNumbers';
 import type { CompletionChoice } from '../model';
 import {
   flagChoices,
@@ -14,21 +14,17 @@ import {
 } from '../shell/flags';
 import { WATCH_FLAGS } from '../shell/kubectlFlags';
 import { pastedTextDiagnostics } from '../shell/pastedText';
-import {
-  type ShellCommand,
-  type ShellProblemKind,
-  splitShell,
-} from '../../../common/shell/splitCommand';
-import { wordEncodingOf, wordPart, type ShellWord } from '../../../common/shell/words';
-import { encodeText } from '../../../common/sourceText/encodeText';
-import { isBlank } from '../../../common/sourceText/lines';
-import { verbatimText, documentSpan } from '../../../common/sourceText/mappedText';
+import { type ShellCommand, type ShellProblemKind, splitShell } from '#common/shell/splitCommand';
+import { wordEncodingOf, wordPart, type ShellWord } from '#common/shell/words';
+import { encodeText } from '#common/sourceText/encodeText';
+import { isBlank } from '#common/sourceText/lines';
+import { verbatimText, documentSpan } from '#common/sourceText/mappedText';
 import { MATCH_CHOICES, STREAM_CHOICES } from './choices';
 import type { SemanticToken, SemanticTokenType } from './model';
 import type { QueryOptions, WordAtCursor, OptionValue } from './parsedRequest';
 import type { NamedCluster } from '../model';
 import { referenceEncoding, joinReferences } from './references';
-import { contains } from '../../../common/sourceText/span';
+import { contains } from '#common/sourceText/span';
 
 export interface ParsedCommand extends Pick<ParsedFlags, 'operands'> {
   readonly shell: ShellCommand;

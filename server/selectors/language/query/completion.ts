@@ -1,7 +1,7 @@
 /** Turns the word at the cursor into a completion context. */
 import type { CompletionContext, SelectorTarget, CompletionKind } from '../model';
 import { fieldCursorAt, labelCursorAt } from '../selectors/completion';
-import { offsetInText, documentSpan } from '../../../common/sourceText/mappedText';
+import { offsetInText, documentSpan } from '#common/sourceText/mappedText';
 import type { WordAtCursor } from './parsedRequest';
 import { referenceTo } from './references';
 

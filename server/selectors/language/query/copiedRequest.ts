@@ -5,16 +5,16 @@
  * Upstream: `client-go/transport/round_trippers.go`, `apiserver/pkg/server/httplog`,
  * `apiserver/pkg/endpoints/handlers/trace_util.go`, `etcd/server/etcdserver/txn/util.go`.
  */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import { splitShell } from '../../../common/shell/splitCommand';
-import type { ShellWord } from '../../../common/shell/words';
+import { splitShell } from '#common/shell/splitCommand';
+import type { ShellWord } from '#common/shell/words';
 import {
   documentSpan,
   MappedTextBuilder,
   sliceText,
   type MappedText,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 import { parseEtcdRequest } from './etcdRequest';
 import { appendAddress } from './getRequest';
 import { asDelete, type ParsedRequestAndEnd } from './parsedRequest';

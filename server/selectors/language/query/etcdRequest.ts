@@ -1,14 +1,14 @@
 /** Parses the range that etcd or a trace of the API server's storage names in a log line. */
-import { cellText } from '../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { diagnostic, withReason, type Diagnostic } from '../diagnostics';
 import {
   documentSpan,
   MappedTextBuilder,
   verbatimText,
   type MappedText,
-} from '../../../common/sourceText/mappedText';
-import { readEtcdLine } from '../../../engine/kube/logLines/etcdLine';
-import { readTraceFields } from '../../../engine/kube/logLines/traceLine';
+} from '#common/sourceText/mappedText';
+import { readEtcdLine } from '#engine/kube/logLines/etcdLine';
+import { readTraceFields } from '#engine/kube/logLines/traceLine';
 import { type ParsedRequest, bareValue, type QueryOptions } from './parsedRequest';
 import { loggedOptions } from './traceOptions';
 

@@ -1,10 +1,10 @@
 /** Formats a query file. Changes only white space and line continuations. */
-import type { Edit } from '../../../common/sourceText/span';
+import type { Edit } from '#common/sourceText/span';
 import { isSeparator, byteOrderMarkLength } from './blocks';
 import { BEFORE_ADDRESS, startsGetRequest, parseUrlText } from './getRequest';
-import { lineAt, skipBlanks, trimEnd } from '../../../common/sourceText/lines';
+import { lineAt, skipBlanks, trimEnd } from '#common/sourceText/lines';
 import { MAX_REQUEST_LENGTH } from './options';
-import { splitShell } from '../../../common/shell/splitCommand';
+import { splitShell } from '#common/shell/splitCommand';
 
 /** Edits of blanks, line breaks and backslashes between words alone; in order. */
 export function formatQueries(text: string): Edit[] {

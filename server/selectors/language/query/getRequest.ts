@@ -1,8 +1,8 @@
 /** Parses `GET URL`: exactly one request to an API server, as in audit logs. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
-import { lineAt, skipBlanks, isBlank, trimEnd, type Line } from '../../../common/sourceText/lines';
-import { MappedTextBuilder, type MappedText } from '../../../common/sourceText/mappedText';
+import { lineAt, skipBlanks, isBlank, trimEnd, type Line } from '#common/sourceText/lines';
+import { MappedTextBuilder, type MappedText } from '#common/sourceText/mappedText';
 import type { SemanticToken } from './model';
 import type { ParsedRequestAndEnd } from './parsedRequest';
 import { spacedReferenceEnd, removeSpacesDiagnostic } from './references';

@@ -3,13 +3,13 @@
  *
  * Upstream: `kubectl/pkg/cmd/get`, `cli-runtime/pkg/resource` (`Builder`, whose texts these errors are).
  */
-import { cellText } from '../../../common/text/escape';
-import type { Span } from '../../../engine/kube/selectors';
+import { cellText } from '#common/text/escape';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, withReason, type Diagnostic, spanFix } from '../diagnostics';
-import { goParseIntLiteral } from '../../../engine/kube/goNumbers';
+import { goParseIntLiteral } from '#engine/kube/goNumbers';
 import { DELETE_FLAGS, KUBECTL_GET_FLAGS } from '../shell/kubectlFlags';
-import { type ShellWord, wordPart } from '../../../common/shell/words';
-import { type MappedText, trimText } from '../../../common/sourceText/mappedText';
+import { type ShellWord, wordPart } from '#common/shell/words';
+import { type MappedText, trimText } from '#common/sourceText/mappedText';
 import {
   commandTokens,
   parseCommand,

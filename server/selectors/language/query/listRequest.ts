@@ -1,12 +1,12 @@
 /** Parses `list`: exactly one request, with the flags of `etcd-list get`. */
-import { FILTERS } from '../../../common/listFilters';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
+import { FILTERS } from '#common/listFilters';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import { CONNECTION_HAS_NO_EFFECT, OUTPUT_HAS_NO_EFFECT, type ShellFlag } from '../shell/flags';
 import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
-import { wordPart } from '../../../common/shell/words';
-import { documentSpan } from '../../../common/sourceText/mappedText';
+import { wordPart } from '#common/shell/words';
+import { documentSpan } from '#common/sourceText/mappedText';
 import { append } from './append';
 import {
   commandTokens,

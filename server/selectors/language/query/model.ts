@@ -1,9 +1,9 @@
 /** Queries as plain data with UTF-16 offsets. */
-import type { Filters } from '../../../common/listFilters';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Filters } from '#common/listFilters';
+import type { Span } from '#engine/kube/selectors/index';
 import type { CompletionContext, NamedCluster, SelectorInfo } from '../model';
 import type { CodeAction } from '../diagnostics';
-import type { Edit } from '../../../common/sourceText/span';
+import type { Edit } from '#common/sourceText/span';
 import type { DocumentAnalysis } from '../documentAnalysis';
 
 export type QueryForm = 'kubectl' | 'get' | 'list' | 'yaml';

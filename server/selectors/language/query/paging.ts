@@ -1,4 +1,4 @@
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 
 /** Objects of a page, from a decimal int64; 0 for no limit, which is what a negative one means too. */

@@ -1,11 +1,11 @@
 /** A request as it is written, before it is checked. */
-import type { FilterName } from '../../../common/listFilters';
-import type { Span } from '../../../engine/kube/selectors';
+import type { FilterName } from '#common/listFilters';
+import type { Span } from '#engine/kube/selectors/index';
 import { withReason, type Diagnostic } from '../diagnostics';
-import { isTrueParameter } from '../../../engine/kube/goNumbers';
+import { isTrueParameter } from '#engine/kube/goNumbers';
 import type { CompletionChoice } from '../model';
-import type { TextEncoding } from '../../../common/sourceText/encodeText';
-import { type MappedText, documentSpan } from '../../../common/sourceText/mappedText';
+import type { TextEncoding } from '#common/sourceText/encodeText';
+import { type MappedText, documentSpan } from '#common/sourceText/mappedText';
 import type { SemanticToken, QueryForm, QueryRequest, RequestRemarks } from './model';
 
 export interface OptionValue {

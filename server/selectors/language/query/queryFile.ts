@@ -1,12 +1,12 @@
 /** A query file (`*.etcdlist`): blocks with one request each. */
-import { maskMessage, maskSecrets } from '../../../common/maskSecrets';
-import { cellText, truncate } from '../../../common/text/escape';
-import { thousands } from '../../../common/text/numbers';
-import { typographic, TYPOGRAPHIC } from '../../../common/typography';
-import { nearest } from '../../../common/nearest';
-import type { Span } from '../../../engine/kube/selectors';
+import { maskMessage, maskSecrets } from '#common/maskSecrets';
+import { cellText, truncate } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { typographic, TYPOGRAPHIC } from '#common/typography';
+import { nearest } from '#common/nearest';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, changeFixes, spanFix } from '../diagnostics';
-import { type Edit, contains } from '../../../common/sourceText/span';
+import { type Edit, contains } from '#common/sourceText/span';
 import type { CompletionContext } from '../model';
 import {
   isLineBreak,
@@ -15,7 +15,7 @@ import {
   trimEnd,
   trimSpanEnd,
   lineAt,
-} from '../../../common/sourceText/lines';
+} from '#common/sourceText/lines';
 import { cutBlock, readBlocks, type Block } from './blocks';
 import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
 import { START_CHOICES } from './choices';

@@ -1,13 +1,13 @@
 /** Names of queries, and `{{name.continue}}`, which uses the continue token of an earlier query. */
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import type { Span } from '../../../engine/kube/selectors';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, changeFixes, replaceValue, spanFix } from '../diagnostics';
 import type { SelectorTarget } from '../model';
-import type { ShellCommand } from '../../../common/shell/splitCommand';
-import type { ShellWord } from '../../../common/shell/words';
-import type { TextEncoding } from '../../../common/sourceText/encodeText';
-import { verbatimText } from '../../../common/sourceText/mappedText';
+import type { ShellCommand } from '#common/shell/splitCommand';
+import type { ShellWord } from '#common/shell/words';
+import type { TextEncoding } from '#common/sourceText/encodeText';
+import { verbatimText } from '#common/sourceText/mappedText';
 import type { ContinueSource, QueryRequest } from './model';
 import { hasLimit } from './paging';
 import { valueSpan, type OptionValue } from './parsedRequest';

@@ -1,6 +1,6 @@
 /** Diagnoses and restores continue tokens that were changed on their way through URLs, logs and terminals. */
-import { utf8 } from '../../../common/bytes';
-import { decodeContinue } from '../../../engine/store/continueToken';
+import { utf8 } from '#common/bytes';
+import { decodeContinue } from '#engine/store/continueToken';
 import { readCutToken } from '../cutTokens';
 
 /** What programs print for a variable that has no value. */

@@ -1,11 +1,11 @@
 /** Finds the resource that a request lists. Reads nothing from etcd. */
-import { utf8 } from '../../../common/bytes';
-import { rawPrefixWord } from '../../../common/rawPrefix';
-import { goQuote } from '../../../common/goText';
-import { qualifiedName } from '../../../common/groupResource';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import { DOTTED_GROUPS } from '../../../engine/kube/resources/builtIn';
+import { utf8 } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
+import { goQuote } from '#common/goText';
+import { qualifiedName } from '#common/groupResource';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
 import {
   findResource,
   type FoundResource,
@@ -16,8 +16,8 @@ import {
   KNOWN_ROOTS,
   normalizeRoot,
   resourceOfPrefix,
-} from '../../../engine/kube/resources/resources';
-import { nearestText, suggestResources } from '../../../engine/kube/resources/suggest';
+} from '#engine/kube/resources/resources';
+import { nearestText, suggestResources } from '#engine/kube/resources/suggest';
 import {
   type Diagnostic,
   diagnostic,
@@ -33,7 +33,7 @@ import {
   selectableFields,
   type KnownSelectableFields,
 } from '../selectors/selectableFields';
-import { documentSpan, type MappedText } from '../../../common/sourceText/mappedText';
+import { documentSpan, type MappedText } from '#common/sourceText/mappedText';
 import type { QueryFileOptions, KnownCustomResource } from './options';
 import type { RequestedResource, OptionValue } from './parsedRequest';
 

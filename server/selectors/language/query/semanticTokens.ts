@@ -2,10 +2,10 @@ import type {
   Span,
   DetailedFieldSelector,
   DetailedLabelSelector,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { MAX_REQUIREMENTS } from '../selectors/checkSelector';
-import { isLineBreak, linesBetween, skipBlanks, trimEnd } from '../../../common/sourceText/lines';
-import type { MappedText } from '../../../common/sourceText/mappedText';
+import { isLineBreak, linesBetween, skipBlanks, trimEnd } from '#common/sourceText/lines';
+import type { MappedText } from '#common/sourceText/mappedText';
 import { isSeparator, byteOrderMarkLength } from './blocks';
 import type { SemanticToken, SemanticTokenType } from './model';
 import { MAX_COMMENT_LINES } from './options';

@@ -3,13 +3,13 @@
  * etcd shows some options. Upstream: `traceFields` in `endpoints/handlers/trace_util.go`, and
  * `GetList` in `storage/etcd3`.
  */
-import { unmappedText, verbatimText } from '../../../common/sourceText/mappedText';
+import { unmappedText, verbatimText } from '#common/sourceText/mappedText';
 import {
   readTraceFields,
   readTraceLine,
   REVISION_READ,
   traceKindOf,
-} from '../../../engine/kube/logLines/traceLine';
+} from '#engine/kube/logLines/traceLine';
 import {
   type OptionValue,
   type ParsedRequest,

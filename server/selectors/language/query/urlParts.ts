@@ -3,15 +3,15 @@
  *
  * Upstream: `RequestInfoFactory.NewRequestInfo` of `apiserver/pkg/endpoints/request`.
  */
-import { goQuote } from '../../../common/goText';
-import type { Span } from '../../../engine/kube/selectors';
+import { goQuote } from '#common/goText';
+import type { Span } from '#engine/kube/selectors/index';
 import {
   type MappedText,
   sliceText,
   MappedTextBuilder,
   appendBytes,
   type EncodedByte,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 
 export interface ApiPath {
   /** Empty for the core group. */

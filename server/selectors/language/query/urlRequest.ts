@@ -1,18 +1,18 @@
 /** Parses the request in an API server's URL. */
-import { maskMessage } from '../../../common/maskSecrets';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import { BUILT_IN } from '../../../engine/kube/resources/resources';
-import type { Span } from '../../../engine/kube/selectors';
+import { maskMessage } from '#common/maskSecrets';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, notFound, withReason, type Diagnostic, changeFixes } from '../diagnostics';
 import type { CompletionChoice } from '../model';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { encodeText } from '#common/sourceText/encodeText';
 import {
   type MappedText,
   sliceText,
   documentSpan,
   offsetInText,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 import { PARAMETER_CHOICES, MATCH_CHOICES, BOOLEAN_CHOICES } from './choices';
 import type { SemanticToken, SemanticTokenType } from './model';
 import {
@@ -32,7 +32,7 @@ import {
   parseQueryString,
   type Parameter,
 } from './urlParts';
-import { contains } from '../../../common/sourceText/span';
+import { contains } from '#common/sourceText/span';
 
 export interface Url {
   readonly url: MappedText;

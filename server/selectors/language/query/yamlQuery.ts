@@ -1,19 +1,19 @@
 /** Parses a query written in YAML, with the fields of `ListOptions`. */
 import { isAlias, isMap, isScalar, isSeq, type Document, type Pair, type ParsedNode } from 'yaml';
-import { FILTERS } from '../../../common/listFilters';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import type { Span } from '../../../engine/kube/selectors';
+import { FILTERS } from '#common/listFilters';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, type CodeAction, changeFixes, spanFix } from '../diagnostics';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { encodeText } from '#common/sourceText/encodeText';
 import {
   unmappedText,
   verbatimText,
   type MappedText,
   documentSpan,
   wordEncoding,
-} from '../../../common/sourceText/mappedText';
-import { columnOf } from '../../../common/sourceText/lines';
+} from '#common/sourceText/mappedText';
+import { columnOf } from '#common/sourceText/lines';
 import { splitLineAt } from '../yaml/editYaml';
 import { mapScalarText } from '../yaml/scalarText';
 import { explainSyntaxError } from '../yaml/syntaxErrors';
@@ -30,7 +30,7 @@ import type {
   WordAtCursor,
   OptionValue,
 } from './parsedRequest';
-import { contains } from '../../../common/sourceText/span';
+import { contains } from '#common/sourceText/span';
 
 // Fields of a query.
 

@@ -1,14 +1,14 @@
 /** A YAML query file (`*.etcdlist.yaml`): one query per YAML document. */
 import { Composer } from 'yaml';
-import { thousands } from '../../../common/text/numbers';
-import { LINEAR_YAML } from '../../../engine/kube/decode/yamlData';
-import { yamlTokens } from '../../../engine/kube/decode/yamlDepth';
-import type { Span } from '../../../engine/kube/selectors';
-import type { Edit } from '../../../common/sourceText/span';
+import { thousands } from '#common/text/numbers';
+import { LINEAR_YAML } from '#engine/kube/decode/yamlData';
+import { yamlTokens } from '#engine/kube/decode/yamlDepth';
+import type { Span } from '#engine/kube/selectors/index';
+import type { Edit } from '#common/sourceText/span';
 import type { CompletionContext } from '../model';
 import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
-import { documentSpan } from '../../../common/sourceText/mappedText';
-import { trimSpanEnd } from '../../../common/sourceText/lines';
+import { documentSpan } from '#common/sourceText/mappedText';
+import { trimSpanEnd } from '#common/sourceText/lines';
 import { sortTokens } from './semanticTokens';
 import type { SemanticToken, QueryDocument, QuerySymbol } from './model';
 import { MAX_YAML_LENGTH, MAX_BLOCKS } from './options';

@@ -1,5 +1,5 @@
 /** Checks a label or field selector written as text. */
-import { thousands } from '../../../common/text/numbers';
+import { thousands } from '#common/text/numbers';
 import {
   parseLabelSelectorDetailed,
   type DetailedLabelSelector,
@@ -7,14 +7,10 @@ import {
   parseFieldSelectorDetailed,
   SelectorError,
   type DetailedFieldSelector,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, type CodeAction, optionalFix } from '../diagnostics';
 import type { TextLocation, SelectorInfo, SelectorRequirement } from '../model';
-import {
-  type MappedText,
-  editsInDocument,
-  wordEncoding,
-} from '../../../common/sourceText/mappedText';
+import { type MappedText, editsInDocument, wordEncoding } from '#common/sourceText/mappedText';
 import {
   type PlacedRequirement,
   findContradictions,

@@ -6,7 +6,7 @@ import {
   type LabelToken,
   type LabelTokenKind,
   type Span,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 
 export interface SelectorCursor {
   readonly kind:

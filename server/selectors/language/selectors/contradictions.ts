@@ -1,5 +1,5 @@
 /** Finds requirements of one selector that contradict or repeat each other. */
-import { parseInt64, type Operator, type Span } from '../../../engine/kube/selectors';
+import { parseInt64, type Operator, type Span } from '#engine/kube/selectors/index';
 
 export interface PlacedRequirement {
   readonly key: string;

@@ -1,14 +1,14 @@
 /** Copies a selector in the forms that other tools accept. */
-import { programWord } from '../../../common/shellWord';
+import { programWord } from '#common/shellWord';
 import {
   parseLabelSelector,
   parseLabelSelectorObject,
   SelectorError,
   type LabelSelectorExpression,
   type LabelSelectorObject,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import type { SelectorInfo } from '../model';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { encodeText } from '#common/sourceText/encodeText';
 
 export interface CopyChoice {
   readonly title: string;

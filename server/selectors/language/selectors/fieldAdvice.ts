@@ -1,5 +1,5 @@
 /** Advice for a field that cannot be selected by, and for a field that is written as a label. */
-import { truncate } from '../../../common/text/escape';
+import { truncate } from '#common/text/escape';
 import type { KnownSelectableFields } from './selectableFields';
 
 const MAX_SHOWN_FIELD = 60;

@@ -1,6 +1,6 @@
 /** Quick fixes for common mistakes in field selectors. */
-import { editDistance, nearest } from '../../../common/nearest';
-import { parseFieldSelectorDetailed, SelectorError } from '../../../engine/kube/selectors';
+import { editDistance, nearest } from '#common/nearest';
+import { parseFieldSelectorDetailed, SelectorError } from '#engine/kube/selectors/index';
 import { findRepairs, removeFlag, replaceAll, type Repair } from './findRepairs';
 import type { KnownSelectableFields } from './selectableFields';
 

@@ -1,6 +1,6 @@
 /** Searches for edits that make a selector valid without changing what it is about. */
-import type { Edit } from '../../../common/sourceText/span';
-import { applyEdits } from '../../../common/sourceText/mappedText';
+import type { Edit } from '#common/sourceText/span';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { COPIED_FLAG, describeFix, type FixTitle } from './mistakes';
 
 /** Edits of the selector's own text, in order. */

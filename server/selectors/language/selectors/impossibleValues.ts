@@ -1,11 +1,11 @@
 /** Reports values that a field never has, so that `=` matches nothing and `!=` everything. */
-import { nearest } from '../../../common/nearest';
-import { typographic } from '../../../common/typography';
-import { BUILT_IN } from '../../../engine/kube/resources/resources';
-import { escapeFieldValue, type WrittenFieldRequirement } from '../../../engine/kube/selectors';
+import { nearest } from '#common/nearest';
+import { typographic } from '#common/typography';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { escapeFieldValue, type WrittenFieldRequirement } from '#engine/kube/selectors/index';
 import { ADVICE } from '../advice';
 import { diagnostic, type Diagnostic, optionalFix } from '../diagnostics';
-import { editsInDocument, type MappedText } from '../../../common/sourceText/mappedText';
+import { editsInDocument, type MappedText } from '#common/sourceText/mappedText';
 import { isDecorated } from './fieldSelectorFixes';
 import type { KnownSelectableFields } from './selectableFields';
 

@@ -3,7 +3,7 @@ import {
   type DetailedLabelSelector,
   type SelectorError,
   parseLabelSelectorDetailed,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { findRepairs, INVISIBLE, removeFlag, replaceAll, type Repair } from './findRepairs';
 import { describeFix, type FixTitle } from './mistakes';
 

@@ -3,16 +3,16 @@ import {
   parseLabelSelectorDetailed,
   type DetailedLabelSelector,
   type WrittenLabelRequirement,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { type CodeAction, optionalFix } from '../diagnostics';
-import { type Edit, contains } from '../../../common/sourceText/span';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { type Edit, contains } from '#common/sourceText/span';
+import { encodeText } from '#common/sourceText/encodeText';
 import {
   replaceText,
   type MappedText,
   offsetInText,
   documentSpan,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 import { canonicalRequirement } from './contradictions';
 
 export interface SelectorText {

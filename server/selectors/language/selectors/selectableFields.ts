@@ -1,13 +1,13 @@
 /** Fields that a resource can be selected by, and their possible values. */
-import { qualifiedName, type GroupResource } from '../../../common/groupResource';
+import { qualifiedName, type GroupResource } from '#common/groupResource';
 import {
   customFieldName,
   customFieldTransform,
   fieldLabelsOf,
   fieldTransformFor,
-} from '../../../engine/kube/fields/fieldLabels';
-import { findResource } from '../../../engine/kube/resources/resources';
-import type { FieldTransform } from '../../../engine/kube/selectors';
+} from '#engine/kube/fields/fieldLabels';
+import { findResource } from '#engine/kube/resources/resources';
+import type { FieldTransform } from '#engine/kube/selectors/index';
 
 /** The fields that a field selector may use, where they are known. */
 export interface KnownSelectableFields {

@@ -1,7 +1,7 @@
 /** Finds the misspelled key or value of a requirement, by the labels of the object that it is meant for. */
-import { editDistance } from '../../../common/nearest';
-import { encodeText } from '../../../common/sourceText/encodeText';
-import type { Span } from '../../../engine/kube/selectors';
+import { editDistance } from '#common/nearest';
+import { encodeText } from '#common/sourceText/encodeText';
+import type { Span } from '#engine/kube/selectors/index';
 import { ADVICE } from '../advice';
 import { type CodeAction, spanFix } from '../diagnostics';
 import type { SelectorRequirement, TextLocation } from '../model';

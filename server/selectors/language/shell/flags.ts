@@ -1,14 +1,14 @@
 /** Describes the flags of a command, and parses them as pflag does. */
-import { goQuote } from '../../../common/goText';
-import { nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import type { Span } from '../../../engine/kube/selectors';
+import { goQuote } from '#common/goText';
+import { nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, changeFixes } from '../diagnostics';
-import { goParseBool, goParseIntLiteral } from '../../../engine/kube/goNumbers';
+import { goParseBool, goParseIntLiteral } from '#engine/kube/goNumbers';
 import type { CompletionChoice } from '../model';
-import { encodeText } from '../../../common/sourceText/encodeText';
-import { type MappedText, documentSpan } from '../../../common/sourceText/mappedText';
-import { wordPart, wordEncodingOf, type ShellWord } from '../../../common/shell/words';
+import { encodeText } from '#common/sourceText/encodeText';
+import { type MappedText, documentSpan } from '#common/sourceText/mappedText';
+import { wordPart, wordEncodingOf, type ShellWord } from '#common/shell/words';
 
 /** What a flag's value is; `switch` has none, or one behind `=`. An `int` is read by pflag itself. */
 export type FlagValue =

@@ -1,5 +1,5 @@
 /** Where a here-document begins and ends, and whether a shell runs its text. */
-import type { ShellWord } from '../../../common/shell/words';
+import type { ShellWord } from '#common/shell/words';
 
 export interface HereDocument {
   /** The offset after the operator and its delimiter. */

@@ -1,13 +1,13 @@
 /** Finds the selectors in a `kubectl` or `oc` command. */
-import { qualifiedName } from '../../../common/groupResource';
-import { findResource } from '../../../engine/kube/resources/resources';
-import { type Span, labelKeyErrors } from '../../../engine/kube/selectors';
-import type { Edit } from '../../../common/sourceText/span';
+import { qualifiedName } from '#common/groupResource';
+import { findResource } from '#engine/kube/resources/resources';
+import { type Span, labelKeyErrors } from '#engine/kube/selectors/index';
+import type { Edit } from '#common/sourceText/span';
 import type { SelectorTarget } from '../model';
-import { type MappedText, trimText, documentSpan } from '../../../common/sourceText/mappedText';
+import { type MappedText, trimText, documentSpan } from '#common/sourceText/mappedText';
 import { type FlagValue, parseFlags, type FlagUse } from './flags';
 import { flagsOfVerb } from './kubectlFlags';
-import type { ShellWord } from '../../../common/shell/words';
+import type { ShellWord } from '#common/shell/words';
 
 export interface CommandSelector {
   readonly kind: 'label' | 'field';

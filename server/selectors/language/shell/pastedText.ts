@@ -1,7 +1,7 @@
 /** Finds typographic spaces and dashes in commands pasted from documents and chats. */
-import { typographic } from '../../../common/typography';
+import { typographic } from '#common/typography';
 import { diagnostic, type Diagnostic, spanFix } from '../diagnostics';
-import type { ShellWord } from '../../../common/shell/words';
+import type { ShellWord } from '#common/shell/words';
 
 /** Blanks that no shell splits words at. */
 const ODD_BLANK = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;

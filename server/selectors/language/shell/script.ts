@@ -11,7 +11,7 @@ import {
   type ShellText,
   WordBuilder,
   type ShellWord,
-} from '../../../common/shell/words';
+} from '#common/shell/words';
 import { findHereEnd, hereDocumentAt, runsItsInput, type HereDocument } from './hereDocument';
 
 /** Places are offsets in the shell's text. */

@@ -1,18 +1,18 @@
 /** Makes completion items from a completion context and the stored labels. */
-import { qualifiedName } from '../../../common/groupResource';
-import { cellText, truncate } from '../../../common/text/escape';
-import { counted, thousands } from '../../../common/text/numbers';
-import { BUILT_IN } from '../../../engine/kube/resources/resources';
-import { displayName } from '../../../engine/kube/resources/suggest';
-import { escapeFieldValue, labelKeyErrors, labelValueErrors } from '../../../engine/kube/selectors';
-import type { Edit } from '../../../common/sourceText/span';
+import { qualifiedName } from '#common/groupResource';
+import { cellText, truncate } from '#common/text/escape';
+import { counted, thousands } from '#common/text/numbers';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { displayName } from '#engine/kube/resources/suggest';
+import { escapeFieldValue, labelKeyErrors, labelValueErrors } from '#engine/kube/selectors/index';
+import type { Edit } from '#common/sourceText/span';
 import type { CompletionContext, CompletionChoice } from '../model';
 import { fieldValues, builtInSelectableFields } from '../selectors/selectableFields';
-import { encodeText } from '../../../common/sourceText/encodeText';
+import { encodeText } from '#common/sourceText/encodeText';
 import { matchShareText } from './countText';
-import type { CountedTexts } from '../../../engine/labelIndex/countedTexts';
-import { FuzzySearch } from '../../../engine/labelIndex/fuzzySearch';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+import type { CountedTexts } from '#engine/labelIndex/countedTexts';
+import { FuzzySearch } from '#engine/labelIndex/fuzzySearch';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { cached } from '../cached';
 import { unlessInvalid } from '../selectors/copySelector';
 

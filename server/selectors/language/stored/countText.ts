@@ -1,10 +1,10 @@
 /** Counts of a label index as text. The count of a sample is scaled up to all objects. */
-import { cellText } from '../../../common/text/escape';
-import { thousands } from '../../../common/text/numbers';
-import { countRange } from '../../../common/text/countRange';
-import { withDoubt } from '../../../common/text/sampleText';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
-import { formatCount } from '../../../engine/labelIndex/resourceNoun';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { countRange } from '#common/text/countRange';
+import { withDoubt } from '#common/text/sampleText';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { formatCount } from '#engine/labelIndex/resourceNoun';
 
 /** With fewer matches in a sample, an estimate may be wrong by a factor of ten. */
 const MIN_MATCHES = 5;

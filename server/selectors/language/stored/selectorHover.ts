@@ -1,14 +1,14 @@
 /** Hover, lens and inlay hints of a selector, with the counts of stored objects. */
 import { dirname, relative } from 'node:path';
-import { thousands } from '../../../common/text/numbers';
-import { upperFirst } from '../../../common/text/sentences';
-import { findResource } from '../../../engine/kube/resources/resources';
+import { thousands } from '#common/text/numbers';
+import { upperFirst } from '#common/text/sentences';
+import { findResource } from '#engine/kube/resources/resources';
 import {
   parseFieldSelector,
   parseLabelSelector,
   type FieldRequirement,
   type LabelRequirement,
-} from '../../../engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { MAX_SELECTED } from '../across/checkAcross';
 import type { RelatedPlace } from '../diagnostics';
 import { EMPTY_SPREAD } from '../manifest/checkSpread';
@@ -24,8 +24,8 @@ import {
   placeText,
   shortShare,
 } from './countText';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
-import { resourceNoun, OBJECTS, type ResourceNoun } from '../../../engine/labelIndex/resourceNoun';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { resourceNoun, OBJECTS, type ResourceNoun } from '#engine/labelIndex/resourceNoun';
 import { findMisspellings, type Misspelling } from './similarLabels';
 import { unlessInvalid } from '../selectors/copySelector';
 

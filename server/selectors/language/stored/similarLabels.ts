@@ -1,14 +1,14 @@
 /** Suggests stored labels that are similar to misspelled ones. */
-import { editDistance, nearest } from '../../../common/nearest';
-import { cellText } from '../../../common/text/escape';
-import { escapeFieldValue } from '../../../engine/kube/selectors';
+import { editDistance, nearest } from '#common/nearest';
+import { cellText } from '#common/text/escape';
+import { escapeFieldValue } from '#engine/kube/selectors/index';
 import { ADVICE } from '../advice';
 import type { CodeAction } from '../diagnostics';
 import type { SelectorInfo, TextLocation, SelectorRequirement } from '../model';
 import { internalFieldName } from './completionItems';
 import { inlayText } from './countText';
-import type { CountedText, CountedTexts } from '../../../engine/labelIndex/countedTexts';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+import type { CountedText, CountedTexts } from '#engine/labelIndex/countedTexts';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { isSlip, replaceFix } from '../selectors/typos';
 
 export interface Misspelling {

@@ -1,7 +1,7 @@
 /** The labels stored in etcd, as the language features use them. */
 import type { NamedCluster, SelectorTarget } from '../model';
 import type { KnownCustomResource } from '../query/options';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 
 export type StoredLabelsState =
   | { readonly state: 'ready' }

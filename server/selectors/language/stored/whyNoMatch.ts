@@ -1,12 +1,12 @@
 /** Says why a selector matches nothing, from the labels of the cluster and of the workspace. */
-import { cellText } from '../../../common/text/escape';
-import { thousands } from '../../../common/text/numbers';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
 import { ADVICE } from '../advice';
 import { diagnostic, type Diagnostic } from '../diagnostics';
 import type { SelectorInfo, SelectorRequirement } from '../model';
 import { isSlip } from '../selectors/typos';
 import { matchText, placeText } from './countText';
-import type { LabelIndex } from '../../../engine/labelIndex/labelIndex';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { countMatches, countRequirement } from './selectorHover';
 import { findMisspellings, misspellingFixes, type Misspelling } from './similarLabels';
 import type { WorkspaceVerdicts } from '../documentAnalysis';

@@ -4,7 +4,7 @@
  */
 import type { ManifestCompletionContext } from '../manifest/completion';
 import type { CodeAction } from '../diagnostics';
-import type { Edit, Span } from '../../../common/sourceText/span';
+import type { Edit, Span } from '#common/sourceText/span';
 import type { SelectorInfo } from '../model';
 import type { SemanticToken, Query, QuerySymbol } from '../query/model';
 import type { KnownCustomResource, OpenContext } from '../query/options';

@@ -1,8 +1,8 @@
 /** Edits YAML maps and lists in their own style, without losing comments, anchors or tags. */
 import { isMap, isPair, isSeq } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
-import type { Edit } from '../../../common/sourceText/span';
-import { columnOf, lineStart, nextLineStart } from '../../../common/sourceText/lines';
+import type { Span } from '#engine/kube/selectors/index';
+import type { Edit } from '#common/sourceText/span';
+import { columnOf, lineStart, nextLineStart } from '#common/sourceText/lines';
 import { nodeSpan, type YamlNode, type YamlTree, type YamlValue } from './yamlTree';
 
 /** The text of a line before and after an offset. */

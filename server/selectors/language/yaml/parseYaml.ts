@@ -1,6 +1,6 @@
 /** Parses YAML documents with all scalars as text. */
 import { Composer, Lexer, Parser, Schema, type CST, type Document, type YAMLError } from 'yaml';
-import { MAX_YAML_DEPTH } from '../../../engine/kube/decode/yamlDepth';
+import { MAX_YAML_DEPTH } from '#engine/kube/decode/yamlDepth';
 import type { ThrowIfCancelled } from '../model';
 import {
   explainSyntaxError,

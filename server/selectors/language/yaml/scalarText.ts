@@ -1,13 +1,13 @@
 /** Maps the text of a YAML scalar to the document, through quotes, escapes and folded lines. */
 import type { Scalar } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
-import type { TextEncoding } from '../../../common/sourceText/encodeText';
+import type { Span } from '#engine/kube/selectors/index';
+import type { TextEncoding } from '#common/sourceText/encodeText';
 import {
   unmappedText,
   verbatimText,
   type MappedText,
   MappedTextBuilder,
-} from '../../../common/sourceText/mappedText';
+} from '#common/sourceText/mappedText';
 
 /**
  * `document` is the parsed text with templates masked, and `value` is the scalar as a string. If

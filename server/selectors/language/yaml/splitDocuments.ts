@@ -1,7 +1,7 @@
 /** Splits a YAML stream into its documents without parsing them. */
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { overlapsAny } from './templates';
-import { lineStart, nextLineStart } from '../../../common/sourceText/lines';
+import { lineStart, nextLineStart } from '#common/sourceText/lines';
 
 export interface YamlDocument {
   /** Offset in the whole text. */

@@ -1,10 +1,10 @@
 /** Explains why a YAML document cannot be parsed: what to do first, then what the parser found. */
 import { isCollection, isMap, isScalar, visit, type Document, type YAMLError } from 'yaml';
-import { lowerFirst } from '../../../common/text/sentences';
-import { typographic, TYPOGRAPHIC } from '../../../common/typography';
-import type { Span } from '../../../engine/kube/selectors';
+import { lowerFirst } from '#common/text/sentences';
+import { typographic, TYPOGRAPHIC } from '#common/typography';
+import type { Span } from '#engine/kube/selectors/index';
 import type { CodeAction } from '../diagnostics';
-import { lineStart } from '../../../common/sourceText/lines';
+import { lineStart } from '#common/sourceText/lines';
 
 export interface SyntaxFault {
   readonly message: string;

@@ -4,10 +4,10 @@
  * read as it will be written.
  */
 import { CST, Lexer } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import { controlOf, type Control } from './branches';
-import { firstIndex } from '../../../common/firstIndex';
-import { applyEdits } from '../../../common/sourceText/mappedText';
+import { firstIndex } from '#common/firstIndex';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 export interface MaskedText {
   /** The text at the same length, with templates replaced by blanks or letters. */

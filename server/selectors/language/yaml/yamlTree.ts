@@ -12,17 +12,17 @@ import {
   type YAMLSeq,
   type Alias,
 } from 'yaml';
-import type { Span } from '../../../engine/kube/selectors';
-import { groupBy } from '../../../common/groupBy';
-import { columnOf } from '../../../common/sourceText/lines';
-import type { MappedText } from '../../../common/sourceText/mappedText';
+import type { Span } from '#engine/kube/selectors/index';
+import { groupBy } from '#common/groupBy';
+import { columnOf } from '#common/sourceText/lines';
+import type { MappedText } from '#common/sourceText/mappedText';
 import { Branches } from './branches';
 import { mapScalarText } from './scalarText';
 import { parseScalar, type ScalarValue } from './scalarValue';
 import type { SyntaxFault } from './syntaxErrors';
 import { hasPlaceholder, overlapsAny, type MaskedText } from './templates';
 import { cached } from '../cached';
-import { firstIndex } from '../../../common/firstIndex';
+import { firstIndex } from '#common/firstIndex';
 
 export type YamlNode = Scalar | YAMLMap | YAMLSeq;
 

@@ -1,16 +1,12 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
-import { AuditSession, type Logs } from '../../../../client/audit/auditSession';
-import { Emitter } from '../../../../client/common/emitter';
-import { DEMO } from '../../../../client/connections/knownSource';
-import { refused } from '../../../../client/lsp/failure';
-import type { EditorAccess } from '../../../../client/queries/access';
-import type {
-  AuditParams,
-  AuditProgress,
-  AuditRequestsParams,
-} from '../../../../server/protocol/auditPage';
-import { sameSource, type SourceId } from '../../../../server/protocol/sources';
+import { AuditSession, type Logs } from '#client/audit/auditSession';
+import { Emitter } from '#client/common/emitter';
+import { DEMO } from '#client/connections/knownSource';
+import { refused } from '#client/lsp/failure';
+import type { EditorAccess } from '#client/queries/access';
+import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/auditPage';
+import { sameSource, type SourceId } from '#protocol/sources';
 import { FakeServer } from '../support';
 
 const mocks = vi.hoisted(() => ({
@@ -22,9 +18,9 @@ vi.mock('vscode', async () => ({
   CancellationTokenSource: (await import('../support')).FakeSource,
   window: mocks,
 }));
-vi.mock('../../../../client/commands/choices', () => mocks);
-vi.mock('../../../../client/common/saveFile', () => mocks);
-vi.mock('../../../../server/common/savedPage', async (original) => ({
+vi.mock('#client/commands/choices', () => mocks);
+vi.mock('#client/common/saveFile', () => mocks);
+vi.mock('#common/savedPage', async (original) => ({
   ...(await original<object>()),
   readPageFiles: () => Promise.resolve({ script: '', style: '' }),
 }));

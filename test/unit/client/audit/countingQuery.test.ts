@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { openCountingQuery } from '../../../../client/audit/countingQuery';
+import { openCountingQuery } from '#client/audit/countingQuery';
 
 const mocks = vi.hoisted(() => ({
   showQuickPick: vi.fn(),

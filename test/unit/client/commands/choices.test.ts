@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { QuickPickItem } from 'vscode';
-import { chooseConnection } from '../../../../client/commands/choices';
+import { chooseConnection } from '#client/commands/choices';
 
 const showQuickPick = vi.hoisted(() =>
   vi.fn<(items: Promise<readonly QuickPickItem[]>, options: object) => Promise<unknown>>(),

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { LargeReads } from '../../../../client/common/largeReads';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { LargeReads } from '#client/common/largeReads';
+import type { ConnectionStatus } from '#protocol/status';
 
 const window = vi.hoisted(() => ({ showWarningMessage: vi.fn() }));
 vi.mock('vscode', () => ({ window }));

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as notices from '../../../../client/common/notices';
+import * as notices from '#client/common/notices';
 
 interface Box {
   readonly prompt: string;

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
-import { Emitter } from '../../../../client/common/emitter';
-import { CompareSession } from '../../../../client/compare/compareSession';
-import type { EditorAccess } from '../../../../client/queries/access';
-import type { CompareProgress, CompareReport } from '../../../../server/protocol/compare';
+import { Emitter } from '#client/common/emitter';
+import { CompareSession } from '#client/compare/compareSession';
+import type { EditorAccess } from '#client/queries/access';
+import type { CompareProgress, CompareReport } from '#protocol/compare';
 import { compared, forecastWithoutStream as forecast } from '../../../support/sampleReports';
 import { FakeServer, query } from '../support';
 

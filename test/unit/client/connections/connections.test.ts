@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Connections, type Prompts } from '../../../../client/connections/connections';
-import { KubeconfigFiles } from '../../../../client/connections/kubeconfigFiles';
-import { Secrets } from '../../../../client/connections/secrets';
-import { refused } from '../../../../client/lsp/failure';
-import { FailureError, type Failure } from '../../../../server/protocol/errors';
-import type { ConnectParams } from '../../../../server/protocol/model';
-import { defaultSettings, type ConnectionSetting } from '../../../../server/protocol/settings';
+import { Connections, type Prompts } from '#client/connections/connections';
+import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
+import { Secrets } from '#client/connections/secrets';
+import { refused } from '#client/lsp/failure';
+import { FailureError, type Failure } from '#protocol/errors';
+import type { ConnectParams } from '#protocol/model';
+import { defaultSettings, type ConnectionSetting } from '#protocol/settings';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeMemory, FakeServer } from '../support';
 

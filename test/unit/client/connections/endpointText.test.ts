@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  endpointsProblem,
-  nameProblem,
-  suggestName,
-} from '../../../../client/connections/endpointText';
+import { endpointsProblem, nameProblem, suggestName } from '#client/connections/endpointText';
 
 describe('endpointsProblem', () => {
   it.each([

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import type { Connections } from '../../../../client/connections/connections';
-import { DoctorSession } from '../../../../client/doctor/doctorSession';
-import { cancelledFailure } from '../../../../client/lsp/failure';
+import type { Connections } from '#client/connections/connections';
+import { DoctorSession } from '#client/doctor/doctorSession';
+import { cancelledFailure } from '#client/lsp/failure';
 
 const vscode = vi.hoisted(() => ({ executeCommand: vi.fn() }));
 vi.mock('vscode', async () => ({

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { ConnectionTree } from '../../../../client/explorer/connectionTree';
-import type { ExplorerNode } from '../../../../client/explorer/nodes';
-import { Emitter } from '../../../../client/common/emitter';
-import type { StatusFacts } from '../../../../client/status/statusText';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { ConnectionTree } from '#client/explorer/connectionTree';
+import type { ExplorerNode } from '#client/explorer/nodes';
+import { Emitter } from '#client/common/emitter';
+import type { StatusFacts } from '#client/status/statusText';
+import type { ConnectionStatus } from '#protocol/status';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
 

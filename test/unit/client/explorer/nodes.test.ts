@@ -6,9 +6,9 @@ import {
   storedTexts,
   withContextNamespace,
   type StoredNode,
-} from '../../../../client/explorer/nodes';
-import type { StoredResource } from '../../../../server/protocol/explorer';
-import { selectionText } from '../../../../server/protocol/queryText';
+} from '#client/explorer/nodes';
+import type { StoredResource } from '#protocol/explorer';
+import { selectionText } from '#protocol/queryText';
 import { connected, query } from '../support';
 
 const known = (name: string, detail: string) => ({

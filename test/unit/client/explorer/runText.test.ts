@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runText, runTooltip } from '../../../../client/explorer/runText';
-import type { HistoryEntry } from '../../../../server/protocol/model';
+import { runText, runTooltip } from '#client/explorer/runText';
+import type { HistoryEntry } from '#protocol/model';
 import { query, total } from '../support';
 
 const at = new Date(2026, 0, 2, 18, 31).getTime();

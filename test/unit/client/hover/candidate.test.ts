@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { candidateAt, MAX_HOVERED_LINE_LENGTH, tokenIn } from '../../../../client/hover/candidate';
-import { WEB_TOKEN_WARNING } from '../../../../server/common/webTokens';
-import { hoverToken, inspectLink } from '../../../../server/lsp/tokens/tokenHover';
-import { tokenAt } from '../../../../server/selectors/language/continueTokens';
+import { candidateAt, MAX_HOVERED_LINE_LENGTH, tokenIn } from '#client/hover/candidate';
+import { WEB_TOKEN_WARNING } from '#common/webTokens';
+import { hoverToken, inspectLink } from '#lsp/tokens/tokenHover';
+import { tokenAt } from '#selectors/language/continueTokens';
 import { bySize, runs } from '../../../support/testSize';
 
 const encode = (json: string): string => Buffer.from(json).toString('base64url');

@@ -1,8 +1,8 @@
 import type { Position, TextDocument } from 'vscode';
 import { describe, expect, it, vi } from 'vitest';
-import { errorHover } from '../../../../client/hover/errorHover';
-import { TokenHovers } from '../../../../client/hover/hoverProvider';
-import { ADVICE_PAGES } from '../../../../server/protocol/errorAdvice';
+import { errorHover } from '#client/hover/errorHover';
+import { TokenHovers } from '#client/hover/hoverProvider';
+import { ADVICE_PAGES } from '#protocol/errorAdvice';
 import { FakeServer, FakeSource } from '../support';
 
 interface Provider {

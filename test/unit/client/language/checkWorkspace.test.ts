@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import { checkWorkspace } from '../../../../client/language/checkWorkspace';
-import type { LspClient } from '../../../../client/lsp/lspClient';
-import type { CheckedWorkspace } from '../../../../server/protocol/check';
+import { checkWorkspace } from '#client/language/checkWorkspace';
+import type { LspClient } from '#client/lsp/lspClient';
+import type { CheckedWorkspace } from '#protocol/check';
 
 const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), showInformationMessage: vi.fn() }));
 vi.mock('vscode', () => ({

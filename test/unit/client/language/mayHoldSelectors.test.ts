@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { mayHoldSelectors } from '../../../../client/language/mayHoldSelectors';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { manifestLanguages, serverLanguages } from '../../../../server/protocol/names';
+import { mayHoldSelectors } from '#client/language/mayHoldSelectors';
+import { openDocument } from '#selectors/language/openDocument';
+import { manifestLanguages, serverLanguages } from '#protocol/names';
 import { yamlFilesOf } from '../../../corpus/moduleFiles';
 
 const folder = join(import.meta.dirname, '../../../manifests');

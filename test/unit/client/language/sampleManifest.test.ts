@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { openSampleManifest } from '../../../../client/language/sampleManifest';
-import { applyEdits } from '../../../../server/common/sourceText/mappedText';
-import { indexAlone } from '../../../../server/selectors/language/across/checkAcross';
-import { ManifestFile } from '../../../../server/selectors/language/manifest/manifestFile';
-import { runRules } from '../../../../server/selectors/language/across/runRules';
+import { openSampleManifest } from '#client/language/sampleManifest';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { indexAlone } from '#selectors/language/across/checkAcross';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import { runRules } from '#selectors/language/across/runRules';
 
 const shown = vi.hoisted(() => [] as string[]);
 vi.mock('vscode', () => ({

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { completesBySchema } from '../../../../client/language/schemaCompletion';
+import { completesBySchema } from '#client/language/schemaCompletion';
 
 interface Inspected {
   readonly defaultValue?: unknown;

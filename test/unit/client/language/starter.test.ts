@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { startForSelectors } from '../../../../client/language/starter';
+import { startForSelectors } from '#client/language/starter';
 
 type Listener = (event: never) => void;
 

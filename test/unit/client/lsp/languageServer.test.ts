@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
-import { startLanguageServer, type ServerSetup } from '../../../../client/lsp/languageServer';
+import { startLanguageServer, type ServerSetup } from '#client/lsp/languageServer';
 
 interface Closing {
   readonly errorHandler: {

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { LoginNotifications } from '../../../../client/lsp/loginNotices';
+import { LoginNotifications } from '#client/lsp/loginNotices';
 
 type Work = (progress: unknown, token: unknown) => Promise<void>;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import { LspClient } from '../../../../client/lsp/lspClient';
-import { maxRestarts, RestartPolicy } from '../../../../client/lsp/restartPolicy';
-import type { ServerHooks, ServerLife } from '../../../../client/lsp/serverLife';
-import { redact } from '../../../../client/lsp/redact';
-import { failureOfRequest } from '../../../../client/lsp/failure';
-import { FailureError } from '../../../../server/protocol/errors';
+import { LspClient } from '#client/lsp/lspClient';
+import { maxRestarts, RestartPolicy } from '#client/lsp/restartPolicy';
+import type { ServerHooks, ServerLife } from '#client/lsp/serverLife';
+import { redact } from '#client/lsp/redact';
+import { failureOfRequest } from '#client/lsp/failure';
+import { FailureError } from '#protocol/errors';
 import { connected } from '../support';
 
 function setup(begin: (hooks: ServerHooks) => Promise<Partial<ServerLife>>) {

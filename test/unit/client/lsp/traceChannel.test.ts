@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { LogOutputChannel } from 'vscode';
-import { TraceChannel } from '../../../../client/lsp/traceChannel';
+import { TraceChannel } from '#client/lsp/traceChannel';
 
 vi.mock('vscode', () => ({
   EventEmitter: class {

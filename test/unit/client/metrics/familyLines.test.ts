@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { besideLine, familyLines, isFamilyLine } from '../../../../client/metrics/familyLines';
-import { ROLES } from '../../../../server/engine/scrape/families';
-import { explainLine } from '../../../../server/diagnosis/metrics/explainLine';
-import { MAX_HOVER_LINES } from '../../../../server/protocol/names';
-import { COUNTED_KEYS, MEMBER_METRICS } from '../../../../server/engine/scrape/storageRoles';
+import { besideLine, familyLines, isFamilyLine } from '#client/metrics/familyLines';
+import { ROLES } from '#engine/scrape/families';
+import { explainLine } from '#diagnosis/metrics/explainLine';
+import { MAX_HOVER_LINES } from '#protocol/names';
+import { COUNTED_KEYS, MEMBER_METRICS } from '#engine/scrape/storageRoles';
 import { bySize } from '../../../support/testSize';
 
 const scrape = readFileSync(join(import.meta.dirname, '../../../cli/scrapes/1.33.txt'), 'utf8');

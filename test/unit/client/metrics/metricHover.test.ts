@@ -1,6 +1,6 @@
 import type { Position, TextDocument } from 'vscode';
 import { expect, it, vi } from 'vitest';
-import { MetricHovers } from '../../../../client/metrics/metricHover';
+import { MetricHovers } from '#client/metrics/metricHover';
 import { FakeServer, FakeSource } from '../support';
 
 interface Registration {

@@ -1,9 +1,9 @@
 /** Which prompts the user sees, and what is sent to the language server. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
-import { Metrics } from '../../../../client/metrics/metrics';
-import type { ReportSession, ReportTab } from '../../../../client/reports/reportSession';
-import { MAX_PART_LENGTH } from '../../../../server/protocol/names';
+import { Metrics } from '#client/metrics/metrics';
+import type { ReportSession, ReportTab } from '#client/reports/reportSession';
+import { MAX_PART_LENGTH } from '#protocol/names';
 import { FakeServer } from '../support';
 
 class FakeUri {
@@ -39,7 +39,7 @@ const vscode = vi.hoisted<FakeWindow>(() => ({
 
 const executeCommand = vi.hoisted(() => vi.fn());
 
-vi.mock('../../../../client/reports/reportPages', () => ({
+vi.mock('#client/reports/reportPages', () => ({
   ReportPages: class {
     readonly show;
     constructor(

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
-import { cancelledFailure, refused } from '../../../../client/lsp/failure';
-import { MetricsSession, type MetricsSubject } from '../../../../client/metrics/metricsSession';
-import type { MetricsPageReport } from '../../../../server/protocol/metrics';
-import type { ReportMessage } from '../../../../server/protocol/report';
+import { cancelledFailure, refused } from '#client/lsp/failure';
+import { MetricsSession, type MetricsSubject } from '#client/metrics/metricsSession';
+import type { MetricsPageReport } from '#protocol/metrics';
+import type { ReportMessage } from '#protocol/report';
 import { FakeServer } from '../support';
 
 const vscode = vi.hoisted(() => ({

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { Emitter } from '../../../../client/common/emitter';
-import type { LspCaller } from '../../../../client/lsp/lspClient';
-import { ClusterProblems } from '../../../../client/objects/clusterProblems';
-import type { StatusStore } from '../../../../client/status/statusStore';
+import { Emitter } from '#client/common/emitter';
+import type { LspCaller } from '#client/lsp/lspClient';
+import { ClusterProblems } from '#client/objects/clusterProblems';
+import type { StatusStore } from '#client/status/statusStore';
 
 const vscode = vi.hoisted(() => ({
   shown: new Map<string, unknown[]>(),

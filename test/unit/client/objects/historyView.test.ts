@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import { HistoryView } from '../../../../client/objects/historyView';
-import type { History } from '../../../../server/protocol/history';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { HistoryView } from '#client/objects/historyView';
+import type { History } from '#protocol/history';
+import type { ConnectionStatus } from '#protocol/status';
 
 const vscode = vi.hoisted(() => ({ ask: vi.fn(), view: { message: '' } }));
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
-import { ObjectDocuments } from '../../../../client/objects/objectDocuments';
-import { FailureError } from '../../../../server/protocol/errors';
-import { defaultQuery } from '../../../../server/protocol/model';
+import { ObjectDocuments } from '#client/objects/objectDocuments';
+import { FailureError } from '#protocol/errors';
+import { defaultQuery } from '#protocol/model';
 import { eventually } from '../../../support/eventually';
 import { FakeServer, FakeSource } from '../support';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { objectPath, objectText } from '../../../../client/objects/objectText';
-import { tokenText } from '../../../../client/commands/tokenArgument';
+import { objectPath, objectText } from '#client/objects/objectText';
+import { tokenText } from '#client/commands/tokenArgument';
 
 it('puts warnings and the masking note above the text, as comments', () => {
   const object = { title: 't', text: 'kind: Secret\n', warning: 'one\ntwo', masked: true };

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { showRecovery } from '../../../../client/objects/showRecovery';
-import type { RecoveryDocument } from '../../../../server/protocol/historyParams';
+import { showRecovery } from '#client/objects/showRecovery';
+import type { RecoveryDocument } from '#protocol/historyParams';
 
 const vscode = vi.hoisted(() => ({ ask: vi.fn(), pick: vi.fn(), show: vi.fn() }));
 

@@ -1,15 +1,11 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
-import { Emitter } from '../../../../client/common/emitter';
-import { refused } from '../../../../client/lsp/failure';
-import { OverviewSession } from '../../../../client/overview/overviewSession';
-import type {
-  Overview,
-  OverviewPageReport,
-  OverviewProgress,
-} from '../../../../server/protocol/overview';
-import type { ReportMessage } from '../../../../server/protocol/report';
-import type { UsageReport } from '../../../../server/protocol/usage';
+import { Emitter } from '#client/common/emitter';
+import { refused } from '#client/lsp/failure';
+import { OverviewSession } from '#client/overview/overviewSession';
+import type { Overview, OverviewPageReport, OverviewProgress } from '#protocol/overview';
+import type { ReportMessage } from '#protocol/report';
+import type { UsageReport } from '#protocol/usage';
 import { FakeServer } from '../support';
 
 const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), writeText: vi.fn() }));

@@ -1,15 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Emitter } from '../../../../client/common/emitter';
-import { Bridge } from '../../../../client/panel/bridge';
-import type { Message } from '../../../../server/protocol/panelRpc';
+import { Emitter } from '#client/common/emitter';
+import { Bridge } from '#client/panel/bridge';
+import type { Message } from '#protocol/panelRpc';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import type {
-  HistoryEntry,
-  ListEvent,
-  RequestEntry,
-  ListRow,
-} from '../../../../server/protocol/model';
-import { FailureError } from '../../../../server/protocol/errors';
+import type { HistoryEntry, ListEvent, RequestEntry, ListRow } from '#protocol/model';
+import { FailureError } from '#protocol/errors';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer, query, total, type FakeSource } from '../support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';

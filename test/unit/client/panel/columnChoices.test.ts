@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ColumnChoices } from '../../../../client/panel/columnChoices';
+import { ColumnChoices } from '#client/panel/columnChoices';
 import { FakeMemory } from '../support';
 
 const choice = { shown: ['name'], widths: [{ id: 'name', width: 300 }] };

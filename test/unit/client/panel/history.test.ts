@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { bounded, History, maxRuns, maxSize } from '../../../../client/panel/history';
-import { maxRequests } from '../../../../server/protocol/keptRequests';
-import type { HistoryEntry, RequestEntry } from '../../../../server/protocol/model';
+import { bounded, History, maxRuns, maxSize } from '#client/panel/history';
+import { maxRequests } from '#protocol/keptRequests';
+import type { HistoryEntry, RequestEntry } from '#protocol/model';
 import { FakeMemory, query, total } from '../support';
 
 const request = (n: number): RequestEntry => ({

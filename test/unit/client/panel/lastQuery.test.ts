@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepLastQuery, readLastQuery } from '../../../../client/panel/lastQuery';
+import { keepLastQuery, readLastQuery } from '#client/panel/lastQuery';
 import { FakeMemory, FakeServer, query } from '../support';
 import { setup } from './setup';
 

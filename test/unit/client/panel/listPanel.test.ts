@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri, WebviewPanel } from 'vscode';
-import { Emitter } from '../../../../client/common/emitter';
-import { ListPanel } from '../../../../client/panel/listPanel';
+import { Emitter } from '#client/common/emitter';
+import { ListPanel } from '#client/panel/listPanel';
 import { eventually } from '../../../support/eventually';
 import { FakeServer, query, type FakeSource } from '../support';
 import { surroundings, untilCancelled } from './setup';

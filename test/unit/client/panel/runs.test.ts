@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { maxRequests } from '../../../../server/protocol/keptRequests';
-import { Runs } from '../../../../client/panel/runs';
-import type { HistoryEntry, RequestEntry } from '../../../../server/protocol/model';
+import { maxRequests } from '#protocol/keptRequests';
+import { Runs } from '#client/panel/runs';
+import type { HistoryEntry, RequestEntry } from '#protocol/model';
 import { FakeSource, query, total } from '../support';
 
 const { token } = new FakeSource();

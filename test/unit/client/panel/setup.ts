@@ -1,19 +1,15 @@
 /** The extension host's side of a panel, with mocks for all its dependencies. */
 import { vi } from 'vitest';
-import { Connections } from '../../../../client/connections/connections';
-import { LspClient } from '../../../../client/lsp/lspClient';
-import { RestartPolicy } from '../../../../client/lsp/restartPolicy';
-import type { ServerHooks } from '../../../../client/lsp/serverLife';
-import { Bridge, type BridgeSetup, type Workbench } from '../../../../client/panel/bridge';
-import { History } from '../../../../client/panel/history';
-import { defaultSettings } from '../../../../server/protocol/settings';
-import { StatusStore } from '../../../../client/status/statusStore';
-import type { PanelNotifications } from '../../../../server/protocol/panel';
-import {
-  PanelClient,
-  type Message,
-  type PanelListeners,
-} from '../../../../server/protocol/panelRpc';
+import { Connections } from '#client/connections/connections';
+import { LspClient } from '#client/lsp/lspClient';
+import { RestartPolicy } from '#client/lsp/restartPolicy';
+import type { ServerHooks } from '#client/lsp/serverLife';
+import { Bridge, type BridgeSetup, type Workbench } from '#client/panel/bridge';
+import { History } from '#client/panel/history';
+import { defaultSettings } from '#protocol/settings';
+import { StatusStore } from '#client/status/statusStore';
+import type { PanelNotifications } from '#protocol/panel';
+import { PanelClient, type Message, type PanelListeners } from '#protocol/panelRpc';
 import type { FakeSource } from '../support';
 import { FakeMemory, total, type FakeServer } from '../support';
 

@@ -1,14 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import { canRun, type EditorAccess } from '../../../../client/queries/access';
-import {
-  continued,
-  continuedAlone,
-  type ContinuedOutcome,
-} from '../../../../client/queries/continued';
-import { copyText } from '../../../../client/queries/copies';
-import { Lists } from '../../../../client/queries/lists';
-import { runnable } from '../../../../client/queries/place';
-import type { ListEvent } from '../../../../server/protocol/model';
+import { canRun, type EditorAccess } from '#client/queries/access';
+import { continued, continuedAlone, type ContinuedOutcome } from '#client/queries/continued';
+import { copyText } from '#client/queries/copies';
+import { Lists } from '#client/queries/lists';
+import { runnable } from '#client/queries/place';
+import type { ListEvent } from '#protocol/model';
 import { connected, FakeServer, FakeSource, query, total } from '../support';
 import { done, fileOf, ListingServer, request, row } from './support';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { queryNameOf, QueryFiles, runnable } from '../../../../client/queries/place';
+import { queryNameOf, QueryFiles, runnable } from '#client/queries/place';
 import { FakeServer } from '../support';
 import { fileOf, request, uri } from './support';
 

@@ -1,15 +1,15 @@
 /** A list through an API server in a query file's results, in the history and in Recent. */
 import { expect, it } from 'vitest';
 import { CancellationToken } from 'vscode-jsonrpc/node';
-import { runText, runTooltip } from '../../../../client/explorer/runText';
-import { bounded, History, historyKey } from '../../../../client/panel/history';
-import { maxRequests } from '../../../../server/protocol/keptRequests';
-import { Runs } from '../../../../client/panel/runs';
-import { Collected } from '../../../../client/queries/collected';
-import { receiptText } from '../../../../client/queries/receiptText';
-import { resultsText } from '../../../../client/queries/resultText';
-import type { HistoryEntry } from '../../../../server/protocol/model';
-import type { ServedTotal } from '../../../../server/protocol/served';
+import { runText, runTooltip } from '#client/explorer/runText';
+import { bounded, History, historyKey } from '#client/panel/history';
+import { maxRequests } from '#protocol/keptRequests';
+import { Runs } from '#client/panel/runs';
+import { Collected } from '#client/queries/collected';
+import { receiptText } from '#client/queries/receiptText';
+import { resultsText } from '#client/queries/resultText';
+import type { HistoryEntry } from '#protocol/model';
+import type { ServedTotal } from '#protocol/served';
 import { FakeMemory, FakeServer, query, total as receipt } from '../support';
 import { done, row } from './support';
 

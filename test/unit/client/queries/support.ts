@@ -1,9 +1,9 @@
 /** Query files as the language server returns them, and other fixtures. */
 import { vi } from 'vitest';
-import { Emitter } from '../../../../client/common/emitter';
-import type { EditorQueryFile } from '../../../../client/queries/place';
-import type { ListDone, ListEvent, ListParams, ListQuery } from '../../../../server/protocol/model';
-import type { FileQuery, FileRequest } from '../../../../server/protocol/queryFiles';
+import { Emitter } from '#client/common/emitter';
+import type { EditorQueryFile } from '#client/queries/place';
+import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
+import type { FileQuery, FileRequest } from '#protocol/queryFiles';
 import type { FakeSource } from '../support';
 import { FakeServer, query, total } from '../support';
 

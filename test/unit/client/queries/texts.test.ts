@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { Collected } from '../../../../client/queries/collected';
-import { LastRuns, MAX_RUNS } from '../../../../client/queries/lastRuns';
-import { receiptText } from '../../../../client/queries/receiptText';
-import { MAX_ROWS, resultsText } from '../../../../client/queries/resultText';
-import type { TotalEntry } from '../../../../server/protocol/model';
+import { Collected } from '#client/queries/collected';
+import { LastRuns, MAX_RUNS } from '#client/queries/lastRuns';
+import { receiptText } from '#client/queries/receiptText';
+import { MAX_ROWS, resultsText } from '#client/queries/resultText';
+import type { TotalEntry } from '#protocol/model';
 import { total } from '../support';
 import { done, request, row, uri } from './support';
 

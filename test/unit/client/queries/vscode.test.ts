@@ -1,10 +1,10 @@
 /** What query files show in VS Code: results, receipts above queries, and failures. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TextDocument } from 'vscode';
-import { LastRuns } from '../../../../client/queries/lastRuns';
-import { ReceiptLenses } from '../../../../client/queries/receiptLenses';
-import { ResultDocuments, resultPages } from '../../../../client/queries/resultDocuments';
-import { RunMarks } from '../../../../client/queries/runMarks';
+import { LastRuns } from '#client/queries/lastRuns';
+import { ReceiptLenses } from '#client/queries/receiptLenses';
+import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
+import { RunMarks } from '#client/queries/runMarks';
 import { FakeServer, total } from '../support';
 import { fileOf, request, uri } from './support';
 

@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import type { Uri, WebviewPanel, WebviewPanelSerializer } from 'vscode';
-import type { MetricsSubject } from '../../../../client/metrics/metricsSession';
-import { subjectFormat } from '../../../../client/metrics/subjectFormat';
-import { ReportPages } from '../../../../client/reports/reportPages';
-import { ReportSession } from '../../../../client/reports/reportSession';
-import { MAX_STORED_LENGTH } from '../../../../client/reports/storedPage';
+import type { MetricsSubject } from '#client/metrics/metricsSession';
+import { subjectFormat } from '#client/metrics/subjectFormat';
+import { ReportPages } from '#client/reports/reportPages';
+import { ReportSession } from '#client/reports/reportSession';
+import { MAX_STORED_LENGTH } from '#client/reports/storedPage';
 
 const window = vi.hoisted(() => ({
   createWebviewPanel: vi.fn(),

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { expandConnection } from '../../../../client/settings/expand';
+import { expandConnection } from '#client/settings/expand';
 
 const env = { USER_NAME: 'reader', CERTS: '/etc/certs' };
 

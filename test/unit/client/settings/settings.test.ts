@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi, type Mock } from 'vitest';
-import { SettingsReader } from '../../../../client/settings/settings';
+import { SettingsReader } from '#client/settings/settings';
 import { eventually } from '../../../support/eventually';
 
 interface Mocked {

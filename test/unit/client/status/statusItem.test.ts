@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { Emitter } from '../../../../client/common/emitter';
-import type { ServerGone } from '../../../../client/lsp/lspClient';
-import { StatusItem } from '../../../../client/status/statusItem';
-import { StatusStore } from '../../../../client/status/statusStore';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { Emitter } from '#client/common/emitter';
+import type { ServerGone } from '#client/lsp/lspClient';
+import { StatusItem } from '#client/status/statusItem';
+import { StatusStore } from '#client/status/statusStore';
+import type { ConnectionStatus } from '#protocol/status';
 import { connected } from '../support';
 
 const fake = vi.hoisted(() => ({

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { menuItems } from '../../../../client/status/menu';
-import { StatusStore } from '../../../../client/status/statusStore';
-import { escapeTooltip, statusView } from '../../../../client/status/statusText';
-import { Emitter } from '../../../../client/common/emitter';
-import type { ServerGone } from '../../../../client/lsp/lspClient';
-import type { ConnectionStatus, RangeStreamAnswer } from '../../../../server/protocol/status';
-import * as names from '../../../../server/protocol/names';
+import { menuItems } from '#client/status/menu';
+import { StatusStore } from '#client/status/statusStore';
+import { escapeTooltip, statusView } from '#client/status/statusText';
+import { Emitter } from '#client/common/emitter';
+import type { ServerGone } from '#client/lsp/lspClient';
+import type { ConnectionStatus, RangeStreamAnswer } from '#protocol/status';
+import * as names from '#protocol/names';
 import { connected } from '../support';
 
 const now = 1_000_000;

@@ -1,14 +1,10 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { Emitter } from '../../../../client/common/emitter';
-import { ClientListTree } from '../../../../client/explorer/clientListTree';
-import { refused } from '../../../../client/lsp/failure';
-import type { EditorAccess } from '../../../../client/queries/access';
-import { openKubectlTerminal } from '../../../../client/terminal/kubectlTerminal';
-import {
-  MAX_CLIENT_LISTS,
-  type ClientRun,
-  type ServeStarted,
-} from '../../../../server/protocol/serve';
+import { Emitter } from '#client/common/emitter';
+import { ClientListTree } from '#client/explorer/clientListTree';
+import { refused } from '#client/lsp/failure';
+import type { EditorAccess } from '#client/queries/access';
+import { openKubectlTerminal } from '#client/terminal/kubectlTerminal';
+import { MAX_CLIENT_LISTS, type ClientRun, type ServeStarted } from '#protocol/serve';
 import { connected } from '../support';
 
 const showQuickPick = vi.hoisted(() => vi.fn<(choices: unknown[]) => unknown>());

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext, TerminalOptions } from 'vscode';
-import { openTerminal } from '../../../../client/terminal/openTerminal';
+import { openTerminal } from '#client/terminal/openTerminal';
 import { connected, FakeServer } from '../support';
 
 const createTerminal = vi.hoisted(() => vi.fn<(options: TerminalOptions) => object>());

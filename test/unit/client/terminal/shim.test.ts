@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { makeShim } from '../../../../client/terminal/shim';
+import { makeShim } from '#client/terminal/shim';
 
 const HEAD = '@echo off\r\nsetlocal DisableDelayedExpansion\r\nset ELECTRON_RUN_AS_NODE=1\r\n';
 

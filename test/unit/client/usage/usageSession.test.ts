@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
-import { Emitter } from '../../../../client/common/emitter';
-import { refused } from '../../../../client/lsp/failure';
-import { UsageSession } from '../../../../client/usage/usageSession';
-import type { ReportMessage } from '../../../../server/protocol/report';
-import type { UsageProgress, UsageReport } from '../../../../server/protocol/usage';
+import { Emitter } from '#client/common/emitter';
+import { refused } from '#client/lsp/failure';
+import { UsageSession } from '#client/usage/usageSession';
+import type { ReportMessage } from '#protocol/report';
+import type { UsageProgress, UsageReport } from '#protocol/usage';
 import { FakeServer } from '../support';
 
 const vscode = vi.hoisted(() => ({

@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { cacheFile, CompileCache } from '../../../../server/common/launch/compileCache';
+import { cacheFile, CompileCache } from '#common/launch/compileCache';
 
 let home: string;
 let file: string;

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { shellWord, untrustedShellWord } from '../../../../server/common/shellWord';
-import { splitShell } from '../../../../server/common/shell/splitCommand';
-import { wordPart, wordEncodingOf } from '../../../../server/common/shell/words';
+import { shellWord, untrustedShellWord } from '#common/shellWord';
+import { splitShell } from '#common/shell/splitCommand';
+import { wordPart, wordEncodingOf } from '#common/shell/words';
 import { wellFormed } from '../../selectors/language/query/support';
 
 function split(text: string) {

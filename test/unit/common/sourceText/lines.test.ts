@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LineIndex } from '../../../../server/common/sourceText/lines';
+import { LineIndex } from '#common/sourceText/lines';
 
 describe('LineIndex', () => {
   const text = 'ab\r\ncd\re\n\nf';

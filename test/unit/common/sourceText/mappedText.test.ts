@@ -6,8 +6,8 @@ import {
   applyEdits,
   MappedTextBuilder,
   verbatimText,
-} from '../../../../server/common/sourceText/mappedText';
-import { encodeText } from '../../../../server/common/sourceText/encodeText';
+} from '#common/sourceText/mappedText';
+import { encodeText } from '#common/sourceText/encodeText';
 
 describe('a mapped text', () => {
   it('maps its characters to their source positions', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { countRange } from '../../../../server/common/text/countRange';
-import { doubtText, withDoubt } from '../../../../server/common/text/sampleText';
+import { countRange } from '#common/text/countRange';
+import { doubtText, withDoubt } from '#common/text/sampleText';
 
 /** The chance of each number of matches in a sample: the hypergeometric distribution. */
 function chances(objects: number, truth: number, total: number): number[] {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { csvText } from '../../../../server/common/text/csv';
+import { csvText } from '#common/text/csv';
 
 it('writes numbers as they are, nothing for unknown values, and no formulas', () => {
   expect(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cellText, hasControls, plainText } from '../../../../server/common/text/escape';
+import { cellText, hasControls, plainText } from '#common/text/escape';
 
 it.each([
   ['a\u202egpj.exe', 'a\\u202egpj.exe'],

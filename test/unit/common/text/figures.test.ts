@@ -7,7 +7,7 @@ import {
   ratioText,
   shareText,
   workText,
-} from '../../../../server/common/text/figures';
+} from '#common/text/figures';
 
 it('writes ratios, rates and seconds with few digits', () => {
   expect([1, 1.5, 12.7, 99.96, 1270, Infinity].map(ratioText)).toEqual([

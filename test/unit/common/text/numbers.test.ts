@@ -1,11 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  bytesText,
-  counted,
-  mebibytes,
-  roughBytes,
-  thousands,
-} from '../../../../server/common/text/numbers';
+import { bytesText, counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
 
 describe('numbers', () => {
   it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { receiptKeyText, rowCountText } from '../../../../server/common/text/rows';
+import { receiptKeyText, rowCountText } from '#common/text/rows';
 
 it('escapes control characters in a key', () => {
   expect(receiptKeyText('/a\u0000b\u007f')).toBe('/a\\x00b\\x7f');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { asSentence } from '../../../../server/common/text/sentences';
+import { asSentence } from '#common/text/sentences';
 
 it.each([
   ['no such key', 'No such key.'],

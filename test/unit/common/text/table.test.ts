@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { alignRow, alignTable } from '../../../../server/common/text/table';
+import { alignRow, alignTable } from '#common/text/table';
 
 it('aligns columns by their width on a terminal, and leaves no spaces at the end', () => {
   const rows = [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { age, duration, printAge } from '../../../../server/common/text/time';
+import { age, duration, printAge } from '#common/text/time';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Anonymizer } from '../../../../server/diagnosis/audit/anonymize';
-import { runApp } from '../../../../server/cli/app';
+import { Anonymizer } from '#diagnosis/audit/anonymize';
+import { runApp } from '#cli/app';
 import { keptContext } from '../../cli/support';
 
 describe('Anonymizer', () => {

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { AuditReport } from '../../../../server/protocol/audit';
-import { MAX_FIGURES, MAX_TITLE_WORDS } from '../../../../server/protocol/cardText';
-import { fitTitle } from '../../../../server/diagnosis/audit/findings/cardWords';
+import type { AuditReport } from '#protocol/audit';
+import { MAX_FIGURES, MAX_TITLE_WORDS } from '#protocol/cardText';
+import { fitTitle } from '#diagnosis/audit/findings/cardWords';
 import { runCommand } from '../../../cli/inProcess';
 import { recordedLog } from '../../../incidents/recording';
 

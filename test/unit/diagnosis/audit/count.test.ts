@@ -1,15 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { failedWebhook } from '../../../../server/diagnosis/audit/log/forms/answer';
-import {
-  callerName,
-  identifyCaller,
-} from '../../../../server/diagnosis/audit/count/identifyCaller';
-import { requestShapeOf } from '../../../../server/diagnosis/audit/count/requestShape';
-import { SeenIds } from '../../../../server/diagnosis/audit/count/seenIds';
-import { sum } from '../../../../server/common/sum';
-import type { LoggedRequest } from '../../../../server/diagnosis/audit/log/loggedRequest';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { exactly } from '#common/text/estimatedFigure';
+import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
+import { callerName, identifyCaller } from '#diagnosis/audit/count/identifyCaller';
+import { requestShapeOf } from '#diagnosis/audit/count/requestShape';
+import { SeenIds } from '#diagnosis/audit/count/seenIds';
+import { sum } from '#common/sum';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 import { atRest, auditEvents, auditHabits, START, traffic } from './traffic';
 
 const lists = { program: 'reader', request: 'list /api/v1/events', every: 1, to: 10, ms: 20 };

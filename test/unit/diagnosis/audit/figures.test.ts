@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 import { requests, scrapeText } from '../../engine/scrape/series';
 import { read } from '../../engine/scrape/texts';
 import { atRest, auditHabits, START, type Habit } from './traffic';

@@ -1,6 +1,6 @@
 /** Logs of an hour or a week, in which an incident is a small part. */
 import { describe, expect, it } from 'vitest';
-import { failedWebhook } from '../../../../server/diagnosis/audit/log/forms/answer';
+import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
 import { auditHabits, START, type Habit } from './traffic';
 
 const [HOUR, DAY, WEEK] = [3600, 86_400, 604_800];

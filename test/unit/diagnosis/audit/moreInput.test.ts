@@ -1,11 +1,11 @@
 /** The API server's own log adds to what the requests show, and takes nothing away. */
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../server/common/clock';
-import { buildReport } from '../../../../server/diagnosis/audit/buildReport';
-import { RequestTally, suffered } from '../../../../server/diagnosis/audit/count/tally';
-import type { LoggedRequest } from '../../../../server/diagnosis/audit/log/loggedRequest';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
-import { reasonOfLine, reasonOfStep } from '../../../../server/diagnosis/reasons/findReason';
+import { systemClock } from '#common/clock';
+import { buildReport } from '#diagnosis/audit/buildReport';
+import { RequestTally, suffered } from '#diagnosis/audit/count/tally';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { reasonOfLine, reasonOfStep } from '#diagnosis/reasons/findReason';
 import { atRest, traffic } from './traffic';
 
 const END = 600;

@@ -1,6 +1,6 @@
 /** Requests that only go with, or follow from, something else that a client does. */
 import { describe, expect, it } from 'vitest';
-import { reasonOfAnswer } from '../../../../server/diagnosis/reasons/findReason';
+import { reasonOfAnswer } from '#diagnosis/reasons/findReason';
 import { atRest, auditEvents, auditHabits, START, traffic, type Habit } from './traffic';
 
 const END = 300;

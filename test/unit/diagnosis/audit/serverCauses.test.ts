@@ -1,7 +1,7 @@
 /** Trouble that no client causes, and clients that only the four steps together find. */
 import { describe, expect, it } from 'vitest';
-import { failedWebhook } from '../../../../server/diagnosis/audit/log/forms/answer';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 import { read } from '../../engine/scrape/texts';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 

@@ -1,9 +1,9 @@
 /** `audit` names the reason that its input states, whatever form the input has. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../server/common/clock';
-import { auditLogs } from '../../../../server/diagnosis/audit/auditLogs';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { systemClock } from '#common/clock';
+import { auditLogs } from '#diagnosis/audit/auditLogs';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 import { runCommand } from '../../../cli/inProcess';
 
 const START = Date.UTC(2026, 4, 6, 10);

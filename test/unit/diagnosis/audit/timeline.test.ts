@@ -1,8 +1,8 @@
 /** The timeline of a log: which entries it has, in which order, and how the terminal prints them. */
 import { describe, expect, it } from 'vitest';
-import { auditText, entryLines } from '../../../../server/cli/audit/auditText';
-import type { AuditReport } from '../../../../server/protocol/audit';
-import { reasonOfAnswer } from '../../../../server/diagnosis/reasons/findReason';
+import { auditText, entryLines } from '#cli/audit/auditText';
+import type { AuditReport } from '#protocol/audit';
+import { reasonOfAnswer } from '#diagnosis/reasons/findReason';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 900;

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { AuditReport } from '../../../../server/protocol/audit';
-import { countingQuery } from '../../../../server/diagnosis/audit/query/countingQuery';
-import { encodeSource, TOTALS_COLUMNS } from '../../../../server/diagnosis/audit/query/totals';
+import type { AuditReport } from '#protocol/audit';
+import { countingQuery } from '#diagnosis/audit/query/countingQuery';
+import { encodeSource, TOTALS_COLUMNS } from '#diagnosis/audit/query/totals';
 import { runCommand } from '../../../cli/inProcess';
 
 type Row = Record<string, string | number>;

@@ -1,8 +1,8 @@
 /** The timeline and the tables show what a finding says. */
 import { describe, expect, it } from 'vitest';
-import { chartLines } from '../../../../server/cli/audit/chartLines';
-import { programTable, auditRequestTable } from '../../../../server/diagnosis/audit/auditTables';
-import { failedWebhook } from '../../../../server/diagnosis/audit/log/forms/answer';
+import { chartLines } from '#cli/audit/chartLines';
+import { programTable, auditRequestTable } from '#diagnosis/audit/auditTables';
+import { failedWebhook } from '#diagnosis/audit/log/forms/answer';
 import { atRest, auditHabits, type Habit } from './traffic';
 
 const HOURS = 4 * 3600;

@@ -1,10 +1,10 @@
 /** Makes the events of small logs, and reports on them without files. */
-import { systemClock } from '../../../../server/common/clock';
-import { buildReport, type Audit } from '../../../../server/diagnosis/audit/buildReport';
-import type { AuditReportOptions } from '../../../../server/diagnosis/audit/buildReport';
-import { RequestTally, type TimeWindow } from '../../../../server/diagnosis/audit/count/tally';
-import type { LoggedRequest } from '../../../../server/diagnosis/audit/log/loggedRequest';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
+import { systemClock } from '#common/clock';
+import { buildReport, type Audit } from '#diagnosis/audit/buildReport';
+import type { AuditReportOptions } from '#diagnosis/audit/buildReport';
+import { RequestTally, type TimeWindow } from '#diagnosis/audit/count/tally';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 
 export const START = Date.UTC(2026, 5, 1, 10);
 

@@ -1,7 +1,7 @@
 /** The rises, times and rates that `audit` gives for slowness agree with the log. */
 import { describe, expect, it } from 'vitest';
-import { logCoverageText } from '../../../../server/diagnosis/audit/layOutAudit';
-import { reasonById, stated } from '../../../../server/diagnosis/reasons/findReason';
+import { logCoverageText } from '#diagnosis/audit/layOutAudit';
+import { reasonById, stated } from '#diagnosis/reasons/findReason';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 600;

@@ -1,6 +1,6 @@
 /** What `audit` says about failures agrees with what the log states. */
 import { describe, expect, it } from 'vitest';
-import { programTable } from '../../../../server/diagnosis/audit/auditTables';
+import { programTable } from '#diagnosis/audit/auditTables';
 import { atRest, auditHabits, START, type Habit } from './traffic';
 
 const END = 600;

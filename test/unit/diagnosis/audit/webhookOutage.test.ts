@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { AuditReport } from '../../../../server/protocol/audit';
+import type { AuditReport } from '#protocol/audit';
 import { runCommand } from '../../../cli/inProcess';
 
 const WEBHOOK = 'defaults.example.com';

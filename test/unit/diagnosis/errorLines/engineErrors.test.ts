@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { cacheFull } from '../../../../server/engine/store/cache/contents';
-import { cacheCancelledError, watchEndedError } from '../../../../server/engine/store/cache/errors';
-import type { StoreErrorCode } from '../../../../server/engine/store/errors';
-import * as texts from '../../../../server/engine/store/errorTexts';
-import { watchCancelled } from '../../../../server/engine/store/watchErrors';
+import { utf8 } from '#common/bytes';
+import { cacheFull } from '#engine/store/cache/contents';
+import { cacheCancelledError, watchEndedError } from '#engine/store/cache/errors';
+import type { StoreErrorCode } from '#engine/store/errors';
+import * as texts from '#engine/store/errorTexts';
+import { watchCancelled } from '#engine/store/watchErrors';
 import { runCommand } from '../../../cli/inProcess';
 
 type Case = readonly [error: Error | string, reason: string];

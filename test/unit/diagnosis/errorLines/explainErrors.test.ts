@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  explainLoggedError,
-  explainPaste,
-} from '../../../../server/diagnosis/errorLines/explainErrors';
+import { explainLoggedError, explainPaste } from '#diagnosis/errorLines/explainErrors';
 
 const CUT =
   'failed to list *v1.Pod: stream error when reading response body, may be caused by closed connection. Please retry. Original error: stream error: stream ID 7; INTERNAL_ERROR';

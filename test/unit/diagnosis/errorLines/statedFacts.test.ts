@@ -1,6 +1,6 @@
 /** An answer says what a line states, and no more. */
 import { describe, expect, it } from 'vitest';
-import { explainPaste, paragraphsOf } from '../../../../server/diagnosis/errorLines/explainErrors';
+import { explainPaste, paragraphsOf } from '#diagnosis/errorLines/explainErrors';
 import { runCommand } from '../../../cli/inProcess';
 import { line, read } from '../audit/log/support';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { describeMetrics } from '../../../../server/diagnosis/metrics/describeMetrics';
-import { reportJson } from '../../../../server/diagnosis/metrics/reportJson';
-import { rankingOf } from '../../../../server/diagnosis/metrics/resourceTable';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { reportJson } from '#diagnosis/metrics/reportJson';
+import { rankingOf } from '#diagnosis/metrics/resourceTable';
+import { metricsReport } from '#diagnosis/metrics/report';
 import { busyLoads, scrapeText } from '../../../support/sampleScrape';
 import { expectShortCards } from '../../../support/shortCards';
 import { read } from '../../engine/scrape/texts';

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import {
-  RequestCounter,
-  type RequestSample,
-} from '../../../../server/engine/scrape/requestsInFlight';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
-import { reportJson } from '../../../../server/diagnosis/metrics/reportJson';
+import { RequestCounter, type RequestSample } from '#engine/scrape/requestsInFlight';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { reportJson } from '#diagnosis/metrics/reportJson';
 import { requestDump, type DumpedRequest } from '../../../support/requestDump';
 import {
   buckets,

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { sum } from '../../../../server/common/sum';
-import { resourceLoads } from '../../../../server/engine/scrape/resourceLoads';
-import { listWork } from '../../../../server/diagnosis/metrics/listWork';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
+import { sum } from '#common/sum';
+import { resourceLoads } from '#engine/scrape/resourceLoads';
+import { listWork } from '#diagnosis/metrics/listWork';
+import { metricsReport } from '#diagnosis/metrics/report';
 import { recordedScrape, type ScrapeName } from '../../../drill/recording';
 import { read } from '../../engine/scrape/texts';
 

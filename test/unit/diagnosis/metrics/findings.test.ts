@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { explainLine } from '../../../../server/diagnosis/metrics/explainLine';
-import { reportJson } from '../../../../server/diagnosis/metrics/reportJson';
-import { printReport } from '../../../../server/protocol/reportLayout/printReport';
-import { describeMetrics } from '../../../../server/diagnosis/metrics/describeMetrics';
+import { explainLine } from '#diagnosis/metrics/explainLine';
+import { reportJson } from '#diagnosis/metrics/reportJson';
+import { printReport } from '#protocol/reportLayout/printReport';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import {
   checks,
   DAY,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { STORAGE_ROLES } from '../../../../server/engine/scrape/storageRoles';
-import { ScrapeReader } from '../../../../server/engine/scrape/scrapeReader';
-import { serverUsage } from '../../../../server/engine/scrape/serverUsage';
-import { describeMetrics } from '../../../../server/diagnosis/metrics/describeMetrics';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
-import { serverReport } from '../../../../server/diagnosis/usage/serverReport';
-import { judgeServer } from '../../../../server/diagnosis/usage/serverVerdict';
+import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { serverUsage } from '#engine/scrape/serverUsage';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { serverReport } from '#diagnosis/usage/serverReport';
+import { judgeServer } from '#diagnosis/usage/serverVerdict';
 import { expectShortCards } from '../../../support/shortCards';
 import { read } from '../../engine/scrape/texts';
 

@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Dialect } from '../../../../server/engine/scrape/families';
-import { reportJson } from '../../../../server/diagnosis/metrics/reportJson';
-import type { Scrape } from '../../../../server/engine/scrape/model';
-import {
-  metricsReport,
-  type MetricsReportOptions,
-} from '../../../../server/diagnosis/metrics/report';
-import { SORTS } from '../../../../server/diagnosis/metrics/sorts';
-import { printReport } from '../../../../server/protocol/reportLayout/printReport';
-import { describeMetrics } from '../../../../server/diagnosis/metrics/describeMetrics';
+import type { Dialect } from '#engine/scrape/families';
+import { reportJson } from '#diagnosis/metrics/reportJson';
+import type { Scrape } from '#engine/scrape/model';
+import { metricsReport, type MetricsReportOptions } from '#diagnosis/metrics/report';
+import { SORTS } from '#diagnosis/metrics/sorts';
+import { printReport } from '#protocol/reportLayout/printReport';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { DEPLOYMENTS, PODS, read, textOf, type Resource } from '../../engine/scrape/texts';
 
 const OPTIONS: MetricsReportOptions = {

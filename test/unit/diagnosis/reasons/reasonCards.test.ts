@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_TITLE_WORDS } from '../../../../server/protocol/cardText';
-import { describeStatedCause } from '../../../../server/diagnosis/questions/describeCause';
-import { REASONS } from '../../../../server/diagnosis/reasons/reasons';
+import { MAX_TITLE_WORDS } from '#protocol/cardText';
+import { describeStatedCause } from '#diagnosis/questions/describeCause';
+import { REASONS } from '#diagnosis/reasons/reasons';
 
 const MAX_STEP_LENGTH = 100;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { countedReasons } from '../../../../server/diagnosis/metrics/countedReasons';
+import { countedReasons } from '#diagnosis/metrics/countedReasons';
 import {
   reasonOfAnnotation,
   reasonOfAnswer,
@@ -7,9 +7,9 @@ import {
   reasonOfLatencies,
   reasonOfLine,
   reasonOfStep,
-} from '../../../../server/diagnosis/reasons/findReason';
-import type { StatedReason } from '../../../../server/diagnosis/reasons/model';
-import { REASONS } from '../../../../server/diagnosis/reasons/reasons';
+} from '#diagnosis/reasons/findReason';
+import type { StatedReason } from '#diagnosis/reasons/model';
+import { REASONS } from '#diagnosis/reasons/reasons';
 import { read } from '../../engine/scrape/texts';
 
 type Found = StatedReason | undefined;

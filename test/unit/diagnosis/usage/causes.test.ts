@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { usageJson } from '../../../../server/cli/usage/etcdFormats';
-import { printUsage } from '../../../../server/cli/usage/printUsage';
-import { utf8 } from '../../../../server/common/bytes';
-import { systemClock } from '../../../../server/common/clock';
-import { connect } from '../../../../server/engine/etcd/connect';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import type { EtcdReader, MemberStatus } from '../../../../server/engine/etcd/interfaces';
-import type { RewrittenObject } from '../../../../server/protocol/etcdUsage';
-import { etcdReport } from '../../../../server/diagnosis/usage/etcdReport';
-import { startDemoEtcd, type DemoEtcd } from '../../../../server/engine/sources/demo/demoEtcd';
-import { explainUsage } from '../../../../server/engine/sources/usage/cause/explainUsage';
+import { usageJson } from '#cli/usage/etcdFormats';
+import { printUsage } from '#cli/usage/printUsage';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { connect } from '#engine/etcd/connect';
+import { EtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
+import type { RewrittenObject } from '#protocol/etcdUsage';
+import { etcdReport } from '#diagnosis/usage/etcdReport';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { explainUsage } from '#engine/sources/usage/cause/explainUsage';
 import { overriding } from '../../../support/readerOverride';
 import { expectShortCards } from '../../../support/shortCards';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { etcdReport } from '../../../../server/diagnosis/usage/etcdReport';
+import { etcdReport } from '#diagnosis/usage/etcdReport';
 import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
 
 const prefix = '/registry/Other/';

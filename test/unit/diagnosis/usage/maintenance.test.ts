@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Cluster, ClusterMember } from '../../../../server/protocol/etcdUsage';
-import { describeAlarmGaps, findTrouble } from '../../../../server/diagnosis/usage/describeTrouble';
-import { planMaintenance } from '../../../../server/diagnosis/usage/maintenance';
+import type { Cluster, ClusterMember } from '#protocol/etcdUsage';
+import { describeAlarmGaps, findTrouble } from '#diagnosis/usage/describeTrouble';
+import { planMaintenance } from '#diagnosis/usage/maintenance';
 
 const member = (id: string, isRead: boolean): ClusterMember => ({
   id,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ServerUsage } from '../../../../server/engine/scrape/serverUsage';
-import type { EtcdUsage } from '../../../../server/protocol/etcdUsage';
-import { judgeEtcd } from '../../../../server/diagnosis/usage/etcdVerdict';
-import { judgeServer } from '../../../../server/diagnosis/usage/serverVerdict';
+import type { ServerUsage } from '#engine/scrape/serverUsage';
+import type { EtcdUsage } from '#protocol/etcdUsage';
+import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
+import { judgeServer } from '#diagnosis/usage/serverVerdict';
 import { etcdUsage, resourceUsage } from '../../../support/etcdUsage';
 import { expectShortCards } from '../../../support/shortCards';
 

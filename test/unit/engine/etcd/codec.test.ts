@@ -7,13 +7,10 @@ import {
   txnRequest,
   watchRequest,
   watchResponse,
-} from '../../../../server/engine/etcd/rpc/codecs';
-import { toHex, utf8 } from '../../../../server/common/bytes';
-import { codecOf } from '../../../../server/engine/etcd/rpc/codec';
-import {
-  RequestOpSchema,
-  WatchCreateRequestSchema,
-} from '../../../../server/engine/etcd/rpc/generated/rpc_pb';
+} from '#engine/etcd/rpc/codecs';
+import { toHex, utf8 } from '#common/bytes';
+import { codecOf } from '#engine/etcd/rpc/codec';
+import { RequestOpSchema, WatchCreateRequestSchema } from '#engine/etcd/rpc/generated/rpc_pb';
 
 const requestOp = codecOf(RequestOpSchema);
 const watchCreateRequest = codecOf(WatchCreateRequestSchema);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ConnectionConfigError } from '../../../../server/engine/etcd/configError';
-import { parseEndpoints } from '../../../../server/engine/etcd/endpoints';
+import { ConnectionConfigError } from '#engine/etcd/configError';
+import { parseEndpoints } from '#engine/etcd/endpoints';
 
 const names = (...texts: string[]) => parseEndpoints(texts).endpoints.map(({ name }) => name);
 

@@ -11,7 +11,7 @@ import {
   type ServerUnaryCall,
   type ServerWritableStream,
 } from '@grpc/grpc-js';
-import type { Codec } from '../../../../server/engine/etcd/rpc/codec';
+import type { Codec } from '#engine/etcd/rpc/codec';
 import {
   authenticateRequest,
   authenticateResponse,
@@ -24,10 +24,10 @@ import {
   statusResponse,
   watchRequest,
   watchResponse,
-} from '../../../../server/engine/etcd/rpc/codecs';
-import type * as rpc from '../../../../server/engine/etcd/rpc/generated/rpc_pb';
-import type * as m from '../../../../server/engine/etcd/rpc/messages';
-import { methods, type MethodName } from '../../../../server/engine/etcd/rpc/methods';
+} from '#engine/etcd/rpc/codecs';
+import type * as rpc from '#engine/etcd/rpc/generated/rpc_pb';
+import type * as m from '#engine/etcd/rpc/messages';
+import { methods, type MethodName } from '#engine/etcd/rpc/methods';
 
 type Unary<Q, A> = (request: Q, token: string | undefined) => Partial<A> | Promise<Partial<A>>;
 export type StreamCall = ServerWritableStream<Buffer, Buffer>;

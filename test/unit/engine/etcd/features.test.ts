@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFeatureChecker } from '../../../../server/engine/etcd/features';
-import type { EtcdReader, MemberStatus } from '../../../../server/engine/etcd/interfaces';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
 
 const status = (endpoint: string, version: string): MemberStatus => ({
   endpoint,

@@ -6,7 +6,7 @@ import type { DescFile } from '@bufbuild/protobuf';
 import { build } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
 import { decodedDescriptors } from '../../../../server/engine/etcd/rpc/descriptorPlugin.mjs';
-import { file_rpc } from '../../../../server/engine/etcd/rpc/generated/rpc_pb';
+import { file_rpc } from '#engine/etcd/rpc/generated/rpc_pb';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const generated = 'server/engine/etcd/rpc/generated';

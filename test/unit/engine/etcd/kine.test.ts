@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
-import { prefixEnd, utf8, utf8Lossy } from '../../../../server/common/bytes';
-import { connect } from '../../../../server/engine/etcd/connect';
-import type { WireRangeRequest } from '../../../../server/engine/etcd/rpc/messages';
+import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import { connect } from '#engine/etcd/connect';
+import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { startOldKine } from '../../../support/oldKine';
 import { etcdRefusals, startFakeEtcd } from './fakeEtcd';
 

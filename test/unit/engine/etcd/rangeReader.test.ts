@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../server/engine/sources/demo/seedRandom';
-import { codecOf } from '../../../../server/engine/etcd/rpc/codec';
-import { keyValue, rangeResponse } from '../../../../server/engine/etcd/rpc/codecs';
-import { KeyValueSchema } from '../../../../server/engine/etcd/rpc/generated/kv_pb';
-import { RangeResponseSchema } from '../../../../server/engine/etcd/rpc/generated/rpc_pb';
-import type { RangeResponse } from '../../../../server/engine/etcd/rpc/messages';
-import { readKeyValue, readRangeResponse } from '../../../../server/engine/etcd/rpc/rangeReader';
+import { Random } from '#engine/sources/demo/seedRandom';
+import { codecOf } from '#engine/etcd/rpc/codec';
+import { keyValue, rangeResponse } from '#engine/etcd/rpc/codecs';
+import { KeyValueSchema } from '#engine/etcd/rpc/generated/kv_pb';
+import { RangeResponseSchema } from '#engine/etcd/rpc/generated/rpc_pb';
+import type { RangeResponse } from '#engine/etcd/rpc/messages';
+import { readKeyValue, readRangeResponse } from '#engine/etcd/rpc/rangeReader';
 import { plainKeyValue } from '../../../support/plainKeyValue';
 import { bySize } from '../../../support/testSize';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isAtLeast, parseSemantic } from '../../../../server/engine/etcd/semver';
+import { isAtLeast, parseSemantic } from '#engine/etcd/semver';
 
 describe('semantic versions', () => {
   it.each(['3.5.13', ' v3.5.13 ', '3.5.13\r', '3.5.13-rc.1+build.7', '18446744073709551615.0.0'])(

@@ -1,7 +1,7 @@
 import { StreamDecoder as Original } from '@grpc/grpc-js/build/src/stream-decoder';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { StreamDecoder } from '../../../../server/engine/etcd/streamDecoder';
+import { StreamDecoder } from '#engine/etcd/streamDecoder';
 
 const framed = (body: Uint8Array): Buffer =>
   Buffer.of(body.length % 2, 0, 0, 0, body.length, ...body);

@@ -1,11 +1,11 @@
 import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { ConnectionConfigError } from '../../../../server/engine/etcd/configError';
-import { utf8 } from '../../../../server/common/bytes';
-import { withDeniedRead } from '../../../../server/engine/etcd/denied';
-import { describeEtcdError } from '../../../../server/engine/etcd/describe';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { translateFailure } from '../../../../server/engine/etcd/translate';
+import { ConnectionConfigError } from '#engine/etcd/configError';
+import { utf8 } from '#common/bytes';
+import { withDeniedRead } from '#engine/etcd/denied';
+import { describeEtcdError } from '#engine/etcd/describe';
+import { EtcdError } from '#engine/etcd/errors';
+import { translateFailure } from '#engine/etcd/translate';
 
 const where = { endpoint: '10.0.0.1:2379', method: 'range' } as const;
 const translate = (code: number, details: string, contentType?: string) =>

@@ -1,11 +1,11 @@
 import { getEventListeners } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { connect, type ConnectionConfig } from '../../../../server/engine/etcd/connect';
-import type { EtcdReader, WatchBatch } from '../../../../server/engine/etcd/interfaces';
-import type * as m from '../../../../server/engine/etcd/rpc/messages';
-import { Event_EventType as EventType } from '../../../../server/engine/etcd/rpc/generated/kv_pb';
+import { utf8 } from '#common/bytes';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import type { EtcdReader, WatchBatch } from '#engine/etcd/interfaces';
+import type * as m from '#engine/etcd/rpc/messages';
+import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
 import { waitFor } from '../../../support/waitFor';
 import {
   etcdRefusals,

@@ -1,10 +1,10 @@
 import { createCipheriv } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import { describe, expect, it } from 'vitest';
-import { concatBytes, equalBytes, utf8 } from '../../../../server/common/bytes';
-import { decompress, decompressIfReadable } from '../../../../server/engine/kube/compression';
-import { Encryption, readByKey } from '../../../../server/engine/kube/encryption/encryption';
-import { mayBeSecret } from '../../../../server/engine/kube/print/secrets';
+import { concatBytes, equalBytes, utf8 } from '#common/bytes';
+import { decompress, decompressIfReadable } from '#engine/kube/compression';
+import { Encryption, readByKey } from '#engine/kube/encryption/encryption';
+import { mayBeSecret } from '#engine/kube/print/secrets';
 import { badFrames, compressed, frame, MAX_INFLATED_BYTES } from '../../../support/compressed';
 
 const plain = utf8(JSON.stringify({ kind: 'Secret', data: { a: 'b'.repeat(300) } }));

@@ -1,8 +1,8 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { describe, expect, it } from 'vitest';
-import { concatBytes, toHex } from '../../../../server/common/bytes';
-import { openEnvelope } from '../../../../server/engine/kube/decode/envelope';
-import { WireReader } from '../../../../server/engine/kube/decode/wire';
+import { concatBytes, toHex } from '#common/bytes';
+import { openEnvelope } from '#engine/kube/decode/envelope';
+import { WireReader } from '#engine/kube/decode/wire';
 import { encodeEnvelope, encodeObjectMeta } from '../../../support/encode';
 import { objects, protobufOf } from './fixtures';
 

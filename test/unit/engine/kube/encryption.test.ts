@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { Encryption } from '../../../../server/engine/kube/encryption/encryption';
-import { parseGroupResource } from '../../../../server/engine/kube/encryption/configRules';
+import { utf8 } from '#common/bytes';
+import { Encryption } from '#engine/kube/encryption/encryption';
+import { parseGroupResource } from '#engine/kube/encryption/configRules';
 
 interface Read {
   readonly name: string;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { decodeObject } from '../../../../server/engine/kube/decode/object';
-import { customSelectableFields } from '../../../../server/engine/kube/fields/selectableFields';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { customSelectableFields } from '#engine/kube/fields/selectableFields';
 import {
   customFieldTransform,
   fieldLabelsOf,
   fieldTransformFor,
-} from '../../../../server/engine/kube/fields/fieldLabels';
-import { SelectorError } from '../../../../server/engine/kube/selectors/types';
-import { BUILT_IN } from '../../../../server/engine/kube/resources/resources';
+} from '#engine/kube/fields/fieldLabels';
+import { SelectorError } from '#engine/kube/selectors/types';
+import { BUILT_IN } from '#engine/kube/resources/resources';
 import { labelConversions } from './fixtures';
 
 function resourceOfKind(group: string, kind: string) {

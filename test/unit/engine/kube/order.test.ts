@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { compareYamlKeys, jsonNames } from '../../../../server/engine/kube/print/order';
-import { jsonText } from '../../../../server/engine/kube/print/json';
-import { yamlText } from '../../../../server/engine/kube/print/yaml';
+import { compareYamlKeys, jsonNames } from '#engine/kube/print/order';
+import { jsonText } from '#engine/kube/print/json';
+import { yamlText } from '#engine/kube/print/yaml';
 
 describe("kubectl's key order", () => {
   it('compares digits in YAML keys numerically', () => {

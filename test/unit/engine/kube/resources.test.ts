@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8, utf8Lossy } from '../../../../server/common/bytes';
+import { compareBytes, utf8, utf8Lossy } from '#common/bytes';
 import {
   BUILT_IN,
   discoverNextProbe,
   findResource,
   normalizeRoot,
   resourceOfPrefix,
-} from '../../../../server/engine/kube/resources/resources';
-import { suggestResources } from '../../../../server/engine/kube/resources/suggest';
+} from '#engine/kube/resources/resources';
+import { suggestResources } from '#engine/kube/resources/suggest';
 
 describe('findResource', () => {
   it.each([

@@ -1,20 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { concatBytes, utf8 } from '../../../../server/common/bytes';
-import { decodeObject } from '../../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../../server/engine/kube/fields/selectableFields';
-import {
-  kindShape,
-  knownKinds,
-  shapeOf,
-  tableText,
-} from '../../../../server/engine/kube/kinds/shapes';
-import { jsonText, type Layout } from '../../../../server/engine/kube/print/json';
-import { withoutManagedFields } from '../../../../server/engine/kube/print/managedFields';
-import { planMembers } from '../../../../server/engine/kube/print/memberPlan';
-import { type PrintOptions, toPrintable } from '../../../../server/engine/kube/print/printable';
-import { WireJson } from '../../../../server/engine/kube/print/wireJson';
+import { concatBytes, utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { kindShape, knownKinds, shapeOf, tableText } from '#engine/kube/kinds/shapes';
+import { jsonText, type Layout } from '#engine/kube/print/json';
+import { withoutManagedFields } from '#engine/kube/print/managedFields';
+import { planMembers } from '#engine/kube/print/memberPlan';
+import { type PrintOptions, toPrintable } from '#engine/kube/print/printable';
+import { WireJson } from '#engine/kube/print/wireJson';
 import { encodeEnvelope } from '../../../support/encode';
 import { storedPods } from '../../../support/storedPods';
 import { runs } from '../../../support/testSize';

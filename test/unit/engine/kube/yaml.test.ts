@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { UNSAFE } from '../../../../server/engine/kube/print/json';
-import { yamlText } from '../../../../server/engine/kube/print/yaml';
-import { libraryYaml, quotedYaml } from '../../../../server/engine/kube/print/yamlLibrary';
+import { UNSAFE } from '#engine/kube/print/json';
+import { yamlText } from '#engine/kube/print/yaml';
+import { libraryYaml, quotedYaml } from '#engine/kube/print/yamlLibrary';
 import { runs } from '../../../support/testSize';
 import { objects } from './fixtures';
-import type { JsonValue } from '../../../../server/engine/kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 function expectAsLibrary(value: JsonValue): void {
   for (const order of ['given', 'kubectl'] as const) {

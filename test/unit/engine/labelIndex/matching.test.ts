@@ -12,8 +12,8 @@ import {
   parseLabelSelector,
   type FieldRequirement,
   type LabelRequirement,
-} from '../../../../server/engine/kube/selectors';
-import { LabelIndexBuilder } from '../../../../server/engine/labelIndex/labelIndex';
+} from '#engine/kube/selectors/index';
+import { LabelIndexBuilder } from '#engine/labelIndex/labelIndex';
 import { runs } from '../../../support/testSize';
 import { indexOf, pods, times, type Given, type Texts } from '../../selectors/language/stored/support';
 

@@ -1,19 +1,19 @@
 /** Each filter reaches the request from every entry point. */
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { addFlags } from '../../../../server/cli/args/flags';
-import { getPlan, QUERY_FLAGS } from '../../../../server/cli/args/get';
-import { requestArgs, requestFromQuery } from '../../../../server/cli/run/planForQuery';
-import { FILTERS, type FilterName } from '../../../../server/common/listFilters';
-import { explainRequestOf } from '../../../../server/explain/ways/explainRequest';
-import { requestLine } from '../../../../server/explain/ways/requestText';
-import { toListRequest } from '../../../../server/lsp/lists/query';
-import { findResource } from '../../../../server/engine/kube/resources/resources';
-import { listForTarget } from '../../../../server/engine/lists/prepare';
-import type { ListRequest } from '../../../../server/engine/lists/request';
-import { builtInTarget } from '../../../../server/engine/lists/targets/target';
-import { defaultQuery, queryFilters } from '../../../../server/protocol/model';
-import { isUnfiltered } from '../../../../server/engine/store/predicate';
+import { addFlags } from '#cli/args/flags';
+import { getPlan, QUERY_FLAGS } from '#cli/args/get';
+import { requestArgs, requestFromQuery } from '#cli/run/planForQuery';
+import { FILTERS, type FilterName } from '#common/listFilters';
+import { explainRequestOf } from '#explain/ways/explainRequest';
+import { requestLine } from '#explain/ways/requestText';
+import { toListRequest } from '#lsp/lists/query';
+import { findResource } from '#engine/kube/resources/resources';
+import { listForTarget } from '#engine/lists/prepare';
+import type { ListRequest } from '#engine/lists/request';
+import { builtInTarget } from '#engine/lists/targets/target';
+import { defaultQuery, queryFilters } from '#protocol/model';
+import { isUnfiltered } from '#engine/store/predicate';
 import { request } from '../../selectors/language/query/support';
 
 const EXAMPLES: Record<FilterName, string> = {

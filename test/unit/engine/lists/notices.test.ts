@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseLabelSelector } from '../../../../server/engine/kube/selectors';
-import { readingNotices } from '../../../../server/engine/lists/notices';
-import { noticeText } from '../../../../server/engine/notices/noticeText';
-import type { ListOptions, StreamMode } from '../../../../server/engine/store/interfaces';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
+import { readingNotices } from '#engine/lists/notices';
+import { noticeText } from '#engine/notices/noticeText';
+import type { ListOptions, StreamMode } from '#engine/store/interfaces';
 
 interface Asked {
   readonly selector?: string;

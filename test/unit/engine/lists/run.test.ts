@@ -1,20 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { concatBytes, nextKey, utf8 } from '../../../../server/common/bytes';
-import { NotFoundError, TokenLoopError } from '../../../../server/engine/lists/errors';
-import type { ListNotice } from '../../../../server/engine/lists/notices';
-import { listForTarget } from '../../../../server/engine/lists/prepare';
-import type { ListRequest } from '../../../../server/engine/lists/request';
-import { runList, type ListHandlers, type Page } from '../../../../server/engine/lists/run';
-import { encodeContinue } from '../../../../server/engine/store/continueToken';
-import { StoreError } from '../../../../server/engine/store/errors';
-import {
-  ListFailedError,
-  type ListOptions,
-  type TotalRecord,
-} from '../../../../server/engine/store/interfaces';
-import { findResource } from '../../../../server/engine/kube/resources/resources';
-import { builtInTarget, prefixTarget } from '../../../../server/engine/lists/targets/target';
-import type { EtcdReader } from '../../../../server/engine/etcd/interfaces';
+import { concatBytes, nextKey, utf8 } from '#common/bytes';
+import { NotFoundError, TokenLoopError } from '#engine/lists/errors';
+import type { ListNotice } from '#engine/lists/notices';
+import { listForTarget } from '#engine/lists/prepare';
+import type { ListRequest } from '#engine/lists/request';
+import { runList, type ListHandlers, type Page } from '#engine/lists/run';
+import { encodeContinue } from '#engine/store/continueToken';
+import { StoreError } from '#engine/store/errors';
+import { ListFailedError, type ListOptions, type TotalRecord } from '#engine/store/interfaces';
+import { findResource } from '#engine/kube/resources/resources';
+import { builtInTarget, prefixTarget } from '#engine/lists/targets/target';
+import type { EtcdReader } from '#engine/etcd/interfaces';
 import { fakeEtcd } from './targets/fakeEtcd';
 
 const prefix = utf8('/registry/pods/');

@@ -1,23 +1,23 @@
 /** The texts that both front ends show for the same error. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { describeError } from '../../../../server/cli/describeError';
+import { describeError } from '#cli/describeError';
 import {
   ClusterError,
   KubeconfigFileError,
   StatusError,
   type ClusterErrorKind,
-} from '../../../../server/engine/sources/apiServer/client/errors';
-import { systemClock } from '../../../../server/common/clock';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { failureOf, isUnreachable } from '../../../../server/lsp/failures';
-import { TokenLoopError } from '../../../../server/engine/lists/errors';
-import { ScrapeError } from '../../../../server/engine/scrape/errors';
-import { openSnapshot } from '../../../../server/engine/sources/snapshot/openSnapshot';
-import { inconsistentContinue } from '../../../../server/engine/store/errorTexts';
-import { StoreError } from '../../../../server/engine/store/errors';
-import { TargetError } from '../../../../server/engine/lists/targets/errors';
-import { ListFailedError, type TotalRecord } from '../../../../server/engine/store/interfaces';
+} from '#engine/sources/apiServer/client/errors';
+import { systemClock } from '#common/clock';
+import { EtcdError } from '#engine/etcd/errors';
+import { failureOf, isUnreachable } from '#lsp/failures';
+import { TokenLoopError } from '#engine/lists/errors';
+import { ScrapeError } from '#engine/scrape/errors';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
+import { inconsistentContinue } from '#engine/store/errorTexts';
+import { StoreError } from '#engine/store/errors';
+import { TargetError } from '#engine/lists/targets/errors';
+import { ListFailedError, type TotalRecord } from '#engine/store/interfaces';
 
 const bothTexts = (error: unknown): string[] => [
   failureOf(error).sentence,

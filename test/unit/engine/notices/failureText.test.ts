@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { plainMessage } from '../../../../server/engine/notices/failureText';
+import { plainMessage } from '#engine/notices/failureText';
 
 it('cuts and escapes the text that a message quotes', () => {
   expect(plainMessage(`\n${'a'.repeat(500)}`)).toBe(`\\n${'a'.repeat(499)}…`);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { isOwnMetrics } from '../../../../server/engine/ownMetrics/isOwnMetrics';
+import { isOwnMetrics } from '#engine/ownMetrics/isOwnMetrics';
 
 const released = readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 

@@ -1,17 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, prefixEnd, utf8 } from '../../../../server/common/bytes';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { parseLabelSelector } from '../../../../server/engine/kube/selectors';
-import { storedCatalog } from '../../../../server/engine/lists/targets/catalog';
-import { resolveResource } from '../../../../server/engine/lists/targets/resolveResource';
-import {
-  chooseSplitKey,
-  findSplitKeys,
-  type RankedKey,
-} from '../../../../server/engine/samples/samplePlaces';
-import type { SampleShape } from '../../../../server/engine/samples/sampleRange';
-import { spreadSample } from '../../../../server/engine/samples/spreadSample';
+import { compareBytes, prefixEnd, utf8 } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
+import { storedCatalog } from '#engine/lists/targets/catalog';
+import { resolveResource } from '#engine/lists/targets/resolveResource';
+import { chooseSplitKey, findSplitKeys, type RankedKey } from '#engine/samples/samplePlaces';
+import type { SampleShape } from '#engine/samples/sampleRange';
+import { spreadSample } from '#engine/samples/spreadSample';
 import { FakeEtcd, pod } from '../../lsp/labelIndexes/support';
 
 const START = utf8('/registry/pods/');

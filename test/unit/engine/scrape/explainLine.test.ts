@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { explainLine } from '../../../../server/diagnosis/metrics/explainLine';
+import { explainLine } from '#diagnosis/metrics/explainLine';
 
 const linesOf = (name: string): string[] =>
   readFileSync(join(import.meta.dirname, '../../../cli/scrapes', name), 'utf8').split('\n');

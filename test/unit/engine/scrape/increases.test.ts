@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
-import type { Scrape } from '../../../../server/engine/scrape/model';
-import { printReport } from '../../../../server/protocol/reportLayout/printReport';
-import { describeMetrics } from '../../../../server/diagnosis/metrics/describeMetrics';
+import { metricsReport } from '#diagnosis/metrics/report';
+import type { Scrape } from '#engine/scrape/model';
+import { printReport } from '#protocol/reportLayout/printReport';
+import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
 
 const STARTED = 1_700_000_000;

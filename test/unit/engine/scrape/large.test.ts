@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readScrape } from '../../../../server/engine/scrape/readScrape';
-import { systemClock } from '../../../../server/common/clock';
+import { readScrape } from '#engine/scrape/readScrape';
+import { systemClock } from '#common/clock';
 import { bySize } from '../../../support/testSize';
 import { DEPLOYMENTS, PODS, textOf } from './texts';
 

@@ -1,8 +1,8 @@
 /** Prometheus query results, in the formats of its documentation and promtool's source. */
 import { describe, expect, it } from 'vitest';
-import { ScrapeError } from '../../../../server/engine/scrape/errors';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
-import { noListsText } from '../../../../server/engine/scrape/noListsText';
+import { ScrapeError } from '#engine/scrape/errors';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { noListsText } from '#engine/scrape/noListsText';
 import { read } from './texts';
 
 const FETCHED = 'apiserver_storage_list_fetched_objects_total';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RequestCounter } from '../../../../server/engine/scrape/requestsInFlight';
+import { RequestCounter } from '#engine/scrape/requestsInFlight';
 import { requestDump, type DumpedRequest } from '../../../support/requestDump';
 
 const NOW = Date.UTC(2026, 4, 4);

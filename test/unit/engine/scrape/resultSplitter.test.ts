@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ResultSplitter } from '../../../../server/engine/scrape/resultSplitter';
+import { ResultSplitter } from '#engine/scrape/resultSplitter';
 
 const SERIES = [{ metric: { a: '],"{\\', result: [] }, values: [[1, '2']] }, { metric: {} }];
 const answer = (result: unknown[]) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SampleError, SampleParser } from '../../../../server/engine/scrape/sampleParser';
+import { SampleError, SampleParser } from '#engine/scrape/sampleParser';
 
 const parser = new SampleParser();
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ScrapeError } from '../../../../server/engine/scrape/errors';
-import { ScrapeReader } from '../../../../server/engine/scrape/scrapeReader';
-import { noListsText } from '../../../../server/engine/scrape/noListsText';
+import { ScrapeError } from '#engine/scrape/errors';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { noListsText } from '#engine/scrape/noListsText';
 import { bySize } from '../../../support/testSize';
 import { DEPLOYMENTS, PODS, read, textOf } from './texts';
 

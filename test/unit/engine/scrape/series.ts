@@ -1,9 +1,6 @@
 /** Builds the series of a test scrape. */
 import { read } from './texts';
-import {
-  metricsReport,
-  type MetricsReportOptions,
-} from '../../../../server/diagnosis/metrics/report';
+import { metricsReport, type MetricsReportOptions } from '#diagnosis/metrics/report';
 
 export const DAY = 86_400;
 

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { systemClock } from '../../../../server/common/clock';
-import type { ListTarget } from '../../../../server/engine/lists/targets/target';
-import { startCounting } from '../../../../server/engine/sources/apiServer/serverCost';
+import { systemClock } from '#common/clock';
+import type { ListTarget } from '#engine/lists/targets/target';
+import { startCounting } from '#engine/sources/apiServer/serverCost';
 import {
   checks,
   fromCache,

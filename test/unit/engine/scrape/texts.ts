@@ -1,7 +1,7 @@
 /** Builds scrapes in each label format that API servers use. */
-import type { Dialect } from '../../../../server/engine/scrape/families';
-import type { Scrape } from '../../../../server/engine/scrape/model';
-import { ScrapeReader } from '../../../../server/engine/scrape/scrapeReader';
+import type { Dialect } from '#engine/scrape/families';
+import type { Scrape } from '#engine/scrape/model';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
 
 export interface Resource {
   readonly group: string;

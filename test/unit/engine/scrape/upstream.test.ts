@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { metricsReport } from '../../../../server/diagnosis/metrics/report';
+import { metricsReport } from '#diagnosis/metrics/report';
 import { read } from './texts';
 
 const textOf = (release: string): string =>

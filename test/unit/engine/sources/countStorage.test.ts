@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { countStorage } from '../../../../server/engine/sources/countStorage';
+import { utf8 } from '#common/bytes';
+import { countStorage } from '#engine/sources/countStorage';
 import { fakeEtcd, lookup } from '../lists/targets/fakeEtcd';
 
 const json = (value: object): Uint8Array => utf8(JSON.stringify(value));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { RECENT_LIST_MS, RecentLists } from '../../../../server/engine/sources/recentLists';
-import type { ListOptions, ListResult } from '../../../../server/engine/store/interfaces';
+import { RECENT_LIST_MS, RecentLists } from '#engine/sources/recentLists';
+import type { ListOptions, ListResult } from '#engine/store/interfaces';
 
 /** Each page has revision 7. */
 function start() {

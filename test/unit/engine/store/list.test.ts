@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import type { Log } from '../../../../server/common/log';
-import type { RangeReply, RangeRequest } from '../../../../server/engine/etcd/interfaces';
-import { DecodeError } from '../../../../server/engine/kube/decode/errors';
-import { ListFailedError, type RequestRecord } from '../../../../server/engine/store/interfaces';
+import { utf8 } from '#common/bytes';
+import type { Log } from '#common/log';
+import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { ListFailedError, type RequestRecord } from '#engine/store/interfaces';
 import { overriding } from '../../../support/readerOverride';
 import { scriptedError, scriptedEtcd, scriptedValue } from '../../../support/scriptedEtcd';
 import { testDecoder } from '../../../support/testObjects';

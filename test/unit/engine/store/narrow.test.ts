@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseFieldSelector } from '../../../../server/engine/kube/selectors';
-import { narrowList, type ResourceListRequest } from '../../../../server/engine/store/narrow';
+import { parseFieldSelector } from '#engine/kube/selectors/index';
+import { narrowList, type ResourceListRequest } from '#engine/store/narrow';
 
 function request(
   fieldSelector: string,

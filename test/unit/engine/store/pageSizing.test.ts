@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { nextPageSize } from '../../../../server/protocol/doublingPages';
-import { AdaptivePages } from '../../../../server/engine/store/adaptivePages';
-import type { ListHooks, ListResult } from '../../../../server/engine/store/interfaces';
+import { nextPageSize } from '#protocol/doublingPages';
+import { AdaptivePages } from '#engine/store/adaptivePages';
+import type { ListHooks, ListResult } from '#engine/store/interfaces';
 import { scriptedError, scriptedEtcd, scriptedValue } from '../../../support/scriptedEtcd';
 import { runs } from '../../../support/testSize';
 import { listOptions, testStore } from '../../../support/testStore';

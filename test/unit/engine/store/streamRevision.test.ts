@@ -1,13 +1,13 @@
 /** Simulates a broken stream, with random puts and deletes before and after it. */
 import { expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../../../server/common/clock';
-import { utf8 } from '../../../../server/common/bytes';
-import { startDemoEtcd } from '../../../../server/engine/sources/demo/demoEtcd';
-import { Random } from '../../../../server/engine/sources/demo/seedRandom';
-import { connect } from '../../../../server/engine/etcd/connect';
-import { createStoreMetrics } from '../../../../server/engine/ownMetrics/storeMetrics';
-import { ReceiptBuilder } from '../../../../server/engine/store/receipt';
-import { findStreamRevision } from '../../../../server/engine/store/streamRevision';
+import { systemClock } from '#common/clock';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { Random } from '#engine/sources/demo/seedRandom';
+import { connect } from '#engine/etcd/connect';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { ReceiptBuilder } from '#engine/store/receipt';
+import { findStreamRevision } from '#engine/store/streamRevision';
 import { bySize } from '../../../support/testSize';
 
 it('resumes at a revision that is not older and has the received keys unchanged', async () => {

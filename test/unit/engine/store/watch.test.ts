@@ -1,10 +1,10 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { utf8Lossy } from '../../../../server/common/bytes';
-import type { EtcdErrorCode } from '../../../../server/engine/etcd/errors';
-import type { EtcdReader, RangeReply } from '../../../../server/engine/etcd/interfaces';
-import type { RetryTiming } from '../../../../server/engine/store/watchBackoff';
-import type { FeedOptions } from '../../../../server/engine/store/watchInterfaces';
+import { utf8Lossy } from '#common/bytes';
+import type { EtcdErrorCode } from '#engine/etcd/errors';
+import type { EtcdReader, RangeReply } from '#engine/etcd/interfaces';
+import type { RetryTiming } from '#engine/store/watchBackoff';
+import type { FeedOptions } from '#engine/store/watchInterfaces';
 import { scriptedError, scriptedEtcd } from '../../../support/scriptedEtcd';
 import {
   batch,

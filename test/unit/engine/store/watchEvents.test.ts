@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../server/common/bytes';
-import { parseEvent } from '../../../../server/engine/store/watchEvents';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { parseEvent } from '#engine/store/watchEvents';
 import { created, deleted, modified } from '../../../support/scriptedWatch';
 
 describe('parseEvent', () => {

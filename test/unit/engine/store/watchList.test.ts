@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { utf8Lossy } from '../../../../server/common/bytes';
-import type { ItemDecoder } from '../../../../server/engine/store/interfaces';
-import { watchList } from '../../../../server/engine/store/watchList';
+import { utf8Lossy } from '#common/bytes';
+import type { ItemDecoder } from '#engine/store/interfaces';
+import { watchList } from '#engine/store/watchList';
 import { scriptedEtcd } from '../../../support/scriptedEtcd';
 import { batch, created, scriptedWatches } from '../../../support/scriptedWatch';
 import { encodeTestObject, testDecoder, type TestObject } from '../../../support/testObjects';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { WatchPosition } from '../../../../server/engine/store/watchPosition';
+import { WatchPosition } from '#engine/store/watchPosition';
 
 describe('WatchPosition', () => {
   it('resumes after a complete message', () => {

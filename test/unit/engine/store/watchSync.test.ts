@@ -1,13 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { utf8Lossy } from '../../../../server/common/bytes';
-import type {
-  EtcdReader,
-  RangeReply,
-  RangeRequest,
-} from '../../../../server/engine/etcd/interfaces';
-import { decodeContinue } from '../../../../server/engine/store/continueToken';
-import { StoreError } from '../../../../server/engine/store/errors';
-import type { RequestRecord } from '../../../../server/engine/store/interfaces';
+import { utf8Lossy } from '#common/bytes';
+import type { EtcdReader, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import { decodeContinue } from '#engine/store/continueToken';
+import { StoreError } from '#engine/store/errors';
+import type { RequestRecord } from '#engine/store/interfaces';
 import {
   scriptedError,
   scriptedEtcd,

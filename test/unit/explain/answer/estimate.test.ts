@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import type { RowName } from '../../../../server/protocol/estimate';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../../../server/explain/facts/serverFacts';
-import { estimateOf } from '../../../../server/explain/answer/estimate';
-import type { Estimate, Matches, StoredKeys } from '../../../../server/explain/cost/estimateModel';
-import { explain } from '../../../../server/explain/answer/explain';
+import { exactly } from '#common/text/estimatedFigure';
+import type { RowName } from '#protocol/estimate';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import { estimateOf } from '#explain/answer/estimate';
+import type { Estimate, Matches, StoredKeys } from '#explain/cost/estimateModel';
+import { explain } from '#explain/answer/explain';
 import { nothing, request } from '../../selectors/language/query/support';
 
 const share = (likely: number, low = likely, high = likely): Matches => ({

@@ -3,10 +3,10 @@
  * 95 % of the time.
  */
 import { expect, it } from 'vitest';
-import { pagesReading } from '../../../../server/explain/cost/readings';
-import { doubling, simulatePages } from '../../../../server/explain/cost/estimatePages';
-import { at } from '../../../../server/explain/cost/estimatePlacement';
-import { measuredKeys } from '../../../../server/explain/answer/estimateSample';
+import { pagesReading } from '#explain/cost/readings';
+import { doubling, simulatePages } from '#explain/cost/estimatePages';
+import { at } from '#explain/cost/estimatePlacement';
+import { measuredKeys } from '#explain/answer/estimateSample';
 import { bySize } from '../../../support/testSize';
 
 const KEYS = 20_000;

@@ -8,15 +8,9 @@ import {
   MAX_PAGES,
   type EstimatedRange,
   type Pager,
-} from '../../../../server/explain/cost/estimatePages';
-import {
-  ALL,
-  at,
-  even,
-  NO_PLACEMENT,
-  together,
-} from '../../../../server/explain/cost/estimatePlacement';
-import { chunksOf, readStream } from '../../../../server/explain/cost/estimateStream';
+} from '#explain/cost/estimatePages';
+import { ALL, at, even, NO_PLACEMENT, together } from '#explain/cost/estimatePlacement';
+import { chunksOf, readStream } from '#explain/cost/estimateStream';
 
 const range = (share: number, limit: number, keys = 1_000_000): EstimatedRange => ({
   keys,

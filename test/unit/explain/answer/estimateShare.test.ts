@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { wilson } from '../../../../server/common/text/countRange';
-import { meanOf, shareOf, worthOf } from '../../../../server/explain/cost/estimateShare';
+import { wilson } from '#common/text/countRange';
+import { meanOf, shareOf, worthOf } from '#explain/cost/estimateShare';
 
 describe("Wilson's interval", () => {
   // Newcombe (1998), Statistics in Medicine 17, Table I, method 3.

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { compareWithReceipt } from '../../../../server/protocol/compareWithReceipt';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
-import { estimateOf } from '../../../../server/explain/answer/estimate';
-import type { Matches, StoredKeys } from '../../../../server/explain/cost/estimateModel';
-import { estimateText, comparisonLines } from '../../../../server/explain/answer/estimateText';
-import { indexedKeys, measuredKeys } from '../../../../server/explain/answer/estimateSample';
-import { explain } from '../../../../server/explain/answer/explain';
+import { exactly } from '#common/text/estimatedFigure';
+import { compareWithReceipt } from '#protocol/compareWithReceipt';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
+import { estimateOf } from '#explain/answer/estimate';
+import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
+import { estimateText, comparisonLines } from '#explain/answer/estimateText';
+import { indexedKeys, measuredKeys } from '#explain/answer/estimateSample';
+import { explain } from '#explain/answer/explain';
 import { open, request } from '../../selectors/language/query/support';
 
 function textOf(query: string, stored: StoredKeys): string {

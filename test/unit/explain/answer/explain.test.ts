@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { defaultGates } from '../../../../server/engine/store/cache/versions/gates';
-import type { KubernetesVersion } from '../../../../server/engine/store/cache/versions/version';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../../../server/explain/facts/serverFacts';
-import { explain } from '../../../../server/explain/answer/explain';
-import { likelyPath } from '../../../../server/explain/ways/model';
-import { encodeContinue } from '../../../../server/engine/store/continueToken';
-import { utf8 } from '../../../../server/common/bytes';
+import { defaultGates } from '#engine/store/cache/versions/gates';
+import type { KubernetesVersion } from '#engine/store/cache/versions/version';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import { explain } from '#explain/answer/explain';
+import { likelyPath } from '#explain/ways/model';
+import { encodeContinue } from '#engine/store/continueToken';
+import { utf8 } from '#common/bytes';
 import { nothing } from '../../selectors/language/query/support';
 import { ending, explained, knownServer, path, words } from './support';
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
-import { explain } from '../../../../server/explain/answer/explain';
-import { explore } from '../../../../server/explain/ways/decisionTree';
-import { explanationText } from '../../../../server/explain/answer/explanationText';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
+import { explain } from '#explain/answer/explain';
+import { explore } from '#explain/ways/decisionTree';
+import { explanationText } from '#explain/answer/explanationText';
 import { nothing } from '../../selectors/language/query/support';
 import { explained } from './support';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseStoredKeys } from '../../../../server/explain/answer/parseStoredKeys';
+import { parseStoredKeys } from '#explain/answer/parseStoredKeys';
 
 const texts = { keys: '', matchRate: '', objectSize: '', clustered: false };
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { findBasis } from '../../../../server/explain/answer/basis';
-import { estimateOf } from '../../../../server/explain/answer/estimate';
-import { indexedKeys } from '../../../../server/explain/answer/estimateSample';
-import { estimateText } from '../../../../server/explain/answer/estimateText';
-import { explain } from '../../../../server/explain/answer/explain';
-import { summarize } from '../../../../server/explain/answer/summary';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
+import { exactly } from '#common/text/estimatedFigure';
+import { findBasis } from '#explain/answer/basis';
+import { estimateOf } from '#explain/answer/estimate';
+import { indexedKeys } from '#explain/answer/estimateSample';
+import { estimateText } from '#explain/answer/estimateText';
+import { explain } from '#explain/answer/explain';
+import { summarize } from '#explain/answer/summary';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
 import { request } from '../../selectors/language/query/support';
 import { knownServer as facts } from './support';
 

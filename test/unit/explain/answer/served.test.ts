@@ -3,16 +3,13 @@
  * request.
  */
 import { describe, expect, it } from 'vitest';
-import { setGates } from '../../../../server/engine/store/cache/versions/gates';
-import {
-  KUBERNETES_VERSIONS,
-  type KubernetesVersion,
-} from '../../../../server/engine/store/cache/versions/version';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../../../server/explain/facts/serverFacts';
-import type { ExplainRequest } from '../../../../server/explain/ways/explainRequest';
-import { decide } from '../../../../server/explain/ways/decide';
-import type { Question } from '../../../../server/explain/ways/decisionTree';
-import { parseRequest } from '../../../../server/explain/ways/parseRequest';
+import { setGates } from '#engine/store/cache/versions/gates';
+import { KUBERNETES_VERSIONS, type KubernetesVersion } from '#engine/store/cache/versions/version';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import { decide } from '#explain/ways/decide';
+import type { Question } from '#explain/ways/decisionTree';
+import { parseRequest } from '#explain/ways/parseRequest';
 import {
   CACHED,
   requestsOf,

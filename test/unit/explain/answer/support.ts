@@ -1,7 +1,7 @@
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER, type ServerFacts } from '../../../../server/explain/facts/serverFacts';
-import { explain } from '../../../../server/explain/answer/explain';
-import { isFork, type Explanation, type Trail } from '../../../../server/explain/ways/model';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER, type ServerFacts } from '#explain/facts/serverFacts';
+import { explain } from '#explain/answer/explain';
+import { isFork, type Explanation, type Trail } from '#explain/ways/model';
 import { request } from '../../selectors/language/query/support';
 
 export const knownServer: ServerFacts = {

@@ -1,14 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../server/common/bytes';
-import { AnswerCheck, FirstAnswer } from '../../../../server/explain/compare/answers';
-import { compareWays, type CompareHooks } from '../../../../server/explain/compare/compare';
-import { AnswersDifferError } from '../../../../server/explain/compare/difference';
-import {
-  ComparisonFailedError,
-  wayNames,
-  type WayName,
-} from '../../../../server/explain/compare/model';
-import type { ListHooks, ListItem, ListStore } from '../../../../server/engine/store/interfaces';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { AnswerCheck, FirstAnswer } from '#explain/compare/answers';
+import { compareWays, type CompareHooks } from '#explain/compare/compare';
+import { AnswersDifferError } from '#explain/compare/difference';
+import { ComparisonFailedError, wayNames, type WayName } from '#explain/compare/model';
+import type { ListHooks, ListItem, ListStore } from '#engine/store/interfaces';
 import {
   scriptedError,
   scriptedEtcd,

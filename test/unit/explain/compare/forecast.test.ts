@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { plainRequest } from '../../../../server/engine/lists/request';
-import { forecastOf, type ForecastRequest } from '../../../../server/explain/compare/forecast';
-import { wayNames } from '../../../../server/explain/compare/model';
-import { medianOf } from '../../../../server/explain/compare/describeComparison';
-import { describeForecast } from '../../../../server/explain/compare/describeForecast';
-import type { StoredKeys } from '../../../../server/explain/cost/estimateModel';
-import { estimateOf } from '../../../../server/explain/answer/estimate';
-import { measuredKeys } from '../../../../server/explain/answer/estimateSample';
-import { explain } from '../../../../server/explain/answer/explain';
-import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
-import { explainRequestOf } from '../../../../server/explain/ways/explainRequest';
-import type { SpreadSample } from '../../../../server/engine/samples/spreadSample';
+import { plainRequest } from '#engine/lists/request';
+import { forecastOf, type ForecastRequest } from '#explain/compare/forecast';
+import { wayNames } from '#explain/compare/model';
+import { medianOf } from '#explain/compare/describeComparison';
+import { describeForecast } from '#explain/compare/describeForecast';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { estimateOf } from '#explain/answer/estimate';
+import { measuredKeys } from '#explain/answer/estimateSample';
+import { explain } from '#explain/answer/explain';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
+import { explainRequestOf } from '#explain/ways/explainRequest';
+import type { SpreadSample } from '#engine/samples/spreadSample';
 
 /** 5 of 500 sampled objects match, spread over the whole range. */
 const sample = sampleOf([1, 1, 1, 1, 1]);

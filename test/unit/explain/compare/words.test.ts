@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { wayNames } from '../../../../server/explain/compare/model';
-import { describeWay } from '../../../../server/explain/compare/words';
+import { wayNames } from '#explain/compare/model';
+import { describeWay } from '#explain/compare/words';
 
 it.each([
   [true, false, ['stream', 'naive', 'adaptive']],

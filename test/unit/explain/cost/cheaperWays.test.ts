@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cheaperWays } from '../../../../server/explain/cost/cheaperWays';
+import { cheaperWays } from '#explain/cost/cheaperWays';
 import { asked, PODS, server, share, WALK } from './support';
 
 const FORMATS = ['metadataOnly', 'protobuf'];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { estimateCost } from '../../../../server/explain/cost/estimateCost';
-import { knownFromCounts } from '../../../../server/explain/cost/knownFromCounts';
-import type { KnownObjects, RequestCost } from '../../../../server/explain/cost/model';
+import { exactly } from '#common/text/estimatedFigure';
+import { estimateCost } from '#explain/cost/estimateCost';
+import { knownFromCounts } from '#explain/cost/knownFromCounts';
+import type { KnownObjects, RequestCost } from '#explain/cost/model';
 import { asked, PODS, server, share, WALK } from './support';
 
 const cost = (version: string, uri: string, known?: KnownObjects, more = {}): RequestCost =>

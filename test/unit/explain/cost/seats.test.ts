@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { estimateCost } from '../../../../server/explain/cost/estimateCost';
+import { exactly } from '#common/text/estimatedFigure';
+import { estimateCost } from '#explain/cost/estimateCost';
 import { asked, PODS, server, WALK } from './support';
 
 /** Seats that real API servers logged with `-v=3`, with the counts and sizes from their metrics. */

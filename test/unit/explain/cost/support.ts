@@ -1,11 +1,11 @@
-import { utf8 } from '../../../../server/common/bytes';
-import { exactly } from '../../../../server/common/text/estimatedFigure';
-import { requestOf } from '../../../../server/diagnosis/audit/count/requestShape';
-import type { Matches } from '../../../../server/explain/cost/estimateModel';
-import type { ExplainRequest } from '../../../../server/explain/ways/explainRequest';
-import type { ServerFacts } from '../../../../server/explain/facts/serverFacts';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
-import { encodeContinue } from '../../../../server/engine/store/continueToken';
+import { utf8 } from '#common/bytes';
+import { exactly } from '#common/text/estimatedFigure';
+import { requestOf } from '#diagnosis/audit/count/requestShape';
+import type { Matches } from '#explain/cost/estimateModel';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
+import type { ServerFacts } from '#explain/facts/serverFacts';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { encodeContinue } from '#engine/store/continueToken';
 
 const TOKEN = encodeContinue(utf8('/a/b\0'), utf8('/'), 7n);
 

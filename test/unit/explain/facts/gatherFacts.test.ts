@@ -1,12 +1,12 @@
 /** Which input each fact comes from. */
 import { describe, expect, it } from 'vitest';
-import { ScrapeReader } from '../../../../server/engine/scrape/scrapeReader';
-import { auditLogEvidence, type Evidence } from '../../../../server/explain/facts/evidence';
-import { gatherFacts } from '../../../../server/explain/facts/gatherFacts';
-import { originText } from '../../../../server/explain/facts/origin';
-import { likelyPath } from '../../../../server/explain/ways/model';
-import { describeManifest } from '../../../../server/engine/sources/describe/describeManifest';
-import { describeScrape } from '../../../../server/engine/sources/describe/describeScrape';
+import { ScrapeReader } from '#engine/scrape/scrapeReader';
+import { auditLogEvidence, type Evidence } from '#explain/facts/evidence';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { originText } from '#explain/facts/origin';
+import { likelyPath } from '#explain/ways/model';
+import { describeManifest } from '#engine/sources/describe/describeManifest';
+import { describeScrape } from '#engine/sources/describe/describeScrape';
 import { explained } from '../answer/support';
 
 const flag = (version: string): Evidence => ({

@@ -1,15 +1,12 @@
 import { expect, it, vi } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
-import { systemClock } from '../../../../server/common/clock';
-import { silentLog } from '../../../../server/common/log';
-import type { ConnectionConfig } from '../../../../server/engine/etcd/connect';
-import {
-  registerConnection,
-  type ConnectionDeps,
-} from '../../../../server/lsp/connections/connection';
-import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
-import { createRouter } from '../../../../server/lsp/router';
-import { ServerSettings } from '../../../../server/lsp/settings';
+import { systemClock } from '#common/clock';
+import { silentLog } from '#common/log';
+import type { ConnectionConfig } from '#engine/etcd/connect';
+import { registerConnection, type ConnectionDeps } from '#lsp/connections/connection';
+import { ConnectionHolder } from '#lsp/connections/connectionHolder';
+import { createRouter } from '#lsp/router';
+import { ServerSettings } from '#lsp/settings';
 
 function registered(parts: Partial<ConnectionDeps>) {
   const handlers = new Map<string, (...given: unknown[]) => Promise<unknown>>();

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { decodeContinue, encodeContinue } from '../../../../server/engine/store/continueToken';
+import { utf8 } from '#common/bytes';
+import { decodeContinue, encodeContinue } from '#engine/store/continueToken';
 import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
 

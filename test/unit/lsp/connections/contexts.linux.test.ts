@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '../../../../server/protocol/contexts';
+import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '#protocol/contexts';
 import { listOnAnySource, refusalOf, rowsOf, statusWhere, useServer } from '../../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
 import { writeFakeKubectl } from '../../../support/fakeKubectl';

@@ -1,12 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import type {
-  MemberStatus,
-  PingOptions,
-  RangeReply,
-} from '../../../../server/engine/etcd/interfaces';
-import { EndpointMonitor } from '../../../../server/lsp/connections/endpointMonitor';
-import { findChange, type EtcdIdentity } from '../../../../server/lsp/connections/etcdIdentity';
+import { EtcdError } from '#engine/etcd/errors';
+import type { MemberStatus, PingOptions, RangeReply } from '#engine/etcd/interfaces';
+import { EndpointMonitor } from '#lsp/connections/endpointMonitor';
+import { findChange, type EtcdIdentity } from '#lsp/connections/etcdIdentity';
 import { scriptedError } from '../../../support/scriptedEtcd';
 
 const header = { clusterId: 1n, memberId: 2n, revision: 10n };

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Clock } from '../../../../server/common/clock';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { createFeatureChecker } from '../../../../server/engine/etcd/features';
-import type { EtcdReader, MemberStatus } from '../../../../server/engine/etcd/interfaces';
-import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/engine/sources/etcdSource';
+import type { Clock } from '#common/clock';
+import { EtcdError } from '#engine/etcd/errors';
+import { createFeatureChecker } from '#engine/etcd/features';
+import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
+import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import { etcdSource } from '#engine/sources/etcdSource';
 import { scriptedError, scriptedEtcd, type ScriptStep } from '../../../support/scriptedEtcd';
 
 const minute = 60_000;

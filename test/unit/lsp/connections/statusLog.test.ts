@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { statusLine, statusLogger } from '../../../../server/lsp/connections/statusLog';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { statusLine, statusLogger } from '#lsp/connections/statusLog';
+import type { ConnectionStatus } from '#protocol/status';
 
 const connected = {
   state: 'connected',

@@ -1,8 +1,8 @@
 /** Only the names of custom resources are known until a definition is read. */
 import { describe, expect, it, vi } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { readDefinitionNames } from '../../../../server/lsp/resources';
+import { utf8 } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
+import { readDefinitionNames } from '#lsp/resources';
 import { waitFor } from '../../../support/waitFor';
 import { never, ready, rig, type FakeEtcd } from './support';
 

@@ -1,8 +1,8 @@
 /** Samples of random clusters whose Pod names sort by app, as real ones do. */
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../../../server/common/seededRandom';
-import { countRange } from '../../../../server/common/text/countRange';
-import { parseLabelSelector } from '../../../../server/engine/kube/selectors';
+import { seededRandom } from '#common/seededRandom';
+import { countRange } from '#common/text/countRange';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
 import { bySize } from '../../../support/testSize';
 import { pod, ready, rig } from './support';
 

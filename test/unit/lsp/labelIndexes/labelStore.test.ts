@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { EtcdError } from '../../../../server/engine/etcd/errors';
-import { parseLabelSelector } from '../../../../server/engine/kube/selectors';
-import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
+import { EtcdError } from '#engine/etcd/errors';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { scriptedError } from '../../../support/scriptedEtcd';
 import { waitFor } from '../../../support/waitFor';
 import { never, putPods, ready, rig } from './support';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ReadQueue, type Job } from '../../../../server/lsp/labelIndexes/readQueue';
+import { ReadQueue, type Job } from '#lsp/labelIndexes/readQueue';
 import { waitFor } from '../../../support/waitFor';
 
 /** Jobs that end when the test says so. */

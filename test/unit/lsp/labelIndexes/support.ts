@@ -1,8 +1,8 @@
-import type { Clock } from '../../../../server/common/clock';
-import { compareBytes, nextKey, utf8 } from '../../../../server/common/bytes';
-import { silentLog } from '../../../../server/common/log';
-import type { EtcdError } from '../../../../server/engine/etcd/errors';
-import { createFeatureChecker } from '../../../../server/engine/etcd/features';
+import type { Clock } from '#common/clock';
+import { compareBytes, nextKey, utf8 } from '#common/bytes';
+import { silentLog } from '#common/log';
+import type { EtcdError } from '#engine/etcd/errors';
+import { createFeatureChecker } from '#engine/etcd/features';
 import type {
   CallOptions,
   EtcdReader,
@@ -10,12 +10,12 @@ import type {
   MemberStatus,
   RangeReply,
   RangeRequest,
-} from '../../../../server/engine/etcd/interfaces';
-import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
-import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/engine/sources/etcdSource';
-import { ServerSettings } from '../../../../server/lsp/settings';
-import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
+} from '#engine/etcd/interfaces';
+import { ConnectionHolder } from '#lsp/connections/connectionHolder';
+import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import { etcdSource } from '#engine/sources/etcdSource';
+import { ServerSettings } from '#lsp/settings';
+import { LabelStore } from '#lsp/labelIndexes/labelStore';
 import { scriptedError, scriptedEtcd } from '../../../support/scriptedEtcd';
 
 export class FakeClock implements Clock {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { CodeActionKind, type CodeAction, type Diagnostic } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { ACTION_KINDS, codeActions } from '../../../../server/lsp/language/codeActions';
-import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
-import { shownMessage } from '../../../../server/selectors/language/firstSentence';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { commands } from '../../../../server/protocol/names';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { ACTION_KINDS, codeActions } from '#lsp/language/codeActions';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { openDocument } from '#selectors/language/openDocument';
+import { commands } from '#protocol/names';
 import { indexOf, times } from '../../selectors/language/stored/support';
 import { inProcessWorker, storedIn } from './support';
 

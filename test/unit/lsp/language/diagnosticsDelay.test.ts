@@ -1,15 +1,11 @@
 /** When documents are analyzed: after a pause in typing, and only the latest result counts. */
 import { describe, expect, it } from 'vitest';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { AnalysisCache, AnalysisResult } from '../../../../server/lsp/language/analysisCache';
-import {
-  MAX_DELAY_MS,
-  diagnosticsDelay,
-  MIN_DELAY_MS,
-} from '../../../../server/lsp/language/diagnosticsPublisher';
-import { diagnostic } from '../../../../server/selectors/language/diagnostics';
+import type { AnalysisCache, AnalysisResult } from '#lsp/language/analysisCache';
+import { MAX_DELAY_MS, diagnosticsDelay, MIN_DELAY_MS } from '#lsp/language/diagnosticsPublisher';
+import { diagnostic } from '#selectors/language/diagnostics';
 import { change, diagnosticsOf, documentOf, Timers } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
 
 const resultWith = (message: string): AnalysisResult => ({
   answered: true,

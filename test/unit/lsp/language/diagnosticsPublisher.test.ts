@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Diagnostic, PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
-import { DiagnosticsPublisher } from '../../../../server/lsp/language/diagnosticsPublisher';
+import { openDocument } from '#selectors/language/openDocument';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import type { DocumentWorker } from '#lsp/language/documentWorker';
+import { DiagnosticsPublisher } from '#lsp/language/diagnosticsPublisher';
 import { isColumns, loadFiles, vectorsDir } from '../../../vectors/harness';
 import { FORMS } from '../../../vectors/language/forms';
 import { placeOf, Unwritten } from '../../../vectors/language/pieces';

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { ToWorker } from '../../../../server/selectors/language/worker/messages';
+import type { ToWorker } from '#selectors/language/worker/messages';
 import {
   DocumentWorker,
   GRACE_MS,
   TIMEOUT_MS,
   type HeldDocument,
   type ThreadHooks,
-} from '../../../../server/lsp/language/documentWorker';
+} from '#lsp/language/documentWorker';
 import { Timers } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
 
 const empty = EMPTY_ANALYSIS;
 

@@ -1,20 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { explainRequestOfQuery } from '../../../../server/explain/ways/explainRequest';
-import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
-import { explain } from '../../../../server/explain/answer/explain';
-import {
-  hoverQuery,
-  registerExplain,
-  type ExplainParts,
-} from '../../../../server/lsp/language/explainQuery';
-import { connectionFacts } from '../../../../server/lsp/connectionFacts';
-import type { Router } from '../../../../server/lsp/router';
-import type { HoverText } from '../../../../server/protocol/model';
-import type { ConnectionStatus } from '../../../../server/protocol/status';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
+import { explain } from '#explain/answer/explain';
+import { hoverQuery, registerExplain, type ExplainParts } from '#lsp/language/explainQuery';
+import { connectionFacts } from '#lsp/connectionFacts';
+import type { Router } from '#lsp/router';
+import type { HoverText } from '#protocol/model';
+import type { ConnectionStatus } from '#protocol/status';
 import { nothing } from '../../selectors/language/query/support';
-import { LabelIndexBuilder } from '../../../../server/engine/labelIndex/labelIndex';
-import { resourceNoun } from '../../../../server/engine/labelIndex/resourceNoun';
+import { LabelIndexBuilder } from '#engine/labelIndex/labelIndex';
+import { resourceNoun } from '#engine/labelIndex/resourceNoun';
 import { inProcessWorker } from './support';
 
 const text = `# @name pods

@@ -1,30 +1,27 @@
 /** The limits on what the editor shows for very large documents. */
-import { type Severities } from '../../../../server/selectors/language/diagnostics';
+import { type Severities } from '#selectors/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Diagnostic as LspDiagnostic } from 'vscode-languageserver/node';
-import type { AnalysisCache, AnalysisResult } from '../../../../server/lsp/language/analysisCache';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import {
-  DiagnosticsPublisher,
-  MAX_DIAGNOSTICS,
-} from '../../../../server/lsp/language/diagnosticsPublisher';
+import type { AnalysisCache, AnalysisResult } from '#lsp/language/analysisCache';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { DiagnosticsPublisher, MAX_DIAGNOSTICS } from '#lsp/language/diagnosticsPublisher';
 import {
   documentDiagnostics,
   diagnosticsAt,
   MAX_COMPARED_SELECTORS,
   NO_MORE_HOVERS,
   NOT_COMPARED,
-} from '../../../../server/lsp/language/documentDiagnostics';
-import type { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
-import { MAX_WITH_LENSES, selectorLenses } from '../../../../server/lsp/language/selectorFeatures';
-import { diagnostic, type Diagnostic } from '../../../../server/selectors/language/diagnostics';
-import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
-import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
-import type { SelectorInfo } from '../../../../server/selectors/language/model';
+} from '#lsp/language/documentDiagnostics';
+import type { DocumentWorker } from '#lsp/language/documentWorker';
+import { MAX_WITH_LENSES, selectorLenses } from '#lsp/language/selectorFeatures';
+import { diagnostic, type Diagnostic } from '#selectors/language/diagnostics';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import type { SelectorInfo } from '#selectors/language/model';
 import { indexOf } from '../../selectors/language/stored/support';
 import { nothingStored } from './support';
-import { EMPTY_ANALYSIS } from '../../../../server/selectors/language/documentAnalysis';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
 
 const text = 'x\n'.repeat(20_000);
 const document = TextDocument.create('file:///a.yaml', 'yaml', 1, text);

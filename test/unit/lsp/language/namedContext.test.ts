@@ -1,17 +1,14 @@
 /** A query with `--context` shows stored labels only while that context is open. */
 import { expect, it } from 'vitest';
-import { silentLog } from '../../../../server/common/log';
-import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
-import { OpenConnection } from '../../../../server/lsp/connections/openConnection';
-import { LabelStore } from '../../../../server/lsp/labelIndexes/labelStore';
-import { complete } from '../../../../server/lsp/language/completion';
-import { hoverQuery } from '../../../../server/lsp/language/explainQuery';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import {
-  hoverSelector,
-  selectorInlayHints,
-} from '../../../../server/lsp/language/selectorFeatures';
-import { UNKNOWN_SERVER } from '../../../../server/explain/facts/serverFacts';
+import { silentLog } from '#common/log';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { OpenConnection } from '#lsp/connections/openConnection';
+import { LabelStore } from '#lsp/labelIndexes/labelStore';
+import { complete } from '#lsp/language/completion';
+import { hoverQuery } from '#lsp/language/explainQuery';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { hoverSelector, selectorInlayHints } from '#lsp/language/selectorFeatures';
+import { UNKNOWN_SERVER } from '#explain/facts/serverFacts';
 import { indexOf } from '../../selectors/language/stored/support';
 import { rig } from '../labelIndexes/support';
 import { documentOf, inProcessWorker, storedIn } from './support';

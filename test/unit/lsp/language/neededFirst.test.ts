@@ -4,14 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkFile } from '../../../../server/selectors/checks/checkFile';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { WorkspaceFiles } from '../../../../server/lsp/language/workspaceFiles';
-import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
-import {
-  EMPTY_ANALYSIS,
-  type DocumentAnalysis,
-} from '../../../../server/selectors/language/documentAnalysis';
+import { checkFile } from '#selectors/checks/checkFile';
+import { openDocument } from '#selectors/language/openDocument';
+import { WorkspaceFiles } from '#lsp/language/workspaceFiles';
+import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
+import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
 
 const SERVICE =
   'apiVersion: v1\nkind: Service\nmetadata: {name: cart}\nspec: {selector: {app: crat}}\n';

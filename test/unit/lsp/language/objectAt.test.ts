@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { objectAt } from '../../../../server/lsp/language/objectAt';
+import { objectAt } from '#lsp/language/objectAt';
 
 const yaml = `# Two objects
 apiVersion: apps/v1

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { fileQueries, fileRequestOf } from '../../../../server/lsp/language/fileQueries';
-import { MAX_QUERIES_WITH_LENSES, queryLenses } from '../../../../server/lsp/language/queryLenses';
+import { fileQueries, fileRequestOf } from '#lsp/language/fileQueries';
+import { MAX_QUERIES_WITH_LENSES, queryLenses } from '#lsp/language/queryLenses';
 import { query } from '../../client/support';
 import { inProcessWorker } from './support';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { selectorInlayHints } from '../../../../server/lsp/language/selectorFeatures';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { selectorInlayHints } from '#lsp/language/selectorFeatures';
 import { indexOf } from '../../selectors/language/stored/support';
 import { inProcessWorker, documentOf, storedIn } from './support';
 

@@ -1,11 +1,11 @@
-import { chosenLevel, type Severities } from '../../../../server/selectors/language/diagnostics';
+import { chosenLevel, type Severities } from '#selectors/language/diagnostics';
 import { describe, expect, it } from 'vitest';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { codeActions } from '../../../../server/lsp/language/codeActions';
-import { MAX_DIAGNOSTICS } from '../../../../server/lsp/language/diagnosticsPublisher';
-import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
-import { MAX_DELAY_MS } from '../../../../server/lsp/language/diagnosticsPublisher';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { codeActions } from '#lsp/language/codeActions';
+import { MAX_DIAGNOSTICS } from '#lsp/language/diagnosticsPublisher';
+import { DocumentWorker } from '#lsp/language/documentWorker';
+import { MAX_DELAY_MS } from '#lsp/language/diagnosticsPublisher';
 import { inProcessWorker, diagnosticsOf, documentOf, nothingStored, Timers } from './support';
 
 const pod = (value: string) =>

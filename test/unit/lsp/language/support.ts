@@ -1,16 +1,16 @@
 /** Fake timers, documents and workers for the language tests. */
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
-import { DiagnosticsPublisher } from '../../../../server/lsp/language/diagnosticsPublisher';
-import type { Severities } from '../../../../server/selectors/language/diagnostics';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { DocumentWorker } from '../../../../server/lsp/language/documentWorker';
-import { RequestHandler } from '../../../../server/selectors/language/worker/requestHandler';
-import type { ToWorker } from '../../../../server/selectors/language/worker/messages';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
-import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
+import { DiagnosticsPublisher } from '#lsp/language/diagnosticsPublisher';
+import type { Severities } from '#selectors/language/diagnostics';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { DocumentWorker } from '#lsp/language/documentWorker';
+import { RequestHandler } from '#selectors/language/worker/requestHandler';
+import type { ToWorker } from '#selectors/language/worker/messages';
+import { openDocument } from '#selectors/language/openDocument';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 
 export class Timers {
   private readonly timers = new Set<{ readonly at: number; readonly action: () => void }>();

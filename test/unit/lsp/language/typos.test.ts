@@ -1,18 +1,18 @@
 /** Where a typo in a selector is marked, and what the editor offers there. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chosenLevel, type Severities } from '../../../../server/selectors/language/diagnostics';
+import { chosenLevel, type Severities } from '#selectors/language/diagnostics';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { CodeActionKind } from 'vscode-languageserver/node';
-import { withoutIgnored } from '../../../../server/selectors/language/ignoreComments';
-import { ManifestFile } from '../../../../server/selectors/language/manifest/manifestFile';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { codeActions } from '../../../../server/lsp/language/codeActions';
-import { documentDiagnostics } from '../../../../server/lsp/language/documentDiagnostics';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
-import type { LabelIndex } from '../../../../server/engine/labelIndex/labelIndex';
+import { withoutIgnored } from '#selectors/language/ignoreComments';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { codeActions } from '#lsp/language/codeActions';
+import { documentDiagnostics } from '#lsp/language/documentDiagnostics';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { indexOf, times } from '../../selectors/language/stored/support';
 import { documentOf, inProcessWorker, storedIn } from './support';
 

@@ -1,15 +1,15 @@
 /** Requests that wait while the document changes or labels are read. */
 import { describe, expect, it, vi } from 'vitest';
-import { complete } from '../../../../server/lsp/language/completion';
-import { MatchCounts } from '../../../../server/lsp/language/matchCounts';
-import { hoverSelector } from '../../../../server/lsp/language/selectorFeatures';
+import { complete } from '#lsp/language/completion';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { hoverSelector } from '#lsp/language/selectorFeatures';
 import {
   documentSymbols,
   foldingRanges,
   formatting,
   semanticTokens,
-} from '../../../../server/lsp/language/queryFeatures';
-import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
+} from '#lsp/language/queryFeatures';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 import { indexOf } from '../../selectors/language/stored/support';
 import { inProcessWorker, change, documentOf, nothingStored } from './support';
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import type { FromWorker } from '../../../../server/selectors/language/worker/messages';
-import type { StartThread, ThreadEnd } from '../../../../server/lsp/language/documentWorker';
-import { startEarly, workerStarter } from '../../../../server/lsp/language/workerThread';
+import type { FromWorker } from '#selectors/language/worker/messages';
+import type { StartThread, ThreadEnd } from '#lsp/language/documentWorker';
+import { startEarly, workerStarter } from '#lsp/language/workerThread';
 
 let folder = '';
 beforeAll(() => {

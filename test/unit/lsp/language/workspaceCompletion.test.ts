@@ -4,11 +4,11 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { TextEdit } from 'vscode-languageserver/node';
-import { ManifestFile } from '../../../../server/selectors/language/manifest/manifestFile';
-import type { StoredLabels } from '../../../../server/selectors/language/stored/storedLabels';
-import { AnalysisCache } from '../../../../server/lsp/language/analysisCache';
-import { complete } from '../../../../server/lsp/language/completion';
-import { WorkspaceObjects } from '../../../../server/lsp/language/workspaceObjects';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { AnalysisCache } from '#lsp/language/analysisCache';
+import { complete } from '#lsp/language/completion';
+import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { indexOf } from '../../selectors/language/stored/support';
 import { documentOf, inProcessWorker, nothingStored, storedIn } from './support';
 

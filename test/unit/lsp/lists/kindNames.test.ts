@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { kindNames } from '../../../../server/lsp/lists/rows';
-import { BUILT_IN } from '../../../../server/engine/kube/resources/resources';
-import { builtInTarget, prefixTarget } from '../../../../server/engine/lists/targets/target';
+import { kindNames } from '#lsp/lists/rows';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { builtInTarget, prefixTarget } from '#engine/lists/targets/target';
 
 const builtIn = BUILT_IN.map((resource) =>
   kindNames(builtInTarget({ resource, version: resource.versions[0] ?? '' }, '/registry')),

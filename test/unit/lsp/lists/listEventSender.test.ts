@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ListEventSender } from '../../../../server/lsp/lists/listEventSender';
-import type { ListEvent, RequestEntry, ListRow } from '../../../../server/protocol/model';
+import { ListEventSender } from '#lsp/lists/listEventSender';
+import type { ListEvent, RequestEntry, ListRow } from '#protocol/model';
 import { eventually } from '../../../support/eventually';
 
 const clock = { now: () => Date.now(), monotonic: () => Date.now() };

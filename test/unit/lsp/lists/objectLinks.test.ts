@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../../server/engine/kube/decode/jsonValue';
-import { objectLinks } from '../../../../server/lsp/lists/objectLinks';
-import type { LinkName } from '../../../../server/protocol/links';
-import { selectionText } from '../../../../server/protocol/queryText';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { objectLinks } from '#lsp/lists/objectLinks';
+import type { LinkName } from '#protocol/links';
+import { selectionText } from '#protocol/queryText';
 
 /** `type` is the version and the kind. Returns the query, or why there is none. */
 function link(name: LinkName, type: string, rest: JsonObject): string | undefined {

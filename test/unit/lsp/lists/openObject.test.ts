@@ -2,16 +2,16 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
-import { toHex, utf8 } from '../../../../server/common/bytes';
-import { systemClock } from '../../../../server/common/clock';
-import { createFeatureChecker } from '../../../../server/engine/etcd/features';
-import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { etcdSource } from '../../../../server/engine/sources/etcdSource';
-import { registerOpenObject } from '../../../../server/lsp/lists/openObject';
-import { createRouter } from '../../../../server/lsp/router';
-import type { OpenedObject } from '../../../../server/protocol/model';
-import { parseDefinition } from '../../../../server/engine/lists/targets/customDefinition';
-import { definitionName } from '../../../../server/engine/lists/targets/matchDefinitions';
+import { toHex, utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { createFeatureChecker } from '#engine/etcd/features';
+import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import { etcdSource } from '#engine/sources/etcdSource';
+import { registerOpenObject } from '#lsp/lists/openObject';
+import { createRouter } from '#lsp/router';
+import type { OpenedObject } from '#protocol/model';
+import { parseDefinition } from '#engine/lists/targets/customDefinition';
+import { definitionName } from '#engine/lists/targets/matchDefinitions';
 import { scriptedEtcd } from '../../../support/scriptedEtcd';
 import { fakeEtcd } from '../../engine/lists/targets/fakeEtcd';
 

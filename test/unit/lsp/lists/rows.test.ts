@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import { findResource } from '../../../../server/engine/kube/resources/resources';
-import { builtInTarget } from '../../../../server/engine/lists/targets/target';
-import { toRow, wideHeaders } from '../../../../server/lsp/lists/rows';
+import { utf8 } from '#common/bytes';
+import { findResource } from '#engine/kube/resources/resources';
+import { builtInTarget } from '#engine/lists/targets/target';
+import { toRow, wideHeaders } from '#lsp/lists/rows';
 
 it.each([
   ['config/text', utf8('on'), 'on'],

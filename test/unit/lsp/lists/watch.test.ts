@@ -1,16 +1,16 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
-import { utf8 } from '../../../../server/common/bytes';
-import { systemClock as clock } from '../../../../server/common/clock';
-import { silentLog } from '../../../../server/common/log';
-import { ConnectionHolder } from '../../../../server/lsp/connections/connectionHolder';
-import { EtcdConnection } from '../../../../server/lsp/connections/etcdConnection';
-import { registerWatch } from '../../../../server/lsp/lists/watch';
-import { createRouter } from '../../../../server/lsp/router';
-import { ServerSettings } from '../../../../server/lsp/settings';
-import { createStoreMetrics } from '../../../../server/engine/ownMetrics/storeMetrics';
-import type { WatchStep, WatchUpdate } from '../../../../server/protocol/watch';
-import { startDemoEtcd } from '../../../../server/engine/sources/demo/demoEtcd';
+import { utf8 } from '#common/bytes';
+import { systemClock as clock } from '#common/clock';
+import { silentLog } from '#common/log';
+import { ConnectionHolder } from '#lsp/connections/connectionHolder';
+import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import { registerWatch } from '#lsp/lists/watch';
+import { createRouter } from '#lsp/router';
+import { ServerSettings } from '#lsp/settings';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import type { WatchStep, WatchUpdate } from '#protocol/watch';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openEtcd } from '../../../support/followedList';
 import { query } from '../../client/support';
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../../../server/common/clock';
-import { silentLog } from '../../../../server/common/log';
-import { OpenConnection } from '../../../../server/lsp/connections/openConnection';
-import { WatchCacheManager } from '../../../../server/lsp/watchCaches/watchCacheManager';
-import { findResource } from '../../../../server/engine/kube/resources/resources';
-import { createStoreMetrics } from '../../../../server/engine/ownMetrics/storeMetrics';
-import { builtInTarget } from '../../../../server/engine/lists/targets/target';
+import { systemClock } from '#common/clock';
+import { silentLog } from '#common/log';
+import { OpenConnection } from '#lsp/connections/openConnection';
+import { WatchCacheManager } from '#lsp/watchCaches/watchCacheManager';
+import { findResource } from '#engine/kube/resources/resources';
+import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { builtInTarget } from '#engine/lists/targets/target';
 
 it('refuses room to a closed connection, and gives it to an open one', () => {
   const desk = new WatchCacheManager({

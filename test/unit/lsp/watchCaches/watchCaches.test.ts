@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { WatchCache } from '../../../../server/engine/store/cache/interfaces';
-import { MAX_CACHES, WatchCaches } from '../../../../server/lsp/watchCaches/watchCaches';
-import { failureOf } from '../../../../server/lsp/failures';
-import { servedNotes } from '../../../../server/lsp/lists/list';
+import type { WatchCache } from '#engine/store/cache/interfaces';
+import { MAX_CACHES, WatchCaches } from '#lsp/watchCaches/watchCaches';
+import { failureOf } from '#lsp/failures';
+import { servedNotes } from '#lsp/lists/list';
 import { waitFor } from '../../../support/waitFor';
 import { cacheRig, knownProgress } from '../../../support/cacheRig';
 import { fakeFeeds, synced, type FakeFeeds } from '../../../support/fakeFeed';

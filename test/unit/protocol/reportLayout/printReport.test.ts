@@ -1,16 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding, Report } from '../../../../server/protocol/report';
-import {
-  printReport,
-  type ReportPrintOptions,
-} from '../../../../server/protocol/reportLayout/printReport';
+import type { Finding, Report } from '#protocol/report';
+import { printReport, type ReportPrintOptions } from '#protocol/reportLayout/printReport';
 import {
   estimated,
   measured,
   numberColumn,
   tableOf,
   textColumn,
-} from '../../../../server/protocol/reportLayout/table';
+} from '#protocol/reportLayout/table';
 
 const lines = (report: Partial<Report>, options?: ReportPrintOptions): string[] =>
   printReport({ verdict: [], findings: [], tables: [], notes: [], ...report }, options)

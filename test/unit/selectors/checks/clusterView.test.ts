@@ -1,12 +1,12 @@
 /** Many stored objects, and ones that others have written to. */
 import { describe, expect, it } from 'vitest';
-import { appliedFiles } from '../../../../server/selectors/checks/cluster/appliedFiles';
-import { ClusterView } from '../../../../server/selectors/checks/cluster/clusterView';
-import { StoredObjects } from '../../../../server/selectors/checks/cluster/storedObjects';
-import { summarizeStored } from '../../../../server/selectors/checks/cluster/summarizeStored';
-import type { JsonObject } from '../../../../server/engine/kube/decode/jsonValue';
-import { ObjectIndex } from '../../../../server/selectors/language/across/objectIndex';
-import type { ObjectSummary } from '../../../../server/selectors/language/manifest/summary';
+import { appliedFiles } from '#selectors/checks/cluster/appliedFiles';
+import { ClusterView } from '#selectors/checks/cluster/clusterView';
+import { StoredObjects } from '#selectors/checks/cluster/storedObjects';
+import { summarizeStored } from '#selectors/checks/cluster/summarizeStored';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import {
   applied,
   deployment,

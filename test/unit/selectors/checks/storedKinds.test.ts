@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { storedKinds } from '../../../../server/selectors/checks/cluster/storedKinds';
+import { storedKinds } from '#selectors/checks/cluster/storedKinds';
 
 const resourcesWith = (definition: string): string[] =>
   storedKinds([definition]).map(({ resource }) => resource);

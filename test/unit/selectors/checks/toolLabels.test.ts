@@ -1,7 +1,7 @@
 /** Labels that a file lacks or changes. A real server judges the refusals in `test/drill`. */
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import type { PlacedDiagnostic } from '../../../../server/cli/lint/report';
+import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../../../cli/inProcess';
 import {
   applied,

@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { findHelm, rootOf } from '../../../../server/selectors/helm/find';
-import { allowMissing, rewrite } from '../../../../server/selectors/helm/rewrite';
-import { valuesFile } from '../../../../server/selectors/helm/switches';
-import { parseTemplate } from '../../../../server/selectors/helm/template';
+import { findHelm, rootOf } from '#selectors/helm/find';
+import { allowMissing, rewrite } from '#selectors/helm/rewrite';
+import { valuesFile } from '#selectors/helm/switches';
+import { parseTemplate } from '#selectors/helm/template';
 import { runCommand, useFolder } from '../../../cli/inProcess';
 import { OVEN } from '../../../helm/charts';
 

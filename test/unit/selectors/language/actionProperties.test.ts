@@ -1,10 +1,10 @@
 /** Every code action that rewrites a selector keeps its meaning and the text around it. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CodeAction } from '../../../../server/selectors/language/diagnostics';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { canonicalRequirement } from '../../../../server/selectors/language/selectors/contradictions';
-import { applyEdits } from '../../../../server/common/sourceText/mappedText';
+import type { CodeAction } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
+import { canonicalRequirement } from '#selectors/language/selectors/contradictions';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { bySize, runs } from '../../../support/testSize';
 
 const word = fc.constantFrom('a', 'app', 'tier', 'x.y/z', 'example.com/name', 'b-c');

@@ -1,8 +1,8 @@
 /** "Did you mean" corrects only a slip. */
 import { expect, it } from 'vitest';
-import { runRules } from '../../../../server/selectors/language/across/runRules';
-import type { Diagnostic } from '../../../../server/selectors/language/diagnostics';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
+import { runRules } from '#selectors/language/across/runRules';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
 
 const check = (text: string): readonly Diagnostic[] =>
   runRules(openDocument({ uri: '/a.yaml', languageId: '', text })!.analyze()).diagnostics;

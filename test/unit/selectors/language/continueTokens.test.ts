@@ -1,26 +1,26 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
+import { utf8 } from '#common/bytes';
 import {
   encodeTokenFields,
   explainToken,
   unescapeTokenText,
   escapeText,
-} from '../../../../server/selectors/language/explainContinueToken';
+} from '#selectors/language/explainContinueToken';
 import {
   escapeMarkdown,
   tokenMarkdown,
   type TokenContext,
-} from '../../../../server/selectors/language/tokenMarkdown';
+} from '#selectors/language/tokenMarkdown';
 import {
   findTokens,
   listKindIn,
   resourceBeforeToken,
   pastedToken,
   tokenAt,
-} from '../../../../server/selectors/language/continueTokens';
-import { encodeContinue } from '../../../../server/engine/store/continueToken';
-import type * as counted from '../../../../server/selectors/language/continueTokens';
+} from '#selectors/language/continueTokens';
+import { encodeContinue } from '#engine/store/continueToken';
+import type * as counted from '#selectors/language/continueTokens';
 import { stepCounter } from '../../../support/countSteps';
 import { bySize, runs } from '../../../support/testSize';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { hoverToken } from '../../../../server/lsp/tokens/tokenHover';
-import { pastedToken } from '../../../../server/selectors/language/continueTokens';
-import { explainToken } from '../../../../server/selectors/language/explainContinueToken';
+import { hoverToken } from '#lsp/tokens/tokenHover';
+import { pastedToken } from '#selectors/language/continueTokens';
+import { explainToken } from '#selectors/language/explainContinueToken';
 
 const encode = (text: string): string => Buffer.from(text).toString('base64url');
 const head = '{"v":"meta.k8s.io/v1","rv":';

@@ -6,7 +6,7 @@ import {
   totalCount,
   limitDiagnostics,
   omittedText,
-} from '../../../../server/selectors/language/diagnostics';
+} from '#selectors/language/diagnostics';
 
 const at = (code: DiagnosticCode, start: number, message = code as string) =>
   diagnostic(code, message, { start, end: start + 1 });

@@ -1,11 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { inspectLink } from '../../../../server/lsp/tokens/tokenHover';
-import {
-  encodeTokenFields,
-  explainToken,
-} from '../../../../server/selectors/language/explainContinueToken';
-import { tokenMarkdown } from '../../../../server/selectors/language/tokenMarkdown';
+import { inspectLink } from '#lsp/tokens/tokenHover';
+import { encodeTokenFields, explainToken } from '#selectors/language/explainContinueToken';
+import { tokenMarkdown } from '#selectors/language/tokenMarkdown';
 
 const prefix = new TextEncoder().encode('/registry/pods/');
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../server/common/bytes';
-import type { Diagnostic } from '../../../../server/selectors/language/diagnostics';
-import { shownMessage } from '../../../../server/selectors/language/firstSentence';
-import { repairToken } from '../../../../server/selectors/language/query/repairToken';
-import { encodeContinue } from '../../../../server/engine/store/continueToken';
+import { utf8 } from '#common/bytes';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { repairToken } from '#selectors/language/query/repairToken';
+import { encodeContinue } from '#engine/store/continueToken';
 import { analyseYaml } from './manifest/support';
 import { open } from './query/support';
 

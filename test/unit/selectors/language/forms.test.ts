@@ -4,7 +4,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   SelectorError,
-} from '../../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { bySize, runs } from '../../../support/testSize';
 import { FORMS, type Form } from '../../../vectors/language/forms';
 import { fieldsIn, labelsIn } from '../../../vectors/language/look';

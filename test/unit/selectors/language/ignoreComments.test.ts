@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ignoreAction, withoutIgnored } from '../../../../server/selectors/language/ignoreComments';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import { applyEdits } from '../../../../server/common/sourceText/mappedText';
-import { runRules } from '../../../../server/selectors/language/across/runRules';
+import { ignoreAction, withoutIgnored } from '#selectors/language/ignoreComments';
+import { openDocument } from '#selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { runRules } from '#selectors/language/across/runRules';
 
 const service = (comment: string): string => `apiVersion: v1
 kind: Service

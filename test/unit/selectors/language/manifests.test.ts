@@ -1,15 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openDocument } from '../../../../server/selectors/language/openDocument';
-import {
-  BUILT_IN_TABLE,
-  CUSTOM_TABLE,
-} from '../../../../server/selectors/language/manifest/selectorFields';
+import { openDocument } from '#selectors/language/openDocument';
+import { BUILT_IN_TABLE, CUSTOM_TABLE } from '#selectors/language/manifest/selectorFields';
 import { annotated } from '../../../manifests/annotate';
 import { smallestManifest } from '../../../manifests/places';
 import { yamlFilesOf } from '../../../corpus/moduleFiles';
-import { runRules } from '../../../../server/selectors/language/across/runRules';
+import { runRules } from '#selectors/language/across/runRules';
 
 const folder = join(import.meta.dirname, '../../../manifests');
 const files = yamlFilesOf(folder);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { openDocument, openQueries } from '../../../../server/selectors/language/openDocument';
-import { MAX_BLOCKS } from '../../../../server/selectors/language/query/options';
+import { openDocument, openQueries } from '#selectors/language/openDocument';
+import { MAX_BLOCKS } from '#selectors/language/query/options';
 
 const opened = (uri: string, text: string, languageId = '') => {
   const file = openDocument({ uri, languageId, text });

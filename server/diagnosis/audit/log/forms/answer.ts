@@ -1,6 +1,6 @@
 /** What an audit event says about why its request failed or waited. */
-import { maskMessage, maskNamedSecrets, maskSecrets } from '../../../../common/maskSecrets';
-import { truncate } from '../../../../common/text/escape';
+import { maskMessage, maskNamedSecrets, maskSecrets } from '#common/maskSecrets';
+import { truncate } from '#common/text/escape';
 import {
   reasonById,
   reasonOfAnnotation,
@@ -8,8 +8,8 @@ import {
   reasonOfLatencies,
   stated,
   type Answer,
-} from '../../../reasons/findReason';
-import type { StatedReason } from '../../../reasons/model';
+} from '#diagnosis/reasons/findReason';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { isFailedCode, NAME_SEPARATOR, type LoggedRequest } from '../loggedRequest';
 import { textOf, type Fields } from './fields';
 import { parseGoDuration } from './times';

@@ -1,7 +1,7 @@
 /** Reads a row that stands for many requests: from our queries, or from anyone's with a count. */
-import { readKnownNumber, WHOLE } from '../../../../common/readNumber';
-import { reasonById, reasonOfAnswer, stated } from '../../../reasons/findReason';
-import type { StatedReason } from '../../../reasons/model';
+import { readKnownNumber, WHOLE } from '#common/readNumber';
+import { reasonById, reasonOfAnswer, stated } from '#diagnosis/reasons/findReason';
+import type { StatedReason } from '#diagnosis/reasons/model';
 import { NO_MESSAGE, type QueryColumn } from '../../query/columns';
 import type { LoggedRequest } from '../loggedRequest';
 import { failedWebhook } from './answer';

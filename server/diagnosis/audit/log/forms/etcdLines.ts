@@ -2,8 +2,8 @@
  * Reads etcd's warnings of slow requests and slow writes to disk: JSON, or the text of etcd 3.4.
  * Upstream: `etcdserver/txn/util.go` and `storage/wal/wal.go`.
  */
-import { readEtcdLine, type EtcdLine } from '../../../../engine/kube/logLines/etcdLine';
-import { KNOWN_ROOTS } from '../../../../engine/kube/resources/resources';
+import { readEtcdLine, type EtcdLine } from '#engine/kube/logLines/etcdLine';
+import { KNOWN_ROOTS } from '#engine/kube/resources/resources';
 import { UNSTATED, type LoggedRequest, type ObjectRef } from '../loggedRequest';
 import { textOf, type Fields } from './fields';
 import { findBuiltIn, objectRefOfKey } from './keyRef';

@@ -1,11 +1,11 @@
 /** Finds the objects that a key of etcd holds. */
-import { utf8, utf8Lossy } from '../../../../common/bytes';
+import { utf8, utf8Lossy } from '#common/bytes';
 import {
   BUILT_IN,
   discoverNextProbe,
   resourceOfPrefix,
   type Resource,
-} from '../../../../engine/kube/resources/resources';
+} from '#engine/kube/resources/resources';
 import type { ObjectRef } from '../loggedRequest';
 
 export const findBuiltIn = ({ group, resource }: ObjectRef): Resource | undefined =>

@@ -4,7 +4,7 @@ import {
   readTraceFields,
   traceKindOf,
   type TraceLine,
-} from '../../../../engine/kube/logLines/traceLine';
+} from '#engine/kube/logLines/traceLine';
 import type { LoggedRequest } from '../loggedRequest';
 import { requestOfUri } from './pathRef';
 import { parseGoDuration, parseTime } from './times';

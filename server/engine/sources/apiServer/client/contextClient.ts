@@ -1,6 +1,6 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
-import { decodedText } from '../../../../common/decodedText';
-import { cellText } from '../../../../common/text/escape';
+import { decodedText } from '#common/decodedText';
+import { cellText } from '#common/text/escape';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
 import { Deadline } from './deadline';
 import { bothFailed, ClusterError, NeedsKubectlError, StatusError } from './errors';

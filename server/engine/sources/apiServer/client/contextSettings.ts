@@ -1,7 +1,7 @@
 /** The cluster and user of a context. A setting that is not listed here leaves the context to kubectl. */
 import { isAbsolute, resolve, sep } from 'node:path';
 import * as v from 'valibot';
-import { cellText } from '../../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { environmentProxy } from './environmentProxy';
 import { NeedsKubectlError } from './errors';
 import type { Entry, Kubeconfig } from './kubeconfig';

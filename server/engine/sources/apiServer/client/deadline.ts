@@ -1,5 +1,5 @@
-import type { Clock } from '../../../../common/clock';
-import { MAX_TIMER_MS } from '../../../etcd/limits';
+import type { Clock } from '#common/clock';
+import { MAX_TIMER_MS } from '#engine/etcd/limits';
 
 /** A timeout that can be paused, so that a slow reader or a prompt does not use it up. */
 export class Deadline {

@@ -5,11 +5,11 @@
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, resolve } from 'node:path';
 import * as v from 'valibot';
-import { decodeText } from '../../../../common/decodedText';
-import { kubeFolderPaths } from '../../../../common/kubeFolder';
-import { readSmallFile } from '../../../../common/smallFile';
-import { cellText } from '../../../../common/text/escape';
-import { lineOfOffset, parseYamlData, YamlDataError } from '../../../kube/decode/yamlData';
+import { decodeText } from '#common/decodedText';
+import { kubeFolderPaths } from '#common/kubeFolder';
+import { readSmallFile } from '#common/smallFile';
+import { cellText } from '#common/text/escape';
+import { lineOfOffset, parseYamlData, YamlDataError } from '#engine/kube/decode/yamlData';
 import { KubeconfigFileError, MissingContextError, NeedsKubectlError } from './errors';
 import type { KubectlOptions } from './kubectl';
 import type { ProgramEnvironment } from './runProgram';

@@ -1,5 +1,5 @@
 /** The fallback transport: the user's own kubectl. `kubectl get --raw` only sends GET requests. */
-import { cellText } from '../../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import { ClusterError, StatusError, type ClusterErrorKind, type StatusFields } from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
 

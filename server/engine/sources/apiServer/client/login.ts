@@ -4,7 +4,7 @@ import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { newClusters, newUsers } from '@kubernetes/client-node/dist/config_types.js';
-import { cellText } from '../../../../common/text/escape';
+import { cellText } from '#common/text/escape';
 import type { ContextSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError } from './errors';
 import { runLoginPlugin, type LoginOptions } from './loginPlugin';

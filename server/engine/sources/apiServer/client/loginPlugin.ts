@@ -4,8 +4,8 @@
  */
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import type { Clock } from '../../../../common/clock';
-import { cellText } from '../../../../common/text/escape';
+import type { Clock } from '#common/clock';
+import { cellText } from '#common/text/escape';
 import type { ClusterSettings, PluginSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';

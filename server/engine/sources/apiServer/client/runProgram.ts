@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { addAbortSignal } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { maskMessage } from '../../../../common/maskSecrets';
-import { cellText } from '../../../../common/text/escape';
+import { maskMessage } from '#common/maskSecrets';
+import { cellText } from '#common/text/escape';
 import { ProgramStartError, type ClusterError } from './errors';
 
 export type ProgramEnvironment = Readonly<Record<string, string | undefined>>;

@@ -1,16 +1,16 @@
 /** Measures an etcd, and adds up what fills it: objects, their history, and their writers. */
-import { qualifiedName } from '../../../../common/groupResource';
-import { isEtcdError } from '../../../etcd/errors';
-import type { EtcdReader, Member, MemberStatus } from '../../../etcd/interfaces';
-import { BUILT_IN, normalizeRoot } from '../../../kube/resources/resources';
-import type { ListConnection } from '../../../lists/prepare';
+import { qualifiedName } from '#common/groupResource';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, Member, MemberStatus } from '#engine/etcd/interfaces';
+import { BUILT_IN, normalizeRoot } from '#engine/kube/resources/resources';
+import type { ListConnection } from '#engine/lists/prepare';
 import type {
   Cluster,
   ClusterMember,
   DatabaseUsage,
   EtcdUsage,
   MeasuredUsage,
-} from '../../../../protocol/etcdUsage';
+} from '#protocol/etcdUsage';
 import type { UsageRequest } from '../../source';
 import { parseAlarms } from '../alarms';
 import { measureUsage } from '../measureUsage';

@@ -1,9 +1,9 @@
 /** Finds the history of a source, in the way that the source allows. */
-import { sum } from '../../../../common/sum';
-import { isEtcdError } from '../../../etcd/errors';
-import type { EtcdReader, KeyValue, OldRevision } from '../../../etcd/interfaces';
-import { rootBytes } from '../../../kube/resources/resources';
-import type { DatabaseUsage, HistoryBasis, FamilyOrigin } from '../../../../protocol/etcdUsage';
+import { sum } from '#common/sum';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { EtcdReader, KeyValue, OldRevision } from '#engine/etcd/interfaces';
+import { rootBytes } from '#engine/kube/resources/resources';
+import type { DatabaseUsage, HistoryBasis, FamilyOrigin } from '#protocol/etcdUsage';
 import { DeletedObjects } from './deletedObjects';
 import { Heaviest } from '../../history/heaviest';
 import { MAX_COMPARED } from './inspector';

@@ -1,9 +1,9 @@
 /** Reads the few objects that a report names, for their writers and their changing fields. */
-import { isEtcdError } from '../../../etcd/errors';
-import type { KeyValue } from '../../../etcd/interfaces';
-import type { EncryptedStorage } from '../../../kube/encryption/encryption';
-import { isMasked, toPrintable } from '../../../kube/print/printable';
-import type { RewrittenObject } from '../../../../protocol/etcdUsage';
+import { isEtcdError } from '#engine/etcd/errors';
+import type { KeyValue } from '#engine/etcd/interfaces';
+import type { EncryptedStorage } from '#engine/kube/encryption/encryption';
+import { isMasked, toPrintable } from '#engine/kube/print/printable';
+import type { RewrittenObject } from '#protocol/etcdUsage';
 import type { StoredEntry } from '../../source';
 import {
   changedPaths,
@@ -16,7 +16,7 @@ import { withObject } from '../../history/compareStates';
 import type { RawKey } from '../../history/keyPlaces';
 import type { Example, KeyHistory } from './totals';
 import type { PastReader } from '../../history/pastReader';
-import type { JsonObject } from '../../../kube/decode/jsonValue';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 export type Writes = Pick<RewrittenObject, 'writer' | 'fields' | 'revisions'>;
 

@@ -1,14 +1,14 @@
 /** Says which families an object belongs to. It runs for every value, so it reads few fields. */
-import { truncate } from '../../../../common/text/escape';
-import { decompressIfReadable } from '../../../kube/compression';
-import { detectEncoding } from '../../../kube/decode/encoding';
-import { openEnvelope } from '../../../kube/decode/envelope';
-import { DecodeError } from '../../../kube/decode/errors';
-import { isObject, member, parseJsonObject } from '../../../kube/decode/jsonText';
-import { WireReader, WireType } from '../../../kube/decode/wire';
-import type { FamilyOrigin } from '../../../../protocol/etcdUsage';
+import { truncate } from '#common/text/escape';
+import { decompressIfReadable } from '#engine/kube/compression';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import { openEnvelope } from '#engine/kube/decode/envelope';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { isObject, member, parseJsonObject } from '#engine/kube/decode/jsonText';
+import { WireReader, WireType } from '#engine/kube/decode/wire';
+import type { FamilyOrigin } from '#protocol/etcdUsage';
 import { familyStem, type KeyPlace } from '../../history/keyPlaces';
-import type { JsonValue } from '../../../kube/decode/jsonValue';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
 
 /** The length limit of a Kubernetes name. The API server does not limit all fields read here. */
 const MAX_FIELD_LENGTH = 253;

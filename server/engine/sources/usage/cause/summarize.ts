@@ -8,7 +8,7 @@ import {
   type ObjectSum,
   type RewrittenObject,
   type KeyTotals,
-} from '../../../../protocol/etcdUsage';
+} from '#protocol/etcdUsage';
 import type { Inspector } from './inspector';
 import { rawKeyText } from '../../history/keyPlaces';
 import type {

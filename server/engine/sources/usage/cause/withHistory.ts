@@ -1,11 +1,6 @@
 /** Adds the history to the rows of a report, and rows for what has only history. */
-import { sum } from '../../../../common/sum';
-import type {
-  NamespaceUsage,
-  ResourceUsage,
-  Usage,
-  MeasuredUsage,
-} from '../../../../protocol/etcdUsage';
+import { sum } from '#common/sum';
+import type { NamespaceUsage, ResourceUsage, Usage, MeasuredUsage } from '#protocol/etcdUsage';
 import type { KeyGroup, UsageTotals } from './totals';
 
 interface Measured {

@@ -1,7 +1,7 @@
 /** What one input reveals about an API server and its etcd. Unknown properties are absent. */
-import type { GroupResource } from '../../../../common/groupResource';
-import type { Scrape } from '../../../scrape/model';
-import type { StoredObjects } from '../../../scrape/storedCounts';
+import type { GroupResource } from '#common/groupResource';
+import type { Scrape } from '#engine/scrape/model';
+import type { StoredObjects } from '#engine/scrape/storedCounts';
 
 /** An answer and how we know it; without an answer, why it is unknown. */
 export interface Fact {

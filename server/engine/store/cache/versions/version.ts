@@ -1,9 +1,5 @@
 /** Parses and compares Kubernetes versions, and names the release at which each was checked. */
-import {
-  KUBERNETES_VERSIONS,
-  NEWEST_VERSION,
-  type KubernetesVersion,
-} from '../../../../protocol/kubernetes';
+import { KUBERNETES_VERSIONS, NEWEST_VERSION, type KubernetesVersion } from '#protocol/kubernetes';
 
 export { KUBERNETES_VERSIONS, NEWEST_VERSION, type KubernetesVersion };
 

@@ -1,7 +1,7 @@
 /** Looks up the labels of any selector in the workspace, also those of queries and kubectl commands. */
-import { cellText } from '../../../../common/text/escape';
-import { labelSelectorOf } from '../../../../engine/kube/selectors';
-import { contains } from '../../../../common/sourceText/span';
+import { cellText } from '#common/text/escape';
+import { labelSelectorOf } from '#engine/kube/selectors/index';
+import { contains } from '#common/sourceText/span';
 import { ADVICE } from '../../advice';
 import { chosenLevel, diagnostic, type Diagnostic, type Severities } from '../../diagnostics';
 import { ruleOf } from '../../rules';

@@ -2,8 +2,8 @@
  * Remarks on a node selector that nearly matches a known Node. It offers no fix: the selector may be
  * meant for a pool that is scaled to zero.
  */
-import { editDistance } from '../../../../common/nearest';
-import { parseLabelSelector } from '../../../../engine/kube/selectors';
+import { editDistance } from '#common/nearest';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic } from '../../diagnostics';
 import { wantedValues } from '../../manifest/summary';
 import type { SelectorInfo, SelectorRequirement } from '../../model';

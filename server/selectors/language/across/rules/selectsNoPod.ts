@@ -1,5 +1,5 @@
 /** Reports Services, budgets, monitors, policies and anti-affinity terms that miss their objects. */
-import { labelSelectorOf, type Span } from '../../../../engine/kube/selectors';
+import { labelSelectorOf, type Span } from '#engine/kube/selectors/index';
 import { diagnostic, type CodeAction, type Diagnostic } from '../../diagnostics';
 import type { SelectorRequirement } from '../../model';
 import { findTypo, misspelledLabel } from '../../selectors/typos';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AuditReport } from '../../../../../server/protocol/audit';
+import type { AuditReport } from '#protocol/audit';
 import { someOf } from '../../../../support/testSize';
 import { runCommand } from '../../../../cli/inProcess';
 

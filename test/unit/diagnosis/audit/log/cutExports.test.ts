@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../../server/common/clock';
-import type { AuditReport } from '../../../../../server/protocol/audit';
-import { auditLogs } from '../../../../../server/diagnosis/audit/auditLogs';
-import { findMissingInput } from '../../../../../server/diagnosis/audit/blindSpots';
-import { gatherFacts } from '../../../../../server/explain/facts/gatherFacts';
+import { systemClock } from '#common/clock';
+import type { AuditReport } from '#protocol/audit';
+import { auditLogs } from '#diagnosis/audit/auditLogs';
+import { findMissingInput } from '#diagnosis/audit/blindSpots';
+import { gatherFacts } from '#explain/facts/gatherFacts';
 
 const iso = (ms: number): string => new Date(Date.UTC(2026, 4, 6, 10) + ms).toISOString();
 const events = (count: number): object[] =>

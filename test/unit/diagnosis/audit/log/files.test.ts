@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { MAX_ARCHIVE_DEPTH } from '../../../../../server/diagnosis/audit/log/limits';
-import { logWarnings } from '../../../../../server/diagnosis/audit/log/logWarnings';
-import type { LogProgress } from '../../../../../server/diagnosis/audit/log/readLogs';
-import { ReportBuilder } from '../../../../../server/diagnosis/audit/log/reportBuilder';
+import { MAX_ARCHIVE_DEPTH } from '#diagnosis/audit/log/limits';
+import { logWarnings } from '#diagnosis/audit/log/logWarnings';
+import type { LogProgress } from '#diagnosis/audit/log/readLogs';
+import { ReportBuilder } from '#diagnosis/audit/log/reportBuilder';
 import { line, read, readPaths, tarOf, zipOf, type Read } from './support';
 
 const root = mkdtempSync(join(tmpdir(), 'etcd-list-logs-'));

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fromAuditEvent } from '../../../../../server/diagnosis/audit/log/forms/auditEvent';
-import { fromEventLine } from '../../../../../server/diagnosis/audit/log/forms/eventLine';
-import { parseGoDuration, parseTime } from '../../../../../server/diagnosis/audit/log/forms/times';
+import { fromAuditEvent } from '#diagnosis/audit/log/forms/auditEvent';
+import { fromEventLine } from '#diagnosis/audit/log/forms/eventLine';
+import { parseGoDuration, parseTime } from '#diagnosis/audit/log/forms/times';
 import { event, line, read, RECEIVED, request } from './support';
 
 describe('an audit event', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { createScanner } from 'jsonc-parser';
 import { expect, it } from 'vitest';
-import { JsonTokens, type JsonToken } from '../../../../../server/diagnosis/audit/log/jsonTokens';
+import { JsonTokens, type JsonToken } from '#diagnosis/audit/log/jsonTokens';
 import { runs } from '../../../../support/testSize';
 
 function tokensOf(text: string): JsonToken[] {

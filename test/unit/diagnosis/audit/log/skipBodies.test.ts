@@ -1,7 +1,7 @@
-import { parseJson } from '../../../../../server/common/parseJson';
+import { parseJson } from '#common/parseJson';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fromLineWithBodies } from '../../../../../server/diagnosis/audit/log/forms/skipBodies';
+import { fromLineWithBodies } from '#diagnosis/audit/log/forms/skipBodies';
 import { someOf } from '../../../../support/testSize';
 import { event, line, read, request } from './support';
 

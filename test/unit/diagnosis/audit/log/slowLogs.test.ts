@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../../server/common/clock';
-import { openQueries } from '../../../../../server/selectors/language/openDocument';
-import type { AuditReport } from '../../../../../server/protocol/audit';
-import { auditLogs } from '../../../../../server/diagnosis/audit/auditLogs';
-import { explain } from '../../../../../server/explain/answer/explain';
-import { summarize } from '../../../../../server/explain/answer/summary';
-import { gatherFacts } from '../../../../../server/explain/facts/gatherFacts';
-import { explainRequestOfQuery } from '../../../../../server/explain/ways/explainRequest';
+import { systemClock } from '#common/clock';
+import { openQueries } from '#selectors/language/openDocument';
+import type { AuditReport } from '#protocol/audit';
+import { auditLogs } from '#diagnosis/audit/auditLogs';
+import { explain } from '#explain/answer/explain';
+import { summarize } from '#explain/answer/summary';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
 import { line, read } from './support';
 
 const START = Date.UTC(2026, 4, 6, 10);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fromCountedRow } from '../../../../../server/diagnosis/audit/log/forms/countedRow';
-import { RowReader } from '../../../../../server/diagnosis/audit/log/forms/rowCells';
+import { fromCountedRow } from '#diagnosis/audit/log/forms/countedRow';
+import { RowReader } from '#diagnosis/audit/log/forms/rowCells';
 
 const AT = 1_772_611_200_030;
 function read(firstAt: string, requests: string, totalMs: string) {

@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { crc32, deflateRawSync } from 'node:zlib';
 import tar from 'tar-stream';
-import { systemClock } from '../../../../../server/common/clock';
-import type { LoggedRequest } from '../../../../../server/diagnosis/audit/log/loggedRequest';
-import type { LogReport } from '../../../../../server/diagnosis/audit/log/logReport';
-import { readLogs, type ReadLogs } from '../../../../../server/diagnosis/audit/log/readLogs';
+import { systemClock } from '#common/clock';
+import type { LoggedRequest } from '#diagnosis/audit/log/loggedRequest';
+import type { LogReport } from '#diagnosis/audit/log/logReport';
+import { readLogs, type ReadLogs } from '#diagnosis/audit/log/readLogs';
 
 export const RECEIVED = Date.UTC(2026, 4, 6, 10, 0, 1) + 0.25;
 

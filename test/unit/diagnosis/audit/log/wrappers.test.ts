@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_DEPTH, MAX_TEXT_LENGTH } from '../../../../../server/diagnosis/audit/log/limits';
+import { MAX_DEPTH, MAX_TEXT_LENGTH } from '#diagnosis/audit/log/limits';
 import { bySize } from '../../../../support/testSize';
 import { event, line, read, request } from './support';
 

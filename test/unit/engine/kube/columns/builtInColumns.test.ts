@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
-import { builtInColumns } from '../../../../../server/engine/kube/columns/builtInColumns';
-import { POD_MEMBERS } from '../../../../../server/engine/kube/columns/podColumns';
-import { toPrintable } from '../../../../../server/engine/kube/print/printable';
-import { partialShape, shapeOf, type Shape } from '../../../../../server/engine/kube/kinds/shapes';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { builtInColumns } from '#engine/kube/columns/builtInColumns';
+import { POD_MEMBERS } from '#engine/kube/columns/podColumns';
+import { toPrintable } from '#engine/kube/print/printable';
+import { partialShape, shapeOf, type Shape } from '#engine/kube/kinds/shapes';
 import { storedPods } from '../../../../support/storedPods';
 
 const NOW = Date.parse('2026-03-01T12:00:00Z');

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
-import { customColumns } from '../../../../../server/engine/kube/columns/customColumns';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { customColumns } from '#engine/kube/columns/customColumns';
 import { readFileSync } from 'node:fs';
 
 /**

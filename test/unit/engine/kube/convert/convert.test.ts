@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { toServedVersion } from '../../../../../server/engine/kube/convert/convert';
+import { toServedVersion } from '#engine/kube/convert/convert';
 
 it('names the version that an API server serves', () => {
   const claim = { apiVersion: 'resource.k8s.io/v1beta2', kind: 'ResourceClaim', spec: {} };

@@ -1,13 +1,9 @@
 /** The expected values follow upstream's `conversion.go` of each version. */
 import { describe, expect, it } from 'vitest';
-import {
-  canConvert,
-  currentVersion,
-  toServedVersion,
-} from '../../../../../server/engine/kube/convert/convert';
-import { CURRENT_STEPS, FURTHER_STEPS } from '../../../../../server/engine/kube/convert/versions';
-import type { JsonObject, JsonValue } from '../../../../../server/engine/kube/decode/jsonValue';
-import { kindShape } from '../../../../../server/engine/kube/kinds/shapes';
+import { canConvert, currentVersion, toServedVersion } from '#engine/kube/convert/convert';
+import { CURRENT_STEPS, FURTHER_STEPS } from '#engine/kube/convert/versions';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { kindShape } from '#engine/kube/kinds/shapes';
 
 /** What is left of the converted object without its type. */
 function converted(apiVersion: string, kind: string, members: JsonObject, wanted?: string) {

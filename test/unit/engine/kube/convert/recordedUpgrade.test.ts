@@ -1,10 +1,10 @@
 /** Values that old API servers stored, and what a newer one made of them. See `test/README.md`. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import type { JsonObject } from '../../../../../server/engine/kube/decode/jsonValue';
-import { compactJson } from '../../../../../server/engine/kube/print/json';
-import { toPrintable } from '../../../../../server/engine/kube/print/printable';
+import { utf8 } from '#common/bytes';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { compactJson } from '#engine/kube/print/json';
+import { toPrintable } from '#engine/kube/print/printable';
 import { byName, Comparison } from '../../../../upgrade/compare';
 import { decodeStored, SAMPLE_FILE, type Sample } from '../../../../upgrade/sample';
 

@@ -1,11 +1,11 @@
 import { encode } from 'cborg';
 import { describe, expect, it } from 'vitest';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
-import { parseCborObject, parseCborValue } from '../../../../../server/engine/kube/decode/cbor';
-import { DecodeError } from '../../../../../server/engine/kube/decode/errors';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
-import { MASK, toPrintable } from '../../../../../server/engine/kube/print/printable';
+import { concatBytes, utf8 } from '#common/bytes';
+import { parseCborObject, parseCborValue } from '#engine/kube/decode/cbor';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { MASK, toPrintable } from '#engine/kube/print/printable';
 
 const SELF_DESCRIBED = Uint8Array.of(0xd9, 0xd9, 0xf7);
 

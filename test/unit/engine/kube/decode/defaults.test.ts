@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { prefilterFor } from '../../../../../server/engine/kube/decode/prefilterPlan';
-import type { MetaInput } from '../../../../../server/engine/kube/encode';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
-import { parseLabelSelector } from '../../../../../server/engine/kube/selectors';
+import { concatBytes, utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
+import type { MetaInput } from '#engine/kube/encode';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
 import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
 import { messageField } from './wire';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { detectEncoding } from '../../../../../server/engine/kube/decode/encoding';
-import { TransformError } from '../../../../../server/engine/kube/decode/errors';
-import { readUnencrypted } from '../../../../../server/engine/kube/decode/readUnencrypted';
+import { utf8 } from '#common/bytes';
+import { detectEncoding } from '#engine/kube/decode/encoding';
+import { TransformError } from '#engine/kube/decode/errors';
+import { readUnencrypted } from '#engine/kube/decode/readUnencrypted';
 
 describe('detectEncoding', () => {
   it.each([

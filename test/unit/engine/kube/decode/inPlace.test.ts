@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../../server/engine/sources/demo/seedRandom';
-import { inPlaceOf } from '../../../../../server/engine/kube/decode/wireObject';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { selectableFieldsOf } from '../../../../../server/engine/kube/fields/selectableFields';
+import { Random } from '#engine/sources/demo/seedRandom';
+import { inPlaceOf } from '#engine/kube/decode/wireObject';
+import { decodeObject } from '#engine/kube/decode/object';
+import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
 import { storedPods } from '../../../../support/storedPods';
 import { bySize } from '../../../../support/testSize';
-import type { StoredObject } from '../../../../../server/engine/kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 const item = { apiVersion: 'v1', kind: 'Pod' };
 const selectable = selectableFieldsOf({ group: '', resource: 'pods' }, true);

@@ -1,8 +1,8 @@
 /** Built-in objects stored as JSON: we refuse what the upstream decoder refuses, at any depth. */
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
+import { utf8 } from '#common/bytes';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
 
 function read(apiVersion: string, kind: string, members: string): string {
   const item = { apiVersion, kind };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { DecodeError } from '../../../../../server/engine/kube/decode/errors';
-import { parseJsonObject } from '../../../../../server/engine/kube/decode/jsonText';
+import { utf8 } from '#common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { parseJsonObject } from '#engine/kube/decode/jsonText';
 
 const parse = (json: string) => parseJsonObject(utf8(json));
 

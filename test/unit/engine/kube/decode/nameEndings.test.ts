@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { NameEndings } from '../../../../../server/engine/kube/decode/keyName';
+import { NameEndings } from '#engine/kube/decode/keyName';
 
 /** Whether the name `key` may go on, given the number of values under each whole name. */
 function mayContinue(counts: Record<string, number>, provider = 'aesgcm'): boolean {

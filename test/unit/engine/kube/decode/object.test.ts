@@ -1,20 +1,17 @@
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError } from '../../../../../server/engine/kube/decode/errors';
-import { decodeObject } from '../../../../../server/engine/kube/decode/object';
-import {
-  metadataFields,
-  selectableFieldsOf,
-} from '../../../../../server/engine/kube/fields/selectableFields';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields, selectableFieldsOf } from '#engine/kube/fields/selectableFields';
+import { concatBytes, utf8 } from '#common/bytes';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import type * as counted from '../../../../../server/engine/kube/decode/object';
+import type * as counted from '#engine/kube/decode/object';
 import { stepCounter } from '../../../../support/countSteps';
 import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
 import { bySize, runs } from '../../../../support/testSize';
 import { damaged, jsonOf, type ObjectFixture, objects, protobufOf } from '../fixtures';
-import type { StoredObject } from '../../../../../server/engine/kube/decode/storedObject';
+import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 const steps = stepCounter<typeof counted>('server/engine/kube/decode/object.ts');
 

@@ -1,18 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { Random } from '../../../../../server/engine/sources/demo/seedRandom';
-import {
-  attributesOf,
-  decodeObject,
-  readFields,
-} from '../../../../../server/engine/kube/decode/object';
-import { prefilterFor } from '../../../../../server/engine/kube/decode/prefilterPlan';
-import { selectableFieldsOf } from '../../../../../server/engine/kube/fields/selectableFields';
-import {
-  parseFieldSelector,
-  parseLabelSelector,
-} from '../../../../../server/engine/kube/selectors';
-import { matchesAttributes } from '../../../../../server/engine/store/predicate';
+import { utf8 } from '#common/bytes';
+import { Random } from '#engine/sources/demo/seedRandom';
+import { attributesOf, decodeObject, readFields } from '#engine/kube/decode/object';
+import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
+import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { matchesAttributes } from '#engine/store/predicate';
 import { storedPods } from '../../../../support/storedPods';
 import { bySize } from '../../../../support/testSize';
 

@@ -1,23 +1,16 @@
 /** Compares the prefilter with the decoder, for every resource with its own selectable fields. */
 import { describe, expect, it } from 'vitest';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
-import { Random } from '../../../../../server/engine/sources/demo/seedRandom';
-import {
-  attributesOf,
-  decodeObject,
-  readFields,
-} from '../../../../../server/engine/kube/decode/object';
-import { hasFastPath } from '../../../../../server/engine/kube/decode/plainEnvelope';
-import { prefilterFor } from '../../../../../server/engine/kube/decode/prefilterPlan';
-import { FIELD_TABLE } from '../../../../../server/engine/kube/fields/fieldTable';
-import type { FieldRule } from '../../../../../server/engine/kube/fields/rule';
-import { selectableFieldsOf } from '../../../../../server/engine/kube/fields/selectableFields';
-import { findResource } from '../../../../../server/engine/kube/resources/resources';
-import {
-  parseFieldSelector,
-  parseLabelSelector,
-} from '../../../../../server/engine/kube/selectors';
-import { matchesAttributes } from '../../../../../server/engine/store/predicate';
+import { concatBytes, utf8 } from '#common/bytes';
+import { Random } from '#engine/sources/demo/seedRandom';
+import { attributesOf, decodeObject, readFields } from '#engine/kube/decode/object';
+import { hasFastPath } from '#engine/kube/decode/plainEnvelope';
+import { prefilterFor } from '#engine/kube/decode/prefilterPlan';
+import { FIELD_TABLE } from '#engine/kube/fields/fieldTable';
+import type { FieldRule } from '#engine/kube/fields/rule';
+import { selectableFieldsOf } from '#engine/kube/fields/selectableFields';
+import { findResource } from '#engine/kube/resources/resources';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
+import { matchesAttributes } from '#engine/store/predicate';
 import { encodeEnvelope, encodeObjectMeta } from '../../../../support/encode';
 import { bySize } from '../../../../support/testSize';
 import { messageField, varintField } from './wire';

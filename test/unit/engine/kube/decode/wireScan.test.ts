@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
-import { DecodeError } from '../../../../../server/engine/kube/decode/errors';
-import { emptyMetadata, readObjectMeta } from '../../../../../server/engine/kube/decode/metadata';
-import { WireReader, WireType } from '../../../../../server/engine/kube/decode/wire';
-import { checkMessage } from '../../../../../server/engine/kube/decode/wireCheck';
-import { WireLabels } from '../../../../../server/engine/kube/decode/wireObject';
-import { UNSURE } from '../../../../../server/engine/kube/kinds/scanLayout';
-import { markingScanner, scannerOf } from '../../../../../server/engine/kube/kinds/wireScan';
-import { checkedShape } from '../../../../../server/engine/kube/kinds/wireTable';
+import { concatBytes, utf8 } from '#common/bytes';
+import { DecodeError } from '#engine/kube/decode/errors';
+import { emptyMetadata, readObjectMeta } from '#engine/kube/decode/metadata';
+import { WireReader, WireType } from '#engine/kube/decode/wire';
+import { checkMessage } from '#engine/kube/decode/wireCheck';
+import { WireLabels } from '#engine/kube/decode/wireObject';
+import { UNSURE } from '#engine/kube/kinds/scanLayout';
+import { markingScanner, scannerOf } from '#engine/kube/kinds/wireScan';
+import { checkedShape } from '#engine/kube/kinds/wireTable';
 import { storedPods } from '../../../../support/storedPods';
-import { openEnvelope } from '../../../../../server/engine/kube/decode/envelope';
-import { Random } from '../../../../../server/engine/sources/demo/seedRandom';
+import { openEnvelope } from '#engine/kube/decode/envelope';
+import { Random } from '#engine/sources/demo/seedRandom';
 import { bySize } from '../../../../support/testSize';
 import { messageField } from './wire';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lineOfOffset, parseYamlData } from '../../../../../server/engine/kube/decode/yamlData';
+import { lineOfOffset, parseYamlData } from '#engine/kube/decode/yamlData';
 
 const dataOf = (text: string): unknown[] => parseYamlData(text).map(({ data }) => data);
 

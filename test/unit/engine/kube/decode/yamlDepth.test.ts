@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { podContainers } from '../../../../../server/engine/sources/import/podFlags';
-import { MAX_YAML_DEPTH } from '../../../../../server/engine/kube/decode/yamlDepth';
-import { parseEncryptionConfig } from '../../../../../server/engine/kube/encryption/configFile';
-import { YamlQueryFile } from '../../../../../server/selectors/language/query/yamlQueryFile';
-import { parseYaml } from '../../../../../server/selectors/language/yaml/parseYaml';
+import { podContainers } from '#engine/sources/import/podFlags';
+import { MAX_YAML_DEPTH } from '#engine/kube/decode/yamlDepth';
+import { parseEncryptionConfig } from '#engine/kube/encryption/configFile';
+import { YamlQueryFile } from '#selectors/language/query/yamlQueryFile';
+import { parseYaml } from '#selectors/language/yaml/parseYaml';
 
 it.each(['[', '{a: ', '- ', '? '])(
   'refuses deep nesting of %j before the stack overflows',

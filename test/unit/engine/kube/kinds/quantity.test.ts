@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { printQuantity } from '../../../../../server/engine/kube/kinds/quantity';
+import { printQuantity } from '#engine/kube/kinds/quantity';
 
 describe('quantities', () => {
   it.each([

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { concatBytes, utf8 } from '../../../../../server/common/bytes';
-import { readNamed } from '../../../../../server/engine/kube/kinds/readObject';
-import { kindShape, shapeOf, tableText } from '../../../../../server/engine/kube/kinds/shapes';
-import type { JsonObject } from '../../../../../server/engine/kube/decode/jsonValue';
+import { concatBytes, utf8 } from '#common/bytes';
+import { readNamed } from '#engine/kube/kinds/readObject';
+import { kindShape, shapeOf, tableText } from '#engine/kube/kinds/shapes';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 function bytes(number: number, value: Uint8Array | string): Uint8Array {
   const content = typeof value === 'string' ? utf8(value) : value;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { FieldTransform, Span } from '../../../../../server/engine/kube/selectors';
+import type { FieldTransform, Span } from '#engine/kube/selectors/index';
 import {
   escapeFieldValue,
   fieldSelectorOf,
@@ -8,8 +8,8 @@ import {
   parseFieldSelectorDetailed,
   SelectorError,
   unescapeFieldValue,
-} from '../../../../../server/engine/kube/selectors';
-import type * as counted from '../../../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
+import type * as counted from '#engine/kube/selectors/index';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize, runs } from '../../../../support/testSize';
 

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Span } from '../../../../../server/engine/kube/selectors';
+import type { Span } from '#engine/kube/selectors/index';
 import {
   lexLabelSelector,
   parseLabelSelector,
   parseLabelSelectorDetailed,
   SelectorError,
-} from '../../../../../server/engine/kube/selectors';
-import type * as counted from '../../../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
+import type * as counted from '#engine/kube/selectors/index';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize, runs } from '../../../../support/testSize';
 

@@ -5,7 +5,7 @@ import {
   parseInt64,
   parseLabelSelectorObject,
   SelectorError,
-} from '../../../../../server/engine/kube/selectors';
+} from '#engine/kube/selectors/index';
 import { labelSelectorMap, validateLabels } from '../../../../vectors/upstreamFunctions';
 
 describe('parseLabelSelectorObject', () => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { parseDefinition } from '../../../../../server/engine/lists/targets/customDefinition';
-import { parseFieldSelector } from '../../../../../server/engine/kube/selectors';
-import { resolveResource } from '../../../../../server/engine/lists/targets/resolveResource';
-import { decryptedTarget } from '../../../../../server/engine/lists/targets/decryptedTarget';
-import { customTarget, prefixTarget } from '../../../../../server/engine/lists/targets/target';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { EtcdError } from '../../../../../server/engine/etcd/errors';
+import { parseDefinition } from '#engine/lists/targets/customDefinition';
+import { parseFieldSelector } from '#engine/kube/selectors/index';
+import { resolveResource } from '#engine/lists/targets/resolveResource';
+import { decryptedTarget } from '#engine/lists/targets/decryptedTarget';
+import { customTarget, prefixTarget } from '#engine/lists/targets/target';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
 import { fakeEtcd, lookup } from './fakeEtcd';
 
 const definition = (extra: object = {}) =>

@@ -1,9 +1,9 @@
-import { compareBytes, utf8 } from '../../../../../server/common/bytes';
-import type { EtcdReader, RangeRequest } from '../../../../../server/engine/etcd/interfaces';
-import { storedCatalog } from '../../../../../server/engine/lists/targets/catalog';
-import type { StorageRead } from '../../../../../server/engine/lists/targets/definitions';
-import { lookupText } from '../../../../../server/engine/notices/noticeText';
-import type { Lookup } from '../../../../../server/engine/lists/targets/lookup';
+import { compareBytes, utf8 } from '#common/bytes';
+import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { storedCatalog } from '#engine/lists/targets/catalog';
+import type { StorageRead } from '#engine/lists/targets/definitions';
+import { lookupText } from '#engine/notices/noticeText';
+import type { Lookup } from '#engine/lists/targets/lookup';
 
 /** Answers Range requests from a map, and records them. */
 export function fakeEtcd(stored: ReadonlyMap<string, Uint8Array>) {

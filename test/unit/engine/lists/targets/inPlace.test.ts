@@ -1,12 +1,8 @@
 /** The decoder that every list of a resource uses. */
 import { describe, expect, it } from 'vitest';
-import { hasDefaultLabels } from '../../../../../server/engine/kube/decode/defaults';
-import {
-  BUILT_IN,
-  findResource,
-  itemTypeOf,
-} from '../../../../../server/engine/kube/resources/resources';
-import { builtInTarget } from '../../../../../server/engine/lists/targets/target';
+import { hasDefaultLabels } from '#engine/kube/decode/defaults';
+import { BUILT_IN, findResource, itemTypeOf } from '#engine/kube/resources/resources';
+import { builtInTarget } from '#engine/lists/targets/target';
 import { storedPods } from '../../../../support/storedPods';
 
 const decoderOf = (name: string, readsFields = false) => {

@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { resolveResource } from '../../../../../server/engine/lists/targets/resolveResource';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { resolveResource } from '#engine/lists/targets/resolveResource';
 import { fakeEtcd, lookup } from './fakeEtcd';
 
 const lines = readFileSync(new URL('definitions.jsonl', import.meta.url), 'utf8')

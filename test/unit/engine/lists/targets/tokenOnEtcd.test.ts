@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { EtcdError } from '../../../../../server/engine/etcd/errors';
-import type { RangeRequest } from '../../../../../server/engine/etcd/interfaces';
-import { checkTokenOnEtcd } from '../../../../../server/engine/lists/targets/tokenOnEtcd';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
+import type { RangeRequest } from '#engine/etcd/interfaces';
+import { checkTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 
 /** An empty etcd that refuses reads below `denied`. */
 function check(start: string, prefix?: string, denied = '/none/') {

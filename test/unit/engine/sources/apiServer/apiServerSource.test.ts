@@ -1,16 +1,13 @@
 /** The API server source, on scripted replies. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import {
-  ClusterError,
-  StatusError,
-} from '../../../../../server/engine/sources/apiServer/client/errors';
-import type { GetOptions } from '../../../../../server/engine/sources/apiServer/client/kubectl';
-import { systemClock } from '../../../../../server/common/clock';
-import type { ListRequest } from '../../../../../server/engine/lists/request';
-import { runList } from '../../../../../server/engine/lists/run';
-import { noticeText } from '../../../../../server/engine/notices/noticeText';
-import { ApiServerSource } from '../../../../../server/engine/sources/apiServer/apiServerSource';
+import { ClusterError, StatusError } from '#engine/sources/apiServer/client/errors';
+import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
+import { systemClock } from '#common/clock';
+import type { ListRequest } from '#engine/lists/request';
+import { runList } from '#engine/lists/run';
+import { noticeText } from '#engine/notices/noticeText';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 
 const REQUEST: ListRequest = {
   resource: 'pods',

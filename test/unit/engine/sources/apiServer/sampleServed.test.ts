@@ -1,20 +1,20 @@
 /** The small lists that measure a resource through an API server. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { systemClock } from '../../../../../server/common/clock';
-import { silentLog } from '../../../../../server/common/log';
-import { ContextConnection } from '../../../../../server/lsp/connections/contextConnection';
-import { LabelStore } from '../../../../../server/lsp/labelIndexes/labelStore';
-import { ServerSettings } from '../../../../../server/lsp/settings';
-import { plainRequest } from '../../../../../server/engine/lists/request';
-import type { SampleRequest } from '../../../../../server/engine/lists/servedSample';
-import { explainRequestOf } from '../../../../../server/explain/ways/explainRequest';
-import { measureSource } from '../../../../../server/explain/answer/measureSource';
-import type { Evidence } from '../../../../../server/explain/facts/evidence';
-import { gatherFacts } from '../../../../../server/explain/facts/gatherFacts';
-import { ApiServerSource } from '../../../../../server/engine/sources/apiServer/apiServerSource';
-import { decodeContinue, encodeContinue } from '../../../../../server/engine/store/continueToken';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { silentLog } from '#common/log';
+import { ContextConnection } from '#lsp/connections/contextConnection';
+import { LabelStore } from '#lsp/labelIndexes/labelStore';
+import { ServerSettings } from '#lsp/settings';
+import { plainRequest } from '#engine/lists/request';
+import type { SampleRequest } from '#engine/lists/servedSample';
+import { explainRequestOf } from '#explain/ways/explainRequest';
+import { measureSource } from '#explain/answer/measureSource';
+import type { Evidence } from '#explain/facts/evidence';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import { decodeContinue, encodeContinue } from '#engine/store/continueToken';
 
 const NAMESPACES = ['a', 'b', 'c', 'd', 'e'];
 const ROOT = utf8('/');

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { systemClock as clock } from '../../../../../server/common/clock';
-import { readScrape } from '../../../../../server/engine/scrape/readScrape';
-import type { GetPath } from '../../../../../server/engine/sources/apiServer/client/kubectl';
-import { scrapeServers } from '../../../../../server/engine/sources/apiServer/scrapeServers';
+import { systemClock as clock } from '#common/clock';
+import { readScrape } from '#engine/scrape/readScrape';
+import type { GetPath } from '#engine/sources/apiServer/client/kubectl';
+import { scrapeServers } from '#engine/sources/apiServer/scrapeServers';
 import { requestDump } from '../../../../support/requestDump';
 
 it('leaves out the samples of a server whose counters are left out', async () => {

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { API_SERVER_PING_MS } from '../../../../../server/engine/store/watchHangs';
+import { API_SERVER_PING_MS } from '#engine/store/watchHangs';
 import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiServer';
 import { follow, limit, openContext } from '../../../../support/followedList';
 import { object } from '../../../../support/kubeObjects';

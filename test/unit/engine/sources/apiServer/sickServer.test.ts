@@ -1,15 +1,12 @@
 /** The reading of a live API server that is sick, and the report on it. Time is faked. */
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { readScrape } from '../../../../../server/engine/scrape/readScrape';
-import { metricsReport } from '../../../../../server/diagnosis/metrics/report';
-import {
-  ClusterError,
-  StatusError,
-} from '../../../../../server/engine/sources/apiServer/client/errors';
-import type { GetPath } from '../../../../../server/engine/sources/apiServer/client/kubectl';
-import { scrapeServers } from '../../../../../server/engine/sources/apiServer/scrapeServers';
-import { pause } from '../../../../../server/engine/sources/apiServer/timers';
+import { readScrape } from '#engine/scrape/readScrape';
+import { metricsReport } from '#diagnosis/metrics/report';
+import { ClusterError, StatusError } from '#engine/sources/apiServer/client/errors';
+import type { GetPath } from '#engine/sources/apiServer/client/kubectl';
+import { scrapeServers } from '#engine/sources/apiServer/scrapeServers';
+import { pause } from '#engine/sources/apiServer/timers';
 import { readyzText } from '../../../../support/readyzText';
 import { requestDump, type DumpedRequest } from '../../../../support/requestDump';
 

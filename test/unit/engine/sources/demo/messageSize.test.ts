@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rangeResponseSize } from '../../../../../server/engine/sources/demo/messageSize';
-import { rangeResponse } from '../../../../../server/engine/etcd/rpc/codecs';
+import { rangeResponseSize } from '#engine/sources/demo/messageSize';
+import { rangeResponse } from '#engine/etcd/rpc/codecs';
 import { runs } from '../../../../support/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';
 

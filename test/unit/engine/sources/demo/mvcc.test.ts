@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, toHex, utf8 } from '../../../../../server/common/bytes';
-import { MvccStore, rangeEndOf } from '../../../../../server/engine/sources/demo/mvcc';
-import type { RangeQuery } from '../../../../../server/engine/sources/demo/mvcc';
+import { compareBytes, toHex, utf8 } from '#common/bytes';
+import { MvccStore, rangeEndOf } from '#engine/sources/demo/mvcc';
+import type { RangeQuery } from '#engine/sources/demo/mvcc';
 import { runs } from '../../../../support/testSize';
 
 const compactedText = 'etcdserver: mvcc: required revision has been compacted';

@@ -1,10 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  encodeRangeResponse,
-  encodeRangeStreamResponse,
-} from '../../../../../server/engine/sources/demo/rangeEncoding';
-import { rangeResponse, rangeStreamResponse } from '../../../../../server/engine/etcd/rpc/codecs';
+import { encodeRangeResponse, encodeRangeStreamResponse } from '#engine/sources/demo/rangeEncoding';
+import { rangeResponse, rangeStreamResponse } from '#engine/etcd/rpc/codecs';
 import { runs } from '../../../../support/testSize';
 import { arbitraryRangeResponse } from './rangeResponses';
 

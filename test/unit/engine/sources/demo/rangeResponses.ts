@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { RangeResponse } from '../../../../../server/engine/etcd/rpc/messages';
+import type { RangeResponse } from '#engine/etcd/rpc/messages';
 
 /** Covers every varint length evenly, including both ends of each. */
 function integers(most: bigint): fc.Arbitrary<bigint> {

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { prefixEnd, utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import type { WatchCreateRequest } from '../../../../../server/engine/etcd/rpc/messages';
-import { MvccStore } from '../../../../../server/engine/sources/demo/mvcc';
-import { replaceWatchedPods } from '../../../../../server/engine/sources/demo/replacePods';
-import { seedCluster } from '../../../../../server/engine/sources/demo/seed';
+import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import type { WatchCreateRequest } from '#engine/etcd/rpc/messages';
+import { MvccStore } from '#engine/sources/demo/mvcc';
+import { replaceWatchedPods } from '#engine/sources/demo/replacePods';
+import { seedCluster } from '#engine/sources/demo/seed';
 
 afterEach(() => {
   vi.useRealTimers();

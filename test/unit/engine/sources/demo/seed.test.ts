@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { prefixEnd, utf8 } from '../../../../../server/common/bytes';
-import { MvccStore } from '../../../../../server/engine/sources/demo/mvcc';
-import { seedCluster } from '../../../../../server/engine/sources/demo/seed';
+import { prefixEnd, utf8 } from '#common/bytes';
+import { MvccStore } from '#engine/sources/demo/mvcc';
+import { seedCluster } from '#engine/sources/demo/seed';
 import { bySize } from '../../../../support/testSize';
 
 function rows(store: MvccStore, prefix: string) {

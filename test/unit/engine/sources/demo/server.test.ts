@@ -1,11 +1,11 @@
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { startDemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
-import type { DemoEtcd, DemoEtcdOptions } from '../../../../../server/engine/sources/demo/demoEtcd';
-import * as kv from '../../../../../server/engine/etcd/rpc/codecs';
-import { methods } from '../../../../../server/engine/etcd/rpc/methods';
-import { RangeRequest_SortOrder as SortOrder } from '../../../../../server/engine/etcd/rpc/generated/rpc_pb';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { DemoEtcd, DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
+import * as kv from '#engine/etcd/rpc/codecs';
+import { methods } from '#engine/etcd/rpc/methods';
+import { RangeRequest_SortOrder as SortOrder } from '#engine/etcd/rpc/generated/rpc_pb';
 import { RawEtcd } from '../../../../support/rawEtcd';
 import { waitFor } from '../../../../support/waitFor';
 import { loadFiles, vectorsDir } from '../../../../vectors/harness';

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { startDemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
-import type { DemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
-import type { WatchResponse } from '../../../../../server/engine/etcd/rpc/messages';
-import { methods } from '../../../../../server/engine/etcd/rpc/methods';
-import { Event_EventType as EventType } from '../../../../../server/engine/etcd/rpc/generated/kv_pb';
-import { WatchCreateRequest_FilterType as FilterType } from '../../../../../server/engine/etcd/rpc/generated/rpc_pb';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { WatchResponse } from '#engine/etcd/rpc/messages';
+import { methods } from '#engine/etcd/rpc/methods';
+import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
+import { WatchCreateRequest_FilterType as FilterType } from '#engine/etcd/rpc/generated/rpc_pb';
 import { RawEtcd } from '../../../../support/rawEtcd';
 import type { RawWatch } from '../../../../support/rawEtcd';
 import { waitFor } from '../../../../support/waitFor';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { changedPaths, pathText } from '../../../../../server/engine/sources/history/changes';
+import { changedPaths, pathText } from '#engine/sources/history/changes';
 
 it('ignores the metadata that the API server changes by itself', () => {
   const object = (n: number) => ({

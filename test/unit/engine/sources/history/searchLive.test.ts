@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { startDemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
-import type { Search } from '../../../../../server/engine/sources/history/search';
-import { searchLive } from '../../../../../server/engine/sources/history/searchLive';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { Search } from '#engine/sources/history/search';
+import { searchLive } from '#engine/sources/history/searchLive';
 import { openEtcd } from '../../../../support/followedList';
 import { overriding } from '../../../../support/readerOverride';
 import { batch, modified, progress, scriptedWatches } from '../../../../support/scriptedWatch';

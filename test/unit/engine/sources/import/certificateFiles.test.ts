@@ -2,11 +2,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connectionFromFolder } from '../../../../../server/engine/sources/import/fromFolder';
-import {
-  connectionFromPath,
-  fileExists,
-} from '../../../../../server/engine/sources/import/fromPath';
+import { connectionFromFolder } from '#engine/sources/import/fromFolder';
+import { connectionFromPath, fileExists } from '#engine/sources/import/fromPath';
 import { apiServerManifest, etcdManifest } from './manifests';
 
 const pair = (name: string): string => `${name}.crt ${name}.key`;

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import {
   connectionFromCommand,
   connectionFromEnvironment,
-} from '../../../../../server/engine/sources/import/fromEtcdctl';
-import { connectionFromManifest } from '../../../../../server/engine/sources/import/fromManifest';
-import { connectionFromPath } from '../../../../../server/engine/sources/import/fromPath';
-import { ImportError } from '../../../../../server/engine/sources/import/importedConnection';
+} from '#engine/sources/import/fromEtcdctl';
+import { connectionFromManifest } from '#engine/sources/import/fromManifest';
+import { connectionFromPath } from '#engine/sources/import/fromPath';
+import { ImportError } from '#engine/sources/import/importedConnection';
 import { apiServerManifest, etcdManifest } from './manifests';
 
 const PKI = '/etc/kubernetes/pki/etcd';

@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { BoltFile } from '../../../../../server/engine/sources/snapshot/boltFile';
+import { BoltFile } from '#engine/sources/snapshot/boltFile';
 import { shopDataFile } from '../../../../support/shopSnapshot';
 
 const PAGE = 4096;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../../server/common/clock';
-import { openSnapshot } from '../../../../../server/engine/sources/snapshot/openSnapshot';
+import { systemClock } from '#common/clock';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import {
   checkContent,
   damagedCopies,

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { crc32, gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { runApp } from '../../../../../server/cli/app';
-import { systemClock } from '../../../../../server/common/clock';
-import { openSnapshot } from '../../../../../server/engine/sources/snapshot/openSnapshot';
-import { writeTemporaryFile } from '../../../../../server/engine/sources/snapshot/temporaryFile';
+import { runApp } from '#cli/app';
+import { systemClock } from '#common/clock';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
+import { writeTemporaryFile } from '#engine/sources/snapshot/temporaryFile';
 import { keptContext } from '../../../cli/support';
 
 const fixture = (name: string): Buffer =>

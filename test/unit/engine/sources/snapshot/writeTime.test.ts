@@ -1,13 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { EtcdError } from '../../../../../server/engine/etcd/errors';
-import type { StoredRevision } from '../../../../../server/engine/etcd/interfaces';
-import {
-  describeDamage,
-  describeWriteTime,
-} from '../../../../../server/engine/notices/snapshotDamage';
-import { findWriteTime } from '../../../../../server/engine/sources/snapshot/writeTime';
-import type { EtcdAccess } from '../../../../../server/engine/sources/source';
+import { utf8 } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
+import type { StoredRevision } from '#engine/etcd/interfaces';
+import { describeDamage, describeWriteTime } from '#engine/notices/snapshotDamage';
+import { findWriteTime } from '#engine/sources/snapshot/writeTime';
+import type { EtcdAccess } from '#engine/sources/source';
 
 const { signal } = new AbortController();
 const at = (minute: number): string => `2026-03-09T18:${minute}:00Z`;

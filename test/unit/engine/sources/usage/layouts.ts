@@ -1,11 +1,7 @@
 /** Random, skewed contents of an etcd, and a reader that serves them from memory. */
 import { seeded, type Random } from '../../../../support/seeded';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import type {
-  EtcdReader,
-  RangeReply,
-  RangeRequest,
-} from '../../../../../server/engine/etcd/interfaces';
+import { utf8, utf8Lossy } from '#common/bytes';
+import type { EtcdReader, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
 
 /** Keys with the sizes of their values. */
 export type Layout = Map<string, number>;

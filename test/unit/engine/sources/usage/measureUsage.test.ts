@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { systemClock } from '../../../../../server/common/clock';
-import { startDemoEtcd, type DemoEtcd } from '../../../../../server/engine/sources/demo/demoEtcd';
-import { connect } from '../../../../../server/engine/etcd/connect';
-import type { EtcdReader } from '../../../../../server/engine/etcd/interfaces';
-import { countStored } from '../../../../../server/engine/sources/usage/countStored';
-import { measureUsage } from '../../../../../server/engine/sources/usage/measureUsage';
-import { sampleSize } from '../../../../../server/engine/sources/usage/sampleSize';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { connect } from '#engine/etcd/connect';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { countStored } from '#engine/sources/usage/countStored';
+import { measureUsage } from '#engine/sources/usage/measureUsage';
+import { sampleSize } from '#engine/sources/usage/sampleSize';
 
 let etcd: DemoEtcd;
 let reader: EtcdReader;

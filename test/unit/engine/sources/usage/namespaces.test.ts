@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { compareBytes, concatBytes, utf8 } from '../../../../../server/common/bytes';
-import type { EtcdReader, RangeRequest } from '../../../../../server/engine/etcd/interfaces';
-import { countNamespaces } from '../../../../../server/engine/sources/usage/namespaces';
+import { compareBytes, concatBytes, utf8 } from '#common/bytes';
+import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { countNamespaces } from '#engine/sources/usage/namespaces';
 
 /** Answers from these keys as etcd does: the first key, and how many there are. */
 function readerOf(keys: readonly Uint8Array[]): EtcdReader {

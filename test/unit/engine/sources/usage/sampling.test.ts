@@ -1,18 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { EtcdError } from '../../../../../server/engine/etcd/errors';
-import type { RangeRequest } from '../../../../../server/engine/etcd/interfaces';
-import { UsageTotals } from '../../../../../server/engine/sources/usage/cause/totals';
-import { distinctFamilies } from '../../../../../server/engine/sources/usage/cause/summarize';
-import { findDoubts } from '../../../../../server/diagnosis/usage/findDoubts';
-import {
-  fitIntoSpace,
-  measureUsage,
-} from '../../../../../server/engine/sources/usage/measureUsage';
-import { totalOf, type ResourceUsage } from '../../../../../server/protocol/etcdUsage';
-import { chooseBudget } from '../../../../../server/engine/sources/usage/readBudget';
-import { readSizes, type RangeVisitor } from '../../../../../server/engine/sources/usage/readSizes';
-import { PinnedReader } from '../../../../../server/engine/sources/usage/readers';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { EtcdError } from '#engine/etcd/errors';
+import type { RangeRequest } from '#engine/etcd/interfaces';
+import { UsageTotals } from '#engine/sources/usage/cause/totals';
+import { distinctFamilies } from '#engine/sources/usage/cause/summarize';
+import { findDoubts } from '#diagnosis/usage/findDoubts';
+import { fitIntoSpace, measureUsage } from '#engine/sources/usage/measureUsage';
+import { totalOf, type ResourceUsage } from '#protocol/etcdUsage';
+import { chooseBudget } from '#engine/sources/usage/readBudget';
+import { readSizes, type RangeVisitor } from '#engine/sources/usage/readSizes';
+import { PinnedReader } from '#engine/sources/usage/readers';
 import { randomLayout, readerOf, trueBytes, type Layout } from './layouts';
 
 const MB = 1_000_000;

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { systemClock } from '../../../../../server/common/clock';
-import type { OldRevision } from '../../../../../server/engine/etcd/interfaces';
-import { openSnapshot } from '../../../../../server/engine/sources/snapshot/openSnapshot';
-import { addStoredHistory } from '../../../../../server/engine/sources/usage/cause/historyReader';
-import { familyStem } from '../../../../../server/engine/sources/history/keyPlaces';
-import { UsageTotals } from '../../../../../server/engine/sources/usage/cause/totals';
+import { utf8 } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import type { OldRevision } from '#engine/etcd/interfaces';
+import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
+import { addStoredHistory } from '#engine/sources/usage/cause/historyReader';
+import { familyStem } from '#engine/sources/history/keyPlaces';
+import { UsageTotals } from '#engine/sources/usage/cause/totals';
 
 it('visits the old revisions of a snapshot, and reads each of them', async () => {
   const file = join(import.meta.dirname, '../snapshot/small.db.gz');

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { metadataFields } from '../../../../../server/engine/kube/fields/selectableFields';
-import { cachedItem } from '../../../../../server/engine/store/cache/cachedItem';
-import { estimateItemBytes } from '../../../../../server/engine/store/cache/footprint';
-import { meanItemBytes } from '../../../../../server/engine/store/cache/sizeCheck';
-import { objectDecoder } from '../../../../../server/engine/store/objectDecoder';
+import { utf8 } from '#common/bytes';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { cachedItem } from '#engine/store/cache/cachedItem';
+import { estimateItemBytes } from '#engine/store/cache/footprint';
+import { meanItemBytes } from '#engine/store/cache/sizeCheck';
+import { objectDecoder } from '#engine/store/objectDecoder';
 import { compressed } from '../../../../support/compressed';
 import { scriptedValue } from '../../../../support/scriptedEtcd';
 

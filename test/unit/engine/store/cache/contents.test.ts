@@ -3,19 +3,12 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import { CachedItem } from '../../../../../server/engine/store/cache/cachedItem';
-import { Contents, type CacheView } from '../../../../../server/engine/store/cache/contents';
-import {
-  OBJECT_OVERHEAD_BYTES,
-  SNAPSHOT_OVERHEAD_BYTES,
-} from '../../../../../server/engine/store/cache/footprint';
-import {
-  keyFromSortKey,
-  sortKeyAfterPrefix,
-  sortKey,
-} from '../../../../../server/engine/store/cache/sortKey';
-import { StoreError } from '../../../../../server/engine/store/errors';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { CachedItem } from '#engine/store/cache/cachedItem';
+import { Contents, type CacheView } from '#engine/store/cache/contents';
+import { OBJECT_OVERHEAD_BYTES, SNAPSHOT_OVERHEAD_BYTES } from '#engine/store/cache/footprint';
+import { keyFromSortKey, sortKeyAfterPrefix, sortKey } from '#engine/store/cache/sortKey';
+import { StoreError } from '#engine/store/errors';
 import { runs } from '../../../../support/testSize';
 
 const prefix = utf8('/pods/');

@@ -4,7 +4,7 @@ import {
   EVENT_FRESH_MS,
   MIN_CAPACITY,
   MAX_CAPACITY,
-} from '../../../../../server/engine/store/cache/eventWindow';
+} from '#engine/store/cache/eventWindow';
 
 /** Adds events `stepMs` apart, starting at revision `from`. Returns the time of the last one. */
 function addEvery(window: EventWindow, stepMs: number, count: number, from = 1, start = 0): number {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { firstSource, notReadyError } from '../../../../../server/engine/store/cache/firstSource';
+import { firstSource, notReadyError } from '#engine/store/cache/firstSource';
 
 const left = { toEtcd: false, consistentRead: false };
 

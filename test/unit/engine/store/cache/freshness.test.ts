@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Freshness } from '../../../../../server/engine/store/cache/freshness';
-import { ProgressRequester } from '../../../../../server/engine/store/cache/progressRequester';
-import { notReadyError } from '../../../../../server/engine/store/cache/firstSource';
-import { StoreError } from '../../../../../server/engine/store/errors';
+import { Freshness } from '#engine/store/cache/freshness';
+import { ProgressRequester } from '#engine/store/cache/progressRequester';
+import { notReadyError } from '#engine/store/cache/firstSource';
+import { StoreError } from '#engine/store/errors';
 
 beforeEach(() => {
   vi.useFakeTimers();

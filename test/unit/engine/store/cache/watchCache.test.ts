@@ -1,16 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { utf8, utf8Lossy } from '../../../../../server/common/bytes';
-import type { RangeReply, RangeRequest } from '../../../../../server/engine/etcd/interfaces';
-import type { CacheEstimate } from '../../../../../server/engine/store/cache/interfaces';
-import {
-  OBJECT_OVERHEAD_BYTES,
-  SNAPSHOT_OVERHEAD_BYTES,
-} from '../../../../../server/engine/store/cache/footprint';
-import { encodeContinue } from '../../../../../server/engine/store/continueToken';
-import { expired } from '../../../../../server/engine/store/errorTexts';
-import { StoreError } from '../../../../../server/engine/store/errors';
-import { ListFailedError, type ListItem } from '../../../../../server/engine/store/interfaces';
-import type { FeedEvent } from '../../../../../server/engine/store/watchInterfaces';
+import { utf8, utf8Lossy } from '#common/bytes';
+import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import type { CacheEstimate } from '#engine/store/cache/interfaces';
+import { OBJECT_OVERHEAD_BYTES, SNAPSHOT_OVERHEAD_BYTES } from '#engine/store/cache/footprint';
+import { encodeContinue } from '#engine/store/continueToken';
+import { expired } from '#engine/store/errorTexts';
+import { StoreError } from '#engine/store/errors';
+import { ListFailedError, type ListItem } from '#engine/store/interfaces';
+import type { FeedEvent } from '#engine/store/watchInterfaces';
 import {
   cacheRig,
   knownProgress,

@@ -2,17 +2,17 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withoutFilledIn } from '../../../../../server/selectors/language/kustomize/kustomizeContext';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import { Overlays } from '../../../../../server/selectors/language/kustomize/overlays';
-import { Search } from '../../../../../server/selectors/language/across/search';
-import type { Diagnostic } from '../../../../../server/selectors/language/diagnostics';
-import { summarizeFile } from '../../../../../server/selectors/language/manifest/summarizeFile';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { withoutFilledIn } from '#selectors/language/kustomize/kustomizeContext';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { Overlays } from '#selectors/language/kustomize/overlays';
+import { Search } from '#selectors/language/across/search';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
+import { openDocument } from '#selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { someOf } from '../../../../support/testSize';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
-import { Builds } from '../../../../../server/selectors/language/kustomize/builds';
+import { runRules } from '#selectors/language/across/runRules';
+import { Builds } from '#selectors/language/kustomize/builds';
 
 type Files = Readonly<Record<string, string>>;
 

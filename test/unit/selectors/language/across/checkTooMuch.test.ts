@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import type { Diagnostic } from '../../../../../server/selectors/language/diagnostics';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
-import { Builds } from '../../../../../server/selectors/language/kustomize/builds';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
+import { runRules } from '#selectors/language/across/runRules';
+import { Builds } from '#selectors/language/kustomize/builds';
 
 type Files = string | Readonly<Record<string, string>>;
 

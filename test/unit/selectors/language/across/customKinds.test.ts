@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
+import { openDocument } from '#selectors/language/openDocument';
 import { codes, deployment, messages, object } from './support';
 
 const OVEN = deployment('oven, namespace: bakery', 'app: oven');

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkFile } from '../../../../../server/selectors/checks/checkFile';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
+import { checkFile } from '#selectors/checks/checkFile';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { openDocument } from '#selectors/language/openDocument';
 import { check } from './support';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
+import { runRules } from '#selectors/language/across/runRules';
 
 type Files = Readonly<Record<string, string>>;
 

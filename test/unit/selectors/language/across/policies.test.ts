@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import type { Diagnostic } from '../../../../../server/selectors/language/diagnostics';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
+import { runRules } from '#selectors/language/across/runRules';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import type { Diagnostic } from '../../../../../server/selectors/language/diagnostics';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
-import { Builds } from '../../../../../server/selectors/language/kustomize/builds';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import type { Diagnostic } from '#selectors/language/diagnostics';
+import { openDocument } from '#selectors/language/openDocument';
+import { runRules } from '#selectors/language/across/runRules';
+import { Builds } from '#selectors/language/kustomize/builds';
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { labelValueErrors } from '../../../../../server/engine/kube/selectors';
+import { labelValueErrors } from '#engine/kube/selectors/index';
 import { analyseYaml, fixed, found, marks, only, selects, sites, yaml } from './support';
 
 /** A NetworkPolicy with these lines below its selector. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { labelKeyErrors, labelValueErrors } from '../../../../../server/engine/kube/selectors';
+import { labelKeyErrors, labelValueErrors } from '#engine/kube/selectors/index';
 import { fixed, found, marks, only, yaml } from './support';
 
 /** A ConfigMap with these lines as its labels. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
+import { openDocument } from '#selectors/language/openDocument';
 import { found, marks, yaml } from './support';
 
 /** A Deployment with this selector and these Pod template lines. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
-import { canonicalRequirement } from '../../../../../server/selectors/language/selectors/contradictions';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import { canonicalRequirement } from '#selectors/language/selectors/contradictions';
 import { analyseYaml } from './support';
 
 const EXPRESSION = 'Convert to matchExpressions';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CompletionContext } from '../../../../../server/selectors/language/model';
-import type { ManifestOptions } from '../../../../../server/selectors/language/manifest/prefilter';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import type { CompletionContext } from '#selectors/language/model';
+import type { ManifestOptions } from '#selectors/language/manifest/prefilter';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 
 /** The completion context at `|`, and the text without the marker. */
 function at(

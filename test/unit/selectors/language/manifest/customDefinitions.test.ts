@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { customDefinitions } from '../../../../../server/selectors/language/manifest/customDefinitions';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
-import { shownMessage } from '../../../../../server/selectors/language/firstSentence';
+import { customDefinitions } from '#selectors/language/manifest/customDefinitions';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import { shownMessage } from '#selectors/language/firstSentence';
 import { marks, yaml } from './support';
 
 const definition = yaml`

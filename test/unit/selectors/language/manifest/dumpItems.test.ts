@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { dumpItems } from '../../../../../server/selectors/language/manifest/dumpItems';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import { dumpItems } from '#selectors/language/manifest/dumpItems';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { runCommand } from '../../../../cli/inProcess';
 import { analyseYaml, fixed, marks } from './support';
 

@@ -1,6 +1,6 @@
 /** Texts written to cause as much work as possible. */
 import { describe, expect, it } from 'vitest';
-import type * as counted from '../../../../../server/selectors/language/manifest/manifestFile';
+import type * as counted from '#selectors/language/manifest/manifestFile';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';
 

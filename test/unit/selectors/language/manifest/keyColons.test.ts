@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { completionItems } from '../../../../../server/selectors/language/stored/completionItems';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import { completionItems } from '#selectors/language/stored/completionItems';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { indexOf } from '../stored/support';
 import { selects } from './support';
 

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ObjectIndex } from '../../../../../server/selectors/language/across/objectIndex';
-import { parseKustomization } from '../../../../../server/selectors/language/kustomize/kustomization';
-import { KustomizeContext } from '../../../../../server/selectors/language/kustomize/kustomizeContext';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { parseKustomization } from '#selectors/language/kustomize/kustomization';
+import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import { analyseYaml, marks } from './support';
 
 const deployment = (selector: string, labels = '{}'): string => `apiVersion: apps/v1

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { checkFile } from '../../../../../server/selectors/checks/checkFile';
-import { summarizeFile } from '../../../../../server/selectors/language/manifest/summarizeFile';
-import { WorkspaceObjects } from '../../../../../server/lsp/language/workspaceObjects';
+import { checkFile } from '#selectors/checks/checkFile';
+import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
+import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { analyseYaml } from './support';
 
 it.each([

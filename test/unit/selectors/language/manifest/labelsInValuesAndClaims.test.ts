@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { check, codes, object } from '../across/support';
 
 describe("a selector in a HelmRelease's values", () => {

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import * as analyse from '../../../../../server/selectors/language/manifest/prefilter';
-import * as parse from '../../../../../server/selectors/language/yaml/parseYaml';
-import { COST_OF_DOCUMENT } from '../../../../../server/selectors/language/manifest/limits';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import * as analyse from '#selectors/language/manifest/prefilter';
+import * as parse from '#selectors/language/yaml/parseYaml';
+import { COST_OF_DOCUMENT } from '#selectors/language/manifest/limits';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { bySize, runs } from '../../../../support/testSize';
 import { analyseYaml, found, marks } from './support';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
+import { runRules } from '#selectors/language/across/runRules';
 
-vi.mock('../../../../../server/selectors/language/yaml/parseYaml', { spy: true });
+vi.mock('#selectors/language/yaml/parseYaml', { spy: true });
 
 afterEach(() => {
   vi.mocked(parse.parseYaml).mockClear();

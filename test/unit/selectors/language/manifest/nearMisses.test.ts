@@ -2,13 +2,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { shownMessage } from '../../../../../server/selectors/language/firstSentence';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
-import { openDocument, openQueries } from '../../../../../server/selectors/language/openDocument';
-import { proposeFieldRepairs } from '../../../../../server/selectors/language/selectors/fieldSelectorFixes';
-import { proposeRepairs } from '../../../../../server/selectors/language/selectors/labelSelectorFixes';
-import { builtInSelectableFields } from '../../../../../server/selectors/language/selectors/selectableFields';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { shownMessage } from '#selectors/language/firstSentence';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import { openDocument, openQueries } from '#selectors/language/openDocument';
+import { proposeFieldRepairs } from '#selectors/language/selectors/fieldSelectorFixes';
+import { proposeRepairs } from '#selectors/language/selectors/labelSelectorFixes';
+import { builtInSelectableFields } from '#selectors/language/selectors/selectableFields';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { analyseYaml, fixed, marks } from './support';
 
 const POD = 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n';

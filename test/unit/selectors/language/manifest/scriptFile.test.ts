@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { openDocument } from '#selectors/language/openDocument';
 
 const open = (uri: string, text: string, languageId = '') =>
   openDocument({ uri, languageId, text, isNamed: true })!;

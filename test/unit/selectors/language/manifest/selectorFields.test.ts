@@ -6,7 +6,7 @@ import {
   fieldsOfWrittenKind,
   findKind,
   type FieldTree,
-} from '../../../../../server/selectors/language/manifest/selectorFields';
+} from '#selectors/language/manifest/selectorFields';
 import { requireOrSkip } from '../../../../support/requireOrSkip';
 import { apiModule, GoTypes, META, type Field, type Kind } from './goTypes';
 import { analyseYaml } from './support';

@@ -1,14 +1,11 @@
 import { expect } from 'vitest';
-import type {
-  Diagnostic,
-  DiagnosticCode,
-} from '../../../../../server/selectors/language/diagnostics';
-import type { SelectorInfo } from '../../../../../server/selectors/language/model';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import type { ManifestOptions } from '../../../../../server/selectors/language/manifest/prefilter';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
-import type { DocumentAnalysis } from '../../../../../server/selectors/language/documentAnalysis';
-import { runRules } from '../../../../../server/selectors/language/across/runRules';
+import type { Diagnostic, DiagnosticCode } from '#selectors/language/diagnostics';
+import type { SelectorInfo } from '#selectors/language/model';
+import { applyEdits } from '#common/sourceText/mappedText';
+import type { ManifestOptions } from '#selectors/language/manifest/prefilter';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
+import type { DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { runRules } from '#selectors/language/across/runRules';
 
 export function analyseYaml(text: string, options?: ManifestOptions): DocumentAnalysis {
   return runRules(new ManifestFile(text, options).analyze());

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { selectorHover } from '../../../../../server/selectors/language/stored/selectorHover';
+import { selectorHover } from '#selectors/language/stored/selectorHover';
 import { marks, sites } from './support';
 
 const indented = (text: string, width: number): string =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { SelectorError } from '../../../../../server/engine/kube/selectors';
-import type { ManifestOptions } from '../../../../../server/selectors/language/manifest/prefilter';
+import { SelectorError } from '#engine/kube/selectors/index';
+import type { ManifestOptions } from '#selectors/language/manifest/prefilter';
 import { fixed, found, marks, only, selects, sites, yaml } from './support';
 
 describe('a string selector', () => {

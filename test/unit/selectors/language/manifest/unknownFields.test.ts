@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { analyseYaml, found, marks, selects, yaml } from './support';
 
 /** The text after the preferred fix of the first diagnostic. */

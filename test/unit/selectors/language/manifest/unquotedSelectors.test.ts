@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { fixed, found, selects, sites } from './support';
 
 const words = (sign: string): string =>

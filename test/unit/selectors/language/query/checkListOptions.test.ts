@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { parseArgs } from '../../../../../server/cli/args/parse';
-import { CliError } from '../../../../../server/cli/exit';
-import { optionWarnings } from '../../../../../server/cli/requestAdvice';
-import { DIAGNOSTICS } from '../../../../../server/selectors/language/rules';
-import { knownTarget } from '../../../../../server/lsp/knownTargets';
-import { checkQuery } from '../../../../../server/lsp/lists/check';
+import { parseArgs } from '#cli/args/parse';
+import { CliError } from '#cli/exit';
+import { optionWarnings } from '#cli/requestAdvice';
+import { DIAGNOSTICS } from '#selectors/language/rules';
+import { knownTarget } from '#lsp/knownTargets';
+import { checkQuery } from '#lsp/lists/check';
 import { query } from '../../../client/support';
 import { open } from './support';
 

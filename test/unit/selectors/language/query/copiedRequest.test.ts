@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openQueries } from '../../../../../server/selectors/language/openDocument';
-import type { QueryRequest } from '../../../../../server/selectors/language/query/model';
+import { openQueries } from '#selectors/language/openDocument';
+import type { QueryRequest } from '#selectors/language/query/model';
 import { faults, found, nothing, open, request } from './support';
 
 const LIST = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { open } from './support';
 
 function format(text: string): string {

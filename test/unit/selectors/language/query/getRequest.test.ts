@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeTokenFields } from '../../../../../server/selectors/language/explainContinueToken';
+import { encodeTokenFields } from '#selectors/language/explainContinueToken';
 import { brief, fixed, found, nothing, open, request } from './support';
 
 const pods = { ...nothing, resource: 'pods' };

@@ -5,7 +5,7 @@ import {
   MAX_YAML_LENGTH,
   MAX_BLOCKS,
   MAX_QUERY_DIAGNOSTICS,
-} from '../../../../../server/selectors/language/query/options';
+} from '#selectors/language/query/options';
 import type * as counted from './support';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';

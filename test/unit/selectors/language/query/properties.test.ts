@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Span } from '../../../../../server/engine/kube/selectors';
-import type { Query } from '../../../../../server/selectors/language/query/model';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import type { Span } from '#engine/kube/selectors/index';
+import type { Query } from '#selectors/language/query/model';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { runs } from '../../../../support/testSize';
 import { open } from './support';
 

@@ -1,12 +1,9 @@
-import { QueryFile } from '../../../../../server/selectors/language/query/queryFile';
-import { YamlQueryFile } from '../../../../../server/selectors/language/query/yamlQueryFile';
-import type {
-  QueryDocument,
-  QueryRequest,
-} from '../../../../../server/selectors/language/query/model';
-import type { QueryFileOptions } from '../../../../../server/selectors/language/query/options';
-import type { CompletionContext } from '../../../../../server/selectors/language/model';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { QueryFile } from '#selectors/language/query/queryFile';
+import { YamlQueryFile } from '#selectors/language/query/yamlQueryFile';
+import type { QueryDocument, QueryRequest } from '#selectors/language/query/model';
+import type { QueryFileOptions } from '#selectors/language/query/options';
+import type { CompletionContext } from '#selectors/language/model';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 /** Each diagnostic as its code, the text that it covers and its message. */
 export function found(text: string, options: QueryFileOptions = {}, yaml = false): string[][] {

@@ -1,13 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  decodePercent,
-  parseQueryString,
-  segmentsOf,
-} from '../../../../../server/selectors/language/query/urlParts';
-import { parseUrlText } from '../../../../../server/selectors/language/query/getRequest';
-import { verbatimText } from '../../../../../server/common/sourceText/mappedText';
-import { encodeText } from '../../../../../server/common/sourceText/encodeText';
+import { decodePercent, parseQueryString, segmentsOf } from '#selectors/language/query/urlParts';
+import { parseUrlText } from '#selectors/language/query/getRequest';
+import { verbatimText } from '#common/sourceText/mappedText';
+import { encodeText } from '#common/sourceText/encodeText';
 import { wellFormed } from './support';
 
 function decoded(text: string, plus: ' ' | '+' = ' ') {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../server/common/bytes';
-import { validateListOptions } from '../../../../../server/engine/store/listOptions';
-import { requestProblems } from '../../../../../server/engine/store/requestOptions';
+import { utf8 } from '#common/bytes';
+import { validateListOptions } from '#engine/store/listOptions';
+import { requestProblems } from '#engine/store/requestOptions';
 import {
   fixed as fixedIn,
   found as foundIn,

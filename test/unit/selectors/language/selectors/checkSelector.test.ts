@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseLabelSelector, SelectorError } from '../../../../../server/engine/kube/selectors';
-import {
-  checkFieldText,
-  checkLabelText,
-} from '../../../../../server/selectors/language/selectors/checkSelector';
-import { describeLabelRequirement } from '../../../../../server/selectors/language/stored/selectorHover';
-import { applyEdits, verbatimText } from '../../../../../server/common/sourceText/mappedText';
+import { parseLabelSelector, SelectorError } from '#engine/kube/selectors/index';
+import { checkFieldText, checkLabelText } from '#selectors/language/selectors/checkSelector';
+import { describeLabelRequirement } from '#selectors/language/stored/selectorHover';
+import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 
 describe('a label selector in a document', () => {
   it('reports the upstream error at its position, with a fix', () => {

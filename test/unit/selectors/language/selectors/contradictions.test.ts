@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseLabelSelectorDetailed } from '../../../../../server/engine/kube/selectors';
+import { parseLabelSelectorDetailed } from '#engine/kube/selectors/index';
 import {
   findContradictions,
   findDuplicates,
   type PlacedRequirement,
-} from '../../../../../server/selectors/language/selectors/contradictions';
+} from '#selectors/language/selectors/contradictions';
 import { runs } from '../../../../support/testSize';
 
 function requirements(text: string): PlacedRequirement[] {

@@ -1,9 +1,9 @@
 /** Field selectors that are wrong, or that can never match, and the fixes for them. */
 import { describe, expect, it } from 'vitest';
-import { parseFieldSelectorDetailed } from '../../../../../server/engine/kube/selectors';
-import { checkFieldText } from '../../../../../server/selectors/language/selectors/checkSelector';
-import { builtInSelectableFields } from '../../../../../server/selectors/language/selectors/selectableFields';
-import { applyEdits, verbatimText } from '../../../../../server/common/sourceText/mappedText';
+import { parseFieldSelectorDetailed } from '#engine/kube/selectors/index';
+import { checkFieldText } from '#selectors/language/selectors/checkSelector';
+import { builtInSelectableFields } from '#selectors/language/selectors/selectableFields';
+import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 
 function check(resource: string, text: string) {
   const fields = builtInSelectableFields(resource);

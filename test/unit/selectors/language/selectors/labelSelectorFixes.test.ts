@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseLabelSelectorDetailed } from '../../../../../server/engine/kube/selectors';
-import { proposeRepairs } from '../../../../../server/selectors/language/selectors/labelSelectorFixes';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { parseLabelSelectorDetailed } from '#engine/kube/selectors/index';
+import { proposeRepairs } from '#selectors/language/selectors/labelSelectorFixes';
+import { applyEdits } from '#common/sourceText/mappedText';
 
 /** The text after the first proposed repair. */
 function repaired(text: string): string | undefined {

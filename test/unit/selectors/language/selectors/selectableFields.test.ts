@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { fieldTransformFor } from '../../../../../server/engine/kube/fields/fieldLabels';
-import { findResource } from '../../../../../server/engine/kube/resources/resources';
-import { fieldValues } from '../../../../../server/selectors/language/selectors/selectableFields';
+import { fieldTransformFor } from '#engine/kube/fields/fieldLabels';
+import { findResource } from '#engine/kube/resources/resources';
+import { fieldValues } from '#selectors/language/selectors/selectableFields';
 
 it.each([
   ['po', 'status.phase', 'Succeeded'],

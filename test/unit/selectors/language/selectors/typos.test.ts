@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isSlip, misspelledLabel } from '../../../../../server/selectors/language/selectors/typos';
+import { isSlip, misspelledLabel } from '#selectors/language/selectors/typos';
 
 it.each([
   ['web-app', 'WebApp'],

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { commandSelectors } from '../../../../../server/selectors/language/shell/kubectlSelectors';
-import { parseScript } from '../../../../../server/selectors/language/shell/script';
+import { commandSelectors } from '#selectors/language/shell/kubectlSelectors';
+import { parseScript } from '#selectors/language/shell/script';
 import { runs } from '../../../../support/testSize';
 
 /** Each `@` becomes a number of its own. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { commandSelectors } from '../../../../../server/selectors/language/shell/kubectlSelectors';
-import { parseScript } from '../../../../../server/selectors/language/shell/script';
-import type * as counted from '../../../../../server/selectors/language/shell/kubectlSelectors';
+import { commandSelectors } from '#selectors/language/shell/kubectlSelectors';
+import { parseScript } from '#selectors/language/shell/script';
+import type * as counted from '#selectors/language/shell/kubectlSelectors';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseScript } from '../../../../../server/selectors/language/shell/script';
-import type * as counted from '../../../../../server/selectors/language/shell/script';
+import { parseScript } from '#selectors/language/shell/script';
+import type * as counted from '#selectors/language/shell/script';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { customFieldTransform } from '../../../../../server/engine/kube/fields/fieldLabels';
+import { customFieldTransform } from '#engine/kube/fields/fieldLabels';
 import {
   completionItems,
   type StoredNames,
   type CompletionItem,
-} from '../../../../../server/selectors/language/stored/completionItems';
-import type { CompletionContext } from '../../../../../server/selectors/language/model';
+} from '#selectors/language/stored/completionItems';
+import type { CompletionContext } from '#selectors/language/model';
 import { indexOf, times } from './support';
 
 const span = { start: 5, end: 9 };

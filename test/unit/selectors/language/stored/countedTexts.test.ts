@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CountedTexts } from '../../../../../server/engine/labelIndex/countedTexts';
+import { CountedTexts } from '#engine/labelIndex/countedTexts';
 
 function counted(counts: Readonly<Record<string, number>>): CountedTexts {
   const texts = Object.keys(counts).sort();

@@ -1,7 +1,7 @@
 /** The work on an index as large as the settings allow. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { parseLabelSelector } from '../../../../../server/engine/kube/selectors';
-import type { LabelIndex } from '../../../../../server/engine/labelIndex/labelIndex';
+import { parseLabelSelector } from '#engine/kube/selectors/index';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import type * as counted from './support';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';

@@ -1,12 +1,9 @@
 import { expect, it } from 'vitest';
-import {
-  parseFieldSelector,
-  parseLabelSelector,
-} from '../../../../../server/engine/kube/selectors';
+import { parseFieldSelector, parseLabelSelector } from '#engine/kube/selectors/index';
 import {
   describeFieldRequirement,
   describeLabelRequirement,
-} from '../../../../../server/selectors/language/stored/selectorHover';
+} from '#selectors/language/stored/selectorHover';
 
 it.each([
   ['a=b', 'label **a** is **b**'],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { BUILT_IN } from '../../../../../server/engine/kube/resources/resources';
-import { formatCount, resourceNoun } from '../../../../../server/engine/labelIndex/resourceNoun';
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import { formatCount, resourceNoun } from '#engine/labelIndex/resourceNoun';
 
 it('names every built-in resource by its kind, in singular and plural', () => {
   for (const { kind, resource } of BUILT_IN) {

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
-import { similarLabelFixes } from '../../../../../server/selectors/language/stored/similarLabels';
+import { applyEdits } from '#common/sourceText/mappedText';
+import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
 import {
   selectorLensTitle,
   countMatches,
   requirementInlayHint,
   selectorHover,
-} from '../../../../../server/selectors/language/stored/selectorHover';
-import type { SelectorInfo } from '../../../../../server/selectors/language/model';
+} from '#selectors/language/stored/selectorHover';
+import type { SelectorInfo } from '#selectors/language/model';
 import { indexOf, requirement, site, times } from './support';
-import { ManifestFile } from '../../../../../server/selectors/language/manifest/manifestFile';
+import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 
 const objects = [
   ...times(12, { labels: { app: 'nginx' }, fields: { 'spec.nodeName': 'node-1' } }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { similarLabelFixes } from '../../../../../server/selectors/language/stored/similarLabels';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import { applyEdits } from '../../../../../server/common/sourceText/mappedText';
+import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
+import { openDocument } from '#selectors/language/openDocument';
+import { applyEdits } from '#common/sourceText/mappedText';
 import { indexOf, times } from './support';
 
 const index = indexOf([

@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
-import { CountedTexts } from '../../../../../server/engine/labelIndex/countedTexts';
-import {
-  similarKeys,
-  similarValues,
-} from '../../../../../server/selectors/language/stored/similarLabels';
+import { CountedTexts } from '#engine/labelIndex/countedTexts';
+import { similarKeys, similarValues } from '#selectors/language/stored/similarLabels';
 
 const keys = CountedTexts.uncounted([
   'app',

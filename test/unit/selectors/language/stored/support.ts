@@ -1,15 +1,8 @@
-import {
-  LabelIndexBuilder,
-  type Coverage,
-  type LabelIndex,
-} from '../../../../../server/engine/labelIndex/labelIndex';
-import type {
-  SelectorInfo,
-  SelectorRequirement,
-} from '../../../../../server/selectors/language/model';
-import { fieldTransformFor } from '../../../../../server/engine/kube/fields/fieldLabels';
+import { LabelIndexBuilder, type Coverage, type LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { SelectorInfo, SelectorRequirement } from '#selectors/language/model';
+import { fieldTransformFor } from '#engine/kube/fields/fieldLabels';
 
-export { similarValues } from '../../../../../server/selectors/language/stored/similarLabels';
+export { similarValues } from '#selectors/language/stored/similarLabels';
 
 export type Texts = Readonly<Record<string, string>>;
 

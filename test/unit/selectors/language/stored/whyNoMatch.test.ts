@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { checkSelectorText } from '../../../../../server/selectors/language/selectors/checkSelector';
-import type { LabelIndex } from '../../../../../server/engine/labelIndex/labelIndex';
-import { whyNoMatch } from '../../../../../server/selectors/language/stored/whyNoMatch';
-import { verbatimText } from '../../../../../server/common/sourceText/mappedText';
+import { checkSelectorText } from '#selectors/language/selectors/checkSelector';
+import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
+import { verbatimText } from '#common/sourceText/mappedText';
 import { indexOf, site, times } from './support';
 
 const objects = [

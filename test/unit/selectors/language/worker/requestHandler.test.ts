@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { RequestHandler } from '../../../../../server/selectors/language/worker/requestHandler';
-import { openDocument } from '../../../../../server/selectors/language/openDocument';
-import type { LanguageDocument } from '../../../../../server/selectors/language/languageDocument';
-import { EMPTY_ANALYSIS } from '../../../../../server/selectors/language/documentAnalysis';
+import { RequestHandler } from '#selectors/language/worker/requestHandler';
+import { openDocument } from '#selectors/language/openDocument';
+import type { LanguageDocument } from '#selectors/language/languageDocument';
+import { EMPTY_ANALYSIS } from '#selectors/language/documentAnalysis';
 
 const document = (version: number, text: string) => ({
   kind: 'text' as const,

@@ -1,6 +1,6 @@
 /** Values with unindented lines, which the Kubernetes parser accepts. */
 import { expect, it } from 'vitest';
-import { parseYaml } from '../../../../../server/selectors/language/yaml/parseYaml';
+import { parseYaml } from '#selectors/language/yaml/parseYaml';
 import { someOf } from '../../../../support/testSize';
 
 const values = [

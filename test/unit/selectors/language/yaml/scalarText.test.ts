@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { isScalar, stringify } from 'yaml';
 import { describe, expect, it } from 'vitest';
-import { tryParseYaml } from '../../../../../server/selectors/language/yaml/parseYaml';
-import type { YamlTree, YamlValue } from '../../../../../server/selectors/language/yaml/yamlTree';
+import { tryParseYaml } from '#selectors/language/yaml/parseYaml';
+import type { YamlTree, YamlValue } from '#selectors/language/yaml/yamlTree';
 import { runs } from '../../../../support/testSize';
 
 function valueIn(document: string): { tree: YamlTree; value: YamlValue } {

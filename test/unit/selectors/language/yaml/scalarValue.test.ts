@@ -2,18 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMap, isScalar, type YAMLMap } from 'yaml';
 import { describe, expect, it } from 'vitest';
-import { tryParseYaml } from '../../../../../server/selectors/language/yaml/parseYaml';
+import { tryParseYaml } from '#selectors/language/yaml/parseYaml';
 import {
   mapKeyText,
   parsePlainScalar,
   toText,
   type ScalarValue,
-} from '../../../../../server/selectors/language/yaml/scalarValue';
-import {
-  scalarValue,
-  type YamlTree,
-  type YamlValue,
-} from '../../../../../server/selectors/language/yaml/yamlTree';
+} from '#selectors/language/yaml/scalarValue';
+import { scalarValue, type YamlTree, type YamlValue } from '#selectors/language/yaml/yamlTree';
 
 interface ScalarCase {
   readonly id: string;

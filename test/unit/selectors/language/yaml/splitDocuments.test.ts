@@ -1,9 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  yamlDocumentAt,
-  splitYamlDocuments,
-} from '../../../../../server/selectors/language/yaml/splitDocuments';
+import { yamlDocumentAt, splitYamlDocuments } from '#selectors/language/yaml/splitDocuments';
 
 const texts = (text: string): string[] => [...splitYamlDocuments(text)].map((chunk) => chunk.text);
 

@@ -1,11 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  hasPlaceholder,
-  maskTemplates,
-  overlapsAny,
-} from '../../../../../server/selectors/language/yaml/templates';
-import type * as counted from '../../../../../server/selectors/language/yaml/templates';
+import { hasPlaceholder, maskTemplates, overlapsAny } from '#selectors/language/yaml/templates';
+import type * as counted from '#selectors/language/yaml/templates';
 import { stepCounter } from '../../../../support/countSteps';
 import { bySize } from '../../../../support/testSize';
 

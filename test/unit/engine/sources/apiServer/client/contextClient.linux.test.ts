@@ -12,13 +12,13 @@ import {
   ContextClient,
   contextNames,
   type ClientOptions,
-} from '../../../../../../server/engine/sources/apiServer/client/contextClient';
-import { Deadline } from '../../../../../../server/engine/sources/apiServer/client/deadline';
-import type { GetOptions } from '../../../../../../server/engine/sources/apiServer/client/kubectl';
-import { LoginCancelledError } from '../../../../../../server/engine/sources/apiServer/client/errors';
-import type { ShowLogin } from '../../../../../../server/engine/sources/apiServer/client/loginWait';
-import { systemClock } from '../../../../../../server/common/clock';
-import { isOutage } from '../../../../../../server/lsp/connections/contextConnection';
+} from '#engine/sources/apiServer/client/contextClient';
+import { Deadline } from '#engine/sources/apiServer/client/deadline';
+import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
+import { LoginCancelledError } from '#engine/sources/apiServer/client/errors';
+import type { ShowLogin } from '#engine/sources/apiServer/client/loginWait';
+import { systemClock } from '#common/clock';
+import { isOutage } from '#lsp/connections/contextConnection';
 import { makeCertificates } from '../../../../../support/certificates';
 import {
   kubeconfigText,

@@ -1,14 +1,14 @@
 /** Compares our functions with those of each Kubernetes release, over a grid of requests. */
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../../../../../server/common/bytes';
-import { setGates } from '../../../../../../server/engine/store/cache/versions/gates';
-import { rulesForVersion } from '../../../../../../server/engine/store/cache/versions/rulesByVersion';
-import type { VersionFacts } from '../../../../../../server/engine/store/cache/versions/rules';
+import { utf8 } from '#common/bytes';
+import { setGates } from '#engine/store/cache/versions/gates';
+import { rulesForVersion } from '#engine/store/cache/versions/rulesByVersion';
+import type { VersionFacts } from '#engine/store/cache/versions/rules';
 import {
   CHECKED_RELEASES,
   KUBERNETES_VERSIONS,
   type KubernetesVersion,
-} from '../../../../../../server/engine/store/cache/versions/version';
+} from '#engine/store/cache/versions/version';
 import { listOptions } from '../../../../../support/testStore';
 import {
   CACHED,

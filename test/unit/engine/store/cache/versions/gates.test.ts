@@ -4,12 +4,12 @@ import {
   gatesInVersion,
   knownGates,
   setGates,
-} from '../../../../../../server/engine/store/cache/versions/gates';
+} from '#engine/store/cache/versions/gates';
 import {
   KUBERNETES_VERSIONS,
   kubernetesVersion,
   type KubernetesVersion,
-} from '../../../../../../server/engine/store/cache/versions/version';
+} from '#engine/store/cache/versions/version';
 import { versionAnswers } from '../../../../../support/versionAnswers';
 
 const set = (version: KubernetesVersion, given: Record<string, boolean>) =>
