@@ -264,8 +264,10 @@ export class Controller {
   }
 
   private begin(start: Start): string {
-    if (start.cause === 'fresh') this.watcher.stop();
-    this.trail.endUnlessAt(start.query);
+    if (start.cause === 'fresh') {
+      this.watcher.stop();
+      this.trail.endUnlessAt(start.query);
+    }
     this.stop();
     this.listing = new CancellationTokenSource();
     const listId = `${this.session}-${++this.listNumber}`;

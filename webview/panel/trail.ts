@@ -48,7 +48,7 @@ export class Trail {
       store.dispatch({ type: 'trouble', failure: { code: 'badRequest', sentence: link.whyNot } });
   }
 
-  goTo(query: ListQuery, how: Pick<TrailStep, 'isLink' | 'next'> = { isLink: true }): void {
+  goTo(query: ListQuery, how: Partial<TrailStep> = { isLink: true }): void {
     const { run, status, trail } = this.store.state;
     const { grid } = this;
     const place = { filter: grid?.typedFilter ?? '', selected: grid?.keys.activeRow?.key };
@@ -65,7 +65,9 @@ export class Trail {
 
   /** A query that the user chose in another way ends the trail: Back would skip a list. */
   endUnlessAt(query: ListQuery): void {
-    if (!this.stepOf(query)) this.store.dispatch({ type: 'trail', trail: [] });
+    if (this.stepOf(query)) return;
+    this.last = undefined;
+    this.store.dispatch({ type: 'trail', trail: [] });
   }
 
   /** The edit that clears the selectors that a link filled in, since they fit only its resource. */

@@ -95,6 +95,24 @@ describe('links', () => {
     controller.edit({ resource: 'services' });
     await controller.run();
     expect(store.state.trail).toEqual([]);
+    expect(controller.trail.stepOf(events)).toBeUndefined();
+  });
+
+  it('keeps the trail if the list on screen goes on after a link was declined', async () => {
+    const { controller, store, lists } = await listed();
+    controller.trail.goTo(events);
+    await lists(2);
+    const declined = vi.spyOn(controller, 'run').mockResolvedValue();
+    controller.trail.goTo({ ...events, resource: 'nodes' });
+    expect(declined).toHaveBeenCalledOnce();
+    await controller.continueList('nextPage', false, 'token');
+    expect(store.state.trail).toHaveLength(2);
+  });
+
+  it('reads all pages if the step asks for it', async () => {
+    const { controller, lists } = await listed();
+    controller.trail.goTo(events, { follow: true });
+    expect(await lists(2)).toMatchObject({ follow: true });
   });
 
   it("clears only a link's selectors when the resource changes", async () => {

@@ -105,7 +105,8 @@ function searchActions(run: Run, grid: Grid, controller: Controller): readonly A
   const isNew = contains !== '' && contains !== run.query.contains;
   if (!canSearch || excludes || !isNew || grid.model.rows.length === 0) return [];
   const act = (): void => {
-    controller.trail.goTo({ ...run.query, contains, continueToken: '', named: undefined }, {});
+    const query = { ...run.query, contains, continueToken: '', named: undefined };
+    controller.trail.goTo(query, { follow: run.follow });
     focusFilter();
   };
   const tooltip = 'List again, and keep the objects that contain this exact text';
@@ -125,11 +126,13 @@ function onwardActions(run: Run, grid: Grid, { store, trail }: Controller): read
   };
   const next = grid.model.rows.length === 0 ? trail.stepOf(run.query)?.next : undefined;
   if (next) return offer(linkTitles[next.name], next.query, true);
-  const { resource, namespace, contains, limit } = run.query;
+  const { resource, namespace, contains } = run.query;
   if (!contains || isKeyPrefix(resource)) return [];
   const root = `/${status.root}/`.replaceAll(/\/+/g, '/');
   const text = namespace === '' ? 'Search everything' : `Search everything in ${namespace}`;
-  return offer(text, { ...emptyQuery, resource: root, namespace, contains, limit }, false);
+  const { limit, resourceVersion, resourceVersionMatch, skipUnreadable } = run.query;
+  const kept = { limit, resourceVersion, resourceVersionMatch, skipUnreadable };
+  return offer(text, { ...emptyQuery, ...kept, resource: root, namespace, contains }, false);
 }
 
 function emptyText(run: Run, total: number, isFiltered: boolean): string {
