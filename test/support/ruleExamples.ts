@@ -70,7 +70,7 @@ export async function checkExample(
   helmFolder?: string,
 ): Promise<void> {
   const lint = async (all: Files): Promise<PlacedDiagnostic[]> => {
-    const { [STORED]: stored, ...files } = all;
+    const { [STORED]: stored, ...files }: Record<string, string> = all;
     if (helmFolder) files['Chart.yaml'] = 'apiVersion: v2\nname: web\nversion: 1.0.0\n';
     const flags = helmFolder ? ['--helm'] : stored ? await clusterFlags(stored) : [];
     const argv = ['lint', '-ojson', '--severity=hint', ...flags, write(files)];

@@ -94,11 +94,16 @@ describe.skipIf(noBrowser)("a row's links", () => {
       fixes,
     } as const;
     panel.host.handlers.check = (query) =>
-      Promise.resolve({ unlimited: false, problems: query.resource === 'all' ? [problem] : [] });
+      Promise.resolve({
+        ...data.check(query),
+        problems: query.resource === 'all' ? [problem] : [],
+      });
     await panel.textbox('resource').fill('all');
     await panel.textbox('resource').blur();
     await panel.page.getByRole('button', { name: 'List everything' }).click();
-    await expect.poll(() => panel.host.called('list')[1]?.query.resource).toBe('/registry/');
+    await expect
+      .poll(() => panel.host.called('list')[1])
+      .toMatchObject({ query: { resource: '/registry/' } });
   });
 
   it('keeps a long selector and its remark inside the field', async () => {

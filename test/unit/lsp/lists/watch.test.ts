@@ -11,13 +11,14 @@ import { ServerSettings } from '#lsp/settings';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { WatchStep, WatchUpdate } from '#protocol/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import type { EtcdSource } from '#engine/sources/etcdSource';
 import { openEtcd } from '../../../support/followedList';
 import { query } from '../../client/support';
 
 /** Starts the panel's watch at this revision. Returns a function that fetches the next steps. */
 async function startWatch(endpoint: string, revision: string): Promise<() => Promise<WatchStep[]>> {
   const access = { endpoints: [endpoint] };
-  const source = await openEtcd(access);
+  const source = (await openEtcd(access)) as EtcdSource;
   const holder = new ConnectionHolder(() => undefined);
   onTestFinished(() => holder.end());
   holder.trust();
