@@ -92,6 +92,13 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect(states(old)).toEqual(['a old']);
   });
 
+  test('finds the first state of an object that was being deleted from the start', async (c) => {
+    const revision = await c.mark('configmaps/shop/a');
+    await c.mark('configmaps/shop/a');
+    const found = await c.find({ resource: 'cm', name: 'a' });
+    expect([states(found), found.objects[0]?.revision]).toEqual([['a deleting'], revision]);
+  });
+
   test('finds the existing and the last deleted objects of a resource', async (c) => {
     for (const state of ['old', 'good']) {
       for (const name of ['a', 'b']) await c.put(`configmaps/shop/${name}`, state);

@@ -398,3 +398,11 @@ describe('an aborted list', () => {
     expect(failed.cause.code).toBe('timeout');
   });
 });
+
+it.each([
+  ['', 'resourcePrefix cannot be empty'],
+  ['/', 'resourcePrefix cannot be /'],
+  ['pods', 'resourcePrefix needs to start from /'],
+])('refuses to create a store with the resource prefix "%s"', (resourcePrefix, message) => {
+  expect(() => testStore({ etcd: scriptedEtcd({}).reader, resourcePrefix })).toThrow(message);
+});

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '#cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
 import { systemClock } from '#common/clock';
@@ -57,6 +57,18 @@ describe('a snapshot', () => {
     reader.close();
     expect(kvs).toHaveLength(2);
     expect(kvs).toEqual(all.filter((kv) => kv.modRevision >= minModRevision));
+  });
+
+  it('asks for a larger heap if its index, or that of an older revision, would not fit', async () => {
+    const reader = await open(file);
+    onTestFinished(() => {
+      reader.close();
+      vi.unstubAllEnvs();
+    });
+    vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=16');
+    const advice = /more than the 16 MiB of heap .* NODE_OPTIONS=--max-old-space-size=128,/;
+    await expect(open(file)).rejects.toThrow(advice);
+    await expect(reader.range({ ...registry, revision: 3n })).rejects.toThrow(advice);
   });
 
   it('refuses a later revision, and a reply beyond the limit', async () => {

@@ -1,0 +1,18 @@
+/** For tests of the readers below a list. */
+import { systemClock } from '#common/clock';
+import type { ReadContext } from '#engine/store/chunks';
+import { acceptList } from '#engine/store/listRun';
+import { ReceiptBuilder } from '#engine/store/receipt';
+import { scriptedEtcd, type Script } from '../../../support/scriptedEtcd';
+import { listOptions, testConfig } from '../../../support/testStore';
+import { fakeEtcd } from '../lists/targets/fakeEtcd';
+
+export function readContext(script: Script): ReadContext {
+  const config = testConfig({ etcd: scriptedEtcd(script).reader });
+  return acceptList(config, listOptions(), {}, new ReceiptBuilder(systemClock)).read;
+}
+
+export function etcdWithPods(count: number): ReturnType<typeof fakeEtcd> {
+  const keys = Array.from({ length: count }, (_, i) => `/registry/pods/web/pod-${i}`);
+  return fakeEtcd(new Map(keys.map((key) => [key, new Uint8Array(1)])));
+}
