@@ -9,7 +9,11 @@ import {
 } from 'vscode-languageserver/node';
 import { localPath } from '#common/localPath';
 
-type Declared = Partial<InitializeParams>;
+/** Both roots are older than workspace folders, and some editors still send only them. */
+export type Declared = Partial<Pick<InitializeParams, 'capabilities' | 'workspaceFolders'>> & {
+  readonly rootUri?: string | null;
+  readonly rootPath?: string | null;
+};
 
 export class Editor {
   private declared: Declared = {};
@@ -51,7 +55,6 @@ export class Editor {
   }
 }
 
-/** Both fields are older than workspace folders, and some editors still send only them. */
 function rootFolder({ rootUri, rootPath }: Declared): { uri: string }[] {
   if (rootUri) return [{ uri: rootUri }];
   return rootPath ? [{ uri: pathToFileURL(rootPath).href }] : [];

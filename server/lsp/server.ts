@@ -217,11 +217,10 @@ function registerLifecycle(
   };
   let registerQueryFeatures = (): void => undefined;
   connection.onInitialize((params) => {
-    const { initializationOptions, capabilities } = params;
     editor.initialize(params);
-    applySettings(initializationOptions);
-    if (isTrusted(initializationOptions)) trust();
-    const forQueries = queryCapabilities(capabilities, connection);
+    applySettings(params.initializationOptions);
+    if (isTrusted(params.initializationOptions)) trust();
+    const forQueries = queryCapabilities(params.capabilities, connection);
     registerQueryFeatures = forQueries.register;
     return {
       capabilities: {

@@ -10,6 +10,7 @@ import {
   type InitializeResult,
   type PublishDiagnosticsParams,
 } from 'vscode-languageserver/node';
+import type { Declared } from '#lsp/editor';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import { withPlainPunctuation } from '#lsp/standalone';
 import { requestParams } from '#protocol/lsp';
@@ -29,7 +30,7 @@ const TOKEN = Buffer.from('{"v":"meta.k8s.io/v1","rv":7,"start":"shop/cart\\u000
 );
 
 /** What the editor sends in `initialize`. */
-type Declare = (folder: string) => Partial<InitializeParams>;
+type Declare = (folder: string) => Declared;
 
 const WITH_FOLDERS = { workspace: { workspaceFolders: true } };
 

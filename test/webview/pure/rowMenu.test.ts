@@ -6,7 +6,8 @@ import * as data from '../support/data';
 
 function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): string[] {
   const state = { status, run: { columns, query: defaultQuery } };
-  const entries = rowMenuEntries([row], { store: { state } } as Controller, () => undefined);
+  const controller: unknown = { store: { state } };
+  const entries = rowMenuEntries([row], controller as Controller, () => undefined);
   return entries.map((entry) => entry?.text ?? '');
 }
 

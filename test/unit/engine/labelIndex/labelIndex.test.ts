@@ -15,7 +15,13 @@ import {
 } from '#engine/kube/selectors/index';
 import { LabelIndexBuilder } from '#engine/labelIndex/labelIndex';
 import { runs } from '../../../support/testSize';
-import { indexOf, pods, times, type Given, type Texts } from '../../selectors/language/stored/support';
+import {
+  indexOf,
+  pods,
+  times,
+  type Given,
+  type Texts,
+} from '../../selectors/language/stored/support';
 
 /** The cases of a topic, which come from Kubernetes' own tests and sources. */
 function vectors(topic: string): unknown {
