@@ -103,7 +103,7 @@ async function removeOldParts(folder, current) {
   await Promise.all(old.map((path) => rm(path)));
 }
 
-/** The folder of each page in `webview/`, and in `dist/webview`. A report's is named after its view type. */
+/** Each page's folder in `webview/`, and its folder in `dist/webview`, which for a report is its view type. */
 const pages = {
   panel: '.',
   audit: 'audit',

@@ -59,6 +59,9 @@ export const MAY_NOT_IMPORT = [
 /** Everybody may import it, so it imports nothing of ours or of Node.js. */
 const TEXT = 'server/common/text';
 
+/** Its files start programs, so nobody else may import them. */
+const LAUNCH = 'server/common/launch';
+
 /** Of `server/common`, these may import only `text`. */
 const IN_BROWSER = ['webview', 'server/protocol', TEXT];
 
@@ -102,6 +105,7 @@ function layerError(path, target) {
   const [from, ...above] = MAY_NOT_IMPORT.find(([folder]) => isIn(path, folder)) ?? [];
   const forbidden = above.find((folder) => isIn(target, folder));
   if (forbidden) return `${from} may not import ${forbidden}.`;
+  if (isIn(target, LAUNCH) && !isIn(path, LAUNCH)) return `${layer} may not import ${LAUNCH}.`;
   const common = IN_BROWSER.includes(layer) ? TEXT : 'server/common';
   if ([layer, common, ...allowed].some((folder) => isIn(target, folder))) return undefined;
   return `${layer} may not import ${target}.`;

@@ -9,6 +9,7 @@ type Source = [path: string, text: string];
 const root = resolve(import.meta.dirname, '../..');
 
 const REJECTED: Source[] = [
+  ['server/cli/a.ts', "import '#common/launch/cli';"],
   ['server/engine/store/a.ts', "import { x } from '../etcd/x';"],
   ['server/engine/store/a.ts', "import { x } from '#engine/store/x';"],
   ['server/common/a.ts', "import { x } from '#engine/kube/x';"],
