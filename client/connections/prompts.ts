@@ -1,6 +1,6 @@
 /** The questions of `Connections`, asked in VS Code. */
 import { isAbsolute } from 'node:path';
-import { plainText } from '#common/text/escape';
+import { cellText, plainText } from '#common/text/escape';
 import type { ConnectionSetting } from '#protocol/settings';
 import type { ConnectSnapshotParams } from '#protocol/sources';
 import { askText, confirmed, showError, showInformation, showWarning } from '../common/notices';
@@ -84,12 +84,12 @@ export const prompts: Prompts = {
     }),
   snapshotOptions,
   warnOfDamage: (sentences) => {
-    void showWarning(plainText(sentences));
+    void showWarning(cellText(sentences));
   },
   noteNoChecksum: (sentence) => {
     void showInformation(sentence);
   },
-  confirmSkipDamage: (sentences) => confirmed(plainText(sentences), 'Read what is left'),
+  confirmSkipDamage: (sentences) => confirmed(cellText(sentences), 'Read what is left'),
   confirmSwitch: (from, to) =>
     confirmed(
       `Switch from "${plainText(from)}" to "${plainText(to)}"? This stops what is running there.`,

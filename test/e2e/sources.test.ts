@@ -154,6 +154,7 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
     await code.page.getByRole('menuitem', { name: 'Open etcd snapshot' }).hover();
     await code.page.keyboard.press('Enter');
     await dialog(code).getByRole('button', { name: 'Read what is left' }).waitFor();
+    expect(await dialog(code).innerText()).not.toContain('…');
     await code.screenshot('damaged-offer');
     await dialog(code).getByRole('button', { name: 'Read what is left' }).press('Enter');
     await treeRow(code, /^replicasets/).waitFor();
