@@ -55,6 +55,10 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     return parent ? (parent.children ?? []) : this.rows;
   }
 
+  getParent(child: HistoryRow): HistoryRow | undefined {
+    return this.rows.find((row) => row.children?.includes(child));
+  }
+
   getTreeItem(row: HistoryRow): TreeItem {
     const command = { command: commands.openChange, title: 'Open', arguments: [row] };
     return Object.assign(
@@ -75,6 +79,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     if (status.state !== 'connected') throw refused('Connect to an etcd or a snapshot first.');
     const subject = { connectionNumber: status.connectionNumber, ...asked };
     await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status);
+    // The view's own focus command misses the tree if its rows have not arrived yet.
+    const [first] = this.rows;
+    if (first) await this.view?.reveal(first, { focus: true, select: false });
   }
 
   dispose(): void {

@@ -3,7 +3,7 @@ import { HistoryView } from '#client/objects/historyView';
 import type { History } from '#protocol/history';
 import type { ConnectionStatus } from '#protocol/status';
 
-const vscode = vi.hoisted(() => ({ ask: vi.fn(), view: { message: '' } }));
+const vscode = vi.hoisted(() => ({ ask: vi.fn(), view: { message: '', reveal: vi.fn() } }));
 
 vi.mock('vscode', async () => ({
   CancellationTokenSource: (await import('vscode-languageserver/node')).CancellationTokenSource,
@@ -37,6 +37,8 @@ it.each(['notConfirmed', 'earlierObjects'])(
     expect(vscode.view.message).toMatch(
       /^Found no deleted pods on prod\..* 4000 were not searched/,
     );
+    const focused = { focus: true, select: false };
+    expect(vscode.view.reveal).toHaveBeenLastCalledWith(view.getChildren()[0], focused);
     for (const answer of [undefined, 'Search']) {
       vscode.ask.mockResolvedValueOnce(answer);
       await view.open(view.getChildren()[0]);
