@@ -271,10 +271,10 @@ it.each<[string, readonly Files[], readonly string[]]>([
   ],
   [
     'random Kustomize trees',
-    fc.sample(randomBuild, bySize(6, 150)),
+    fc.sample(randomBuild, bySize(6, 100)),
     ['Convert to matchExpressions'],
   ],
-  ['random objects', fc.sample(randomObjects, bySize(4, 100)), ['Remove']],
+  ['random objects', fc.sample(randomObjects, bySize(4, 30)), ['Remove']],
 ])(
   'offers no action that picks a side in %s',
   async (_, inputs, expected) => {

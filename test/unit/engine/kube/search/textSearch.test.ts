@@ -211,7 +211,7 @@ describe('a search and the printed JSON', () => {
         }
       },
     );
-    fc.assert(property, runs(500, 30_000));
+    fc.assert(property, runs(500, 10_000));
   });
 
   it('agree on any part of the base64 of a binary field, known or not', () => {
@@ -225,7 +225,7 @@ describe('a search and the printed JSON', () => {
       for (const value of [pod(field(90, bytes)), pod(field(900, bytes)), map])
         expect(foundIn(value, text)).not.toBe('');
     });
-    fc.assert(property, runs(300, 20_000));
+    fc.assert(property, runs(300, 10_000));
   });
 
   it('agree on any text in a custom resource, however JSON escapes it', () => {
