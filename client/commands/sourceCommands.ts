@@ -38,7 +38,7 @@ export class SourceCommands {
         if (source) await connections.rename(source);
       },
       [commands.removeConnection]: (row: unknown) => this.remove(row),
-      [commands.examineConnection]: async (row: unknown) => {
+      [commands.diagnoseConnection]: async (row: unknown) => {
         connections.requireTrust();
         const source = await this.choose(row, 'Diagnose connection', ['etcd']);
         if (source) await this.services.diagnoses.show(source.id);

@@ -89,7 +89,7 @@ export function messageItem({ text: sentence, failed }: MessageNode): TreeItem {
   const setting = settingIn(text);
   if (failed?.kind === 'etcd') {
     const title = 'Diagnose connection';
-    item.command = { command: commands.examineConnection, title, arguments: [{ source: failed }] };
+    item.command = { command: commands.diagnoseConnection, title, arguments: [{ source: failed }] };
   } else if (setting !== undefined) {
     const command = 'workbench.action.openSettings';
     item.command = { command, title: 'Open setting', arguments: [`@id:${setting}`] };

@@ -239,7 +239,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     palette: false,
     menus: [onRow('connections', '2_change@3', String.raw`viewItem =~ /^(etcd|snapshot)\./`)],
   },
-  examineConnection: {
+  diagnoseConnection: {
     title: 'Diagnose connection',
     icon: 'pulse',
     palette: `${TRUSTED} && config.${settingId('connections')} != '[]'`,

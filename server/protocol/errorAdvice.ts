@@ -17,7 +17,7 @@ export interface TextFindings {
 /** The page that does the job of each `etcd-list` command. Links in advice run only these. */
 export const ADVICE_PAGES: ReadonlyMap<string, Command> = new Map([
   ['audit', commands.analyzeAuditLog],
-  ['doctor', commands.examineConnection],
+  ['doctor', commands.diagnoseConnection],
   ['explain', commands.listResources],
   ['get', commands.listResources],
   ['metrics', commands.readMetrics],

@@ -42,7 +42,7 @@ export const commands = {
   editConnection: 'etcdList.editConnection',
   renameConnection: 'etcdList.renameConnection',
   removeConnection: 'etcdList.removeConnection',
-  examineConnection: 'etcdList.examineConnection',
+  diagnoseConnection: 'etcdList.diagnoseConnection',
   refreshExplorer: 'etcdList.refreshExplorer',
   listStored: 'etcdList.listStored',
   listSelected: 'etcdList.listSelected',

@@ -494,7 +494,7 @@ export const vscodeCommands = words(`
   explainQuery compareQuery copyQueryAsKubectl copyQueryAsEtcdctl copyQueryAs revealValues
   showHistory showDeleted showRecovery openChange followLink
   copySelector showMetrics readMetrics toggleManagedFields addConnection importConnection
-  editConnection renameConnection removeConnection examineConnection refreshExplorer listStored
+  editConnection renameConnection removeConnection diagnoseConnection refreshExplorer listStored
   listSelected listManifest explainStored copyStoredAsKubectl copyKeyPrefix runAgain runDemoList
   showUsage listContext analyzeContext removeContext openRun removeRun clearRecent
   analyzeAuditLog analyzeSampleLog showOverview connectTo openSnapshot

@@ -127,7 +127,7 @@ it('shows why a connection failed, with its diagnosis one click away', async () 
   const message = await first(tree, await first(tree));
   expect(tree.getTreeItem(message)).toMatchObject({
     label: 'The certificate expired.',
-    command: { command: 'etcdList.examineConnection', arguments: [{ source: connected.source }] },
+    command: { command: 'etcdList.diagnoseConnection', arguments: [{ source: connected.source }] },
   });
 });
 
