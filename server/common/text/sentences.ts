@@ -16,3 +16,12 @@ export const asSentence = (text: string): string => `${upperFirst(text).replace(
 export function joined(parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(' · ');
 }
+
+const MAX_NAMED = 4;
+
+/** `a, b, c, d and 2 more`, without repeats. */
+export function firstOf(names: readonly string[]): string {
+  const all = [...new Set(names)];
+  const more = all.length - MAX_NAMED;
+  return all.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}

@@ -80,6 +80,19 @@ describe('a label in a patch', () => {
     );
   });
 
+  it('names the other objects whose selectors it breaks', async () => {
+    const messageFor = async (...budgets: string[]) => {
+      const more = budgets.map((name) => BUDGET.replace('oven', name));
+      const { findings } = await lint(withPatch('room: front', [BASE, ...more].join('---\n')));
+      return findings[0]?.message.replaceAll('\\', '/');
+    };
+    expect(await messageFor()).toMatch(/instead of room=back\.$/);
+    expect(await messageFor('a')).toMatch(
+      / The label also affects PodDisruptionBudget a \(\.\.\/base\/all.yaml:22\)\.$/,
+    );
+    expect(await messageFor('a', 'b', 'c', 'd', 'e')).toMatch(/ d \(.*\) and 1 more\.$/);
+  });
+
   it.each(['room: null', '{$patch: replace, app: bakery}'])(
     'is marked if it is removed: %s',
     async (labels) => {

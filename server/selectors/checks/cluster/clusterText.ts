@@ -2,10 +2,9 @@
 import { groupBy } from '#common/groupBy';
 import { cellText } from '#common/text/escape';
 import { bytesText, counted } from '#common/text/numbers';
+import { firstOf } from '#common/text/sentences';
 import type { ReadCost } from './clusterReader';
 import { ALL, type Unread } from './storedObjects';
-
-const MAX_NAMED = 4;
 
 export const WHY_UNREAD = {
   forbidden: 'you may not list them',
@@ -13,12 +12,6 @@ export const WHY_UNREAD = {
   failed: 'the server failed to list them',
   tooMany: 'there are too many',
 } as const;
-
-function firstOf(names: readonly string[]): string {
-  const all = [...new Set(names)];
-  const more = all.length - MAX_NAMED;
-  return all.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
-}
 
 export function unreadLines(unread: readonly Omit<Unread, 'target'>[]): string[] {
   const local = unread.filter(({ namespace }) => namespace !== ALL);

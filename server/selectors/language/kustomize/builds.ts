@@ -2,6 +2,7 @@
 import { dirname, relative } from 'node:path';
 import { groupBy } from '#common/groupBy';
 import { contains } from '#common/sourceText/span';
+import { firstOf } from '#common/text/sentences';
 import type { Span } from '#engine/kube/selectors/index';
 import { cached } from '../cached';
 import {
@@ -53,10 +54,15 @@ type Outcome = 'reported' | 'unmatched' | 'unknown' | 'matched' | 'deleted';
 
 const WORST_FIRST = ['reported', 'unmatched', 'unknown', undefined, 'matched', 'deleted'] as const;
 
+/** A finding at a label. `owner` describes the object whose selector the label breaks. */
+interface Mark extends Diagnostic {
+  readonly owner: string;
+}
+
 interface CheckedBuild {
   readonly verdicts: readonly Verdict[];
   /** By the file that wrote the label. */
-  readonly marks: ReadonlyMap<string, readonly Diagnostic[]>;
+  readonly marks: ReadonlyMap<string, readonly Mark[]>;
   /** By the anchor of a selector, and by the position of a deleted object. */
   readonly outcomes: ReadonlyMap<object | undefined, Outcome>;
 }
@@ -153,7 +159,11 @@ export class Builds {
     const groups = groupBy(all, ({ code, span }) => `${code} ${span.start}`);
     return [...groups.values()].flatMap((same) => {
       const related = distinct(same.flatMap((it) => it.related ?? [])).slice(0, MAX_RELATED);
-      return same.slice(0, 1).map((first) => ({ ...first, related }));
+      return same.slice(0, 1).map(({ owner, ...first }) => {
+        const others = same.map((it) => it.owner).filter((it) => it !== owner);
+        const also = others.length > 0 ? ` The label also affects ${firstOf(others)}.` : '';
+        return { ...first, message: first.message + also, related };
+      });
     });
   }
 
@@ -234,7 +244,7 @@ export class Builds {
   private check(top: string): CheckedBuild {
     const all = this.objectsOf(top);
     const outcomes = new Map<object, Outcome>();
-    const marks = new Map<string, Diagnostic[]>();
+    const marks = new Map<string, Mark[]>();
     const verdicts = checkObjects(all, top, this.index);
     if (keepsAllMatches(all)) return { outcomes, marks, verdicts };
     const objects = finalObjects(all);
@@ -321,14 +331,15 @@ function distinct(places: readonly RelatedPlace[]): RelatedPlace[] {
   return [...new Map(places.map((it) => [JSON.stringify(it), it])).values()];
 }
 
-function markOf({ file, step, owner, selection, found }: Break, top: string): Diagnostic[] {
+function markOf({ file, step, owner, selection, found }: Break, top: string): Mark[] {
   const folder = relative(dirname(file), dirname(top));
   const build = folder === '' ? 'this build' : `the build of ${folder}`;
   const entry = atSelector(owner.source, selection);
   const effect = needsBuild(found) ? 'matches other objects' : 'does not match';
-  const advice = `With this label, the selector of ${describeEntry(entry, file)} ${effect} in ${build}.`;
+  const described = describeEntry(entry, file);
+  const advice = `With this label, the selector of ${described} ${effect} in ${build}.`;
   const related = [relatedTo(entry, 'Selector')];
   return step.span
-    ? [{ ...diagnostic(found.code, found.message, step.span), advice, related }]
+    ? [{ ...diagnostic(found.code, found.message, step.span), advice, related, owner: described }]
     : [];
 }
