@@ -6,7 +6,7 @@ import {
   ensureBuilt,
   ensureInstalled,
   root,
-  runNode,
+  runNodeHere,
   runNodeWithoutOutput,
 } from './scripts/setup.mjs';
 
@@ -33,7 +33,7 @@ ensureInstalled();
 await ensureBuilt();
 const args = process.argv.slice(2);
 if (args.length > 0) {
-  process.exitCode = await runNode(cli, ...args);
+  process.exitCode = await runNodeHere(cli, ...args);
 } else {
   process.exitCode = await runNodeWithoutOutput(cli, ...demo);
   if (process.exitCode === 0) console.log(next);

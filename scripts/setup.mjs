@@ -99,9 +99,12 @@ export const runNode = (...args) => runWith('inherit', args);
 /** The same, with only what it prints on standard error. */
 export const runNodeWithoutOutput = (...args) => runWith('ignore', args);
 
-function runWith(output, args) {
+/** As `runNode`, but in the current folder, for a command line with the user's paths. */
+export const runNodeHere = (...args) => runWith('inherit', args, process.cwd());
+
+function runWith(output, args, cwd = root) {
   const stdio = ['inherit', output, 'inherit'];
-  const child = spawn(process.execPath, args, { cwd: root, stdio });
+  const child = spawn(process.execPath, args, { cwd, stdio });
   // A terminal sends Ctrl-C to the child as well: passed on, it would arrive twice.
   const terminal = [process.stdin, process.stdout, process.stderr].some((stream) => stream.isTTY);
   process.on('SIGINT', () => terminal || child.kill('SIGINT'));

@@ -52,6 +52,13 @@ describe('--build', () => {
     write('build/bundles.json', builtAt + 10, record(true));
   });
 
+  it('lets start.mjs run a command in the folder where it was called', () => {
+    copyFileSync(join(import.meta.dirname, '../../start.mjs'), join(project, 'start.mjs'));
+    write('dist/cli/main.js', builtAt + 5, 'console.log(process.cwd())');
+    const args = [join(project, 'start.mjs'), 'lint', '.'];
+    expect(execFileSync(process.execPath, args, { cwd: box, encoding: 'utf8' })).toBe(`${box}\n`);
+  });
+
   it('keeps a production build that is up to date', () => {
     expect(builds()).toBe(false);
   });
