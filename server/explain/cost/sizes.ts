@@ -58,7 +58,9 @@ function reconcile(byStored: MeanSizes, byJson: MeanSizes, known: KnownObjects):
   if (keys >= resourceKeys && seen.low > expected.high) return both;
   const isExact = seen.low === seen.high;
   if (isExact || keys < resourceKeys * MIN_TYPICAL_SHARE) return byJson;
-  if (keys >= resourceKeys) return byStored;
+  if (keys >= resourceKeys && seen.likely < expected.low) return byStored;
+  // The sample may have met escapes, or a rare large object.
+  if (keys >= resourceKeys) return { plain: byStored.plain, json: between(expected, seen) };
   // The objects that the sample missed may be in this namespace, or in another.
   return { plain: between(byStored.plain, byJson.plain), json: between(expected, seen) };
 }

@@ -224,7 +224,6 @@ describe('bytes', () => {
   it.each([
     ['a sample that agrees', 1000, sampled(2400), 2400, 1900],
     ['a sample that missed the large objects', 1000, sampled(700), 2200, 1900],
-    ['a sample that hit a rare large object', 1000, sampled(30_000, 0), 2200, 1900],
     ['a sample that is full of escapes', 1000, sampled(9000), 9000, 1900],
     ['a run that returned only small objects', 1000, exactly(550), 550, 475],
     ['a sample of a small namespace', 100, sampled(550), 550, 475],
@@ -235,6 +234,15 @@ describe('bytes', () => {
     const { sent } = cost('1.34', uri, known);
     const means = [sent.json!, sent.protobuf!].map(({ likely }) => Math.floor(likely / keys));
     expect([means, sent.json?.doubt]).toEqual([[json, protobuf], undefined]);
+  });
+
+  it('are a range as JSON if an unsure sample is far above the stored mean', () => {
+    const sizes = { bytesPerKey: exactly(2000), jsonBytes: sampled(5000, 1250) };
+    const { sent } = cost('1.34', 'configmaps', { keys: 1000, resourceKeys: 1000, ...sizes });
+    expect(sent.json?.doubt).toBe('wide');
+    expect([sent.json!.low, sent.json!.high, sent.protobuf!.likely]).toEqual(
+      [2.2e6, 5e6, 1.9e6].map((bytes) => expect.closeTo(bytes, -4)),
+    );
   });
 
   it('are a range if the sample of a large namespace contradicts the stored mean', () => {
