@@ -53,7 +53,8 @@ export class Trail {
     const { grid } = this;
     const place = { filter: grid?.typedFilter ?? '', selected: grid?.keys.activeRow?.key };
     const steps = [...trail];
-    if (run && !isElsewhere(run, status))
+    // After a list that the user declined, the run that is still shown has its step already.
+    if (run && !isElsewhere(run, status) && trail.at(-1)?.query !== run.query)
       steps.push({ ...this.stepOf(run.query), ...place, query: run.query, follow: run.follow });
     this.show({ query, follow: false, filter: '', ...how }, steps.slice(-MAX_STEPS));
   }

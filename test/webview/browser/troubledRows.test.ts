@@ -168,6 +168,21 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     expect(await panel.button('Search inside objects').count()).toBe(0);
   });
 
+  it('searches everything at the revision of the list', async () => {
+    await show('pods', pods);
+    await panel.button('More').click();
+    await panel.textbox('resourceVersion').fill('7');
+    await panel.page.keyboard.press('Enter');
+    await expect.poll(() => panel.host.called('list')).toHaveLength(2);
+    await panel.settled();
+    await panel.textbox('Filter').fill('redis');
+    await panel.button('Search inside objects').click();
+    await panel.button('Search everything').click();
+    await expect
+      .poll(() => panel.host.called('list')[3])
+      .toMatchObject({ query: { resource: '/registry/', resourceVersion: '7' } });
+  });
+
   it('offers to search inside the objects for a text that Filter misses', async () => {
     await show('pods', pods);
     const search = panel.button('Search inside objects');

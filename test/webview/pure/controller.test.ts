@@ -98,6 +98,14 @@ describe('links', () => {
     expect(controller.trail.stepOf(events)).toBeUndefined();
   });
 
+  it('adds one step, however often the user declines a link', async () => {
+    const { controller, store } = await listed();
+    vi.spyOn(controller, 'run').mockResolvedValue();
+    controller.trail.goTo(events);
+    controller.trail.goTo(events);
+    expect(store.state.trail).toHaveLength(1);
+  });
+
   it('keeps the trail if the list on screen goes on after a link was declined', async () => {
     const { controller, store, lists } = await listed();
     controller.trail.goTo(events);
