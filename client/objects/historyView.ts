@@ -81,7 +81,9 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status);
     // The view's own focus command misses the tree if its rows have not arrived yet.
     const [first] = this.rows;
-    if (first) await this.view?.reveal(first, { focus: true, select: false });
+    const revealed = first && this.view?.reveal(first, { focus: true, select: false });
+    // VS Code rejects a row that a later history has replaced.
+    await revealed?.then(undefined, () => undefined);
   }
 
   dispose(): void {

@@ -160,3 +160,14 @@ it('does not repeat a confirmed replay to read past folded revisions', async () 
   await view.open(view.getChildren()[0]);
   expect(request).toHaveBeenCalledTimes(2);
 });
+
+it('shows the history although its first row cannot take the focus', async () => {
+  const unsearched = { upTo: '4000', revisions: 9000, reason: 'notConfirmed' };
+  const request = vi.fn().mockResolvedValue({ ...history, unsearched });
+  const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
+  const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
+  vscode.view.reveal.mockClear().mockRejectedValueOnce(new Error('Cannot resolve tree item'));
+  await view.show({ resource: 'pods' });
+  expect(vscode.view.reveal).toHaveBeenCalledOnce();
+  expect(view.getChildren()).toHaveLength(1);
+});
