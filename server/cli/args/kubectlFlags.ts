@@ -9,7 +9,7 @@ const NOT_NEEDED = 'leave it out';
 
 /** Ends the advice on something that only kubectl can do. */
 export const orKubectl = (args: string): string =>
-  `Or run kubectl itself: "etcd-list serve -- kubectl ${args}", with your connection flags before "--"`;
+  `Or run kubectl itself: "etcd-list serve -- kubectl ${args}", with your etcd or snapshot flags before "--"`;
 
 /** These work through `serve`. */
 const SERVED_FLAG =
