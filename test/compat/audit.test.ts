@@ -91,7 +91,8 @@ describe('audit', () => {
   it.each(Object.entries(contract.queryColumns))(
     'keeps the columns in the query for %s',
     async (engine, columns) => {
-      const { stdout } = await run(['audit', `--print-query=${engine}`, '--since=1h']);
+      const { code, stdout } = await run(['audit', `--print-query=${engine}`, '--since=1h']);
+      expect(code).toBe(exitCodes.done);
       expect(stdout.split(/\W+/)).toEqual(expect.arrayContaining(columns));
     },
   );

@@ -20,6 +20,7 @@ import { expectShape } from './shape';
 import {
   copySamples,
   csvRows,
+  htmlOf,
   jsonOf,
   lines,
   once,
@@ -96,12 +97,14 @@ describe('get', () => {
     expect(list).toMatchObject({ apiVersion: 'v1', kind: 'List' });
     expect(list.items.map(({ kind }) => kind)).toEqual(['Pod', 'Pod']);
     expect(list.metadata.continue).toMatch(/^[\w-]+$/);
+    expectShape(list, { items: [{ metadata: { namespace: 'string' }, spec: 'object' }] });
   });
 
   it('prints a receipt as JSON lines', async () => {
     const { requests, total } = receiptOf((await firstPage()).stderr);
     for (const request of requests) expectShape(request, contract.receipt.request);
     expectShape(total, contract.receipt.total);
+    expectShape(total, { resourceVersion: 'string' });
     expect(requests.slice(0, 3)).toMatchObject([
       { n: 1, operation: 'list', endpoint, startKey: '/registry/pods/', limit: 2, revision: '0' },
       { n: 2, startKey: expect.stringContaining('\0') as string, limit: 4 },
@@ -121,10 +124,13 @@ describe('get', () => {
     const names = [...list.items, ...pods].map(({ metadata }) => `pod/${metadata.name}`);
     expect(names).toEqual(lines((await allPages()).stdout));
     expect(names).toHaveLength(4);
+    expect(pods.map(({ kind }) => kind)).toEqual(['Pod', 'Pod']);
   });
 
   it('prints a List as YAML with the number of remaining objects, and one object alone', async () => {
-    const list = parse((await ask(['get', 'pods', '--limit=1', '-o', 'yaml'])).stdout) as Listed;
+    const result = await ask(['get', 'pods', '--limit=1', '-o', 'yaml']);
+    expect([outcome(result), lines(result.stdout)[0]]).toEqual([0, 'apiVersion: v1']);
+    const list = parse(result.stdout) as Listed;
     expectShape(list, contract.list);
     expect(list).toMatchObject({ kind: 'List', metadata: { remainingItemCount: 399 } });
     const { name = '', namespace = '' } = list.items[0]?.metadata ?? {};
@@ -188,7 +194,7 @@ describe('get', () => {
   });
 
   it('writes its counters to a file that metrics reads', async () => {
-    await allPages();
+    expect(outcome(await allPages())).toBe(0);
     const text = readFileSync(join(dir, 'get.prom'), 'utf8');
     for (const name of contract.counters) {
       expect(text).toMatch(new RegExp(`^${name}\\{.*\\} \\d`, 'm'));
@@ -198,11 +204,12 @@ describe('get', () => {
   });
 
   it('serves a list from a watch cache', async () => {
-    const { stdout, stderr } = await ask([
+    const { code, stdout, stderr } = await ask([
       ...['get', 'deployments', '--resource-version=0', '--serve-from=watch-cache', '-o', 'name'],
       ...['--watch-cache-limit=64MiB', '--feature-gates=ListFromCacheSnapshot=true'],
       '--receipt=json',
     ]);
+    expect(code).toBe(exitCodes.done);
     expect(stdout).toMatch(/^(?:deployment\.apps\/[a-z\d-]+\n)+$/);
     expect(receiptOf(stderr).total).toMatchObject({ servedBy: 'watchcache', requests: 0 });
   });
@@ -317,7 +324,7 @@ describe('run', () => {
     const yaml = await ask(['run', 'pages.etcdlist.yaml', '-o', 'name']);
     const text = await ask(['run', '-', '-o', 'name'], 'list pods -l app=nginx --limit=2\n');
     expect(new Set(lines(yaml.stdout)).size).toBe(2);
-    expect(yaml.stdout).toBe(text.stdout);
+    expect(text).toMatchObject({ code: exitCodes.done, stdout: yaml.stdout });
   });
 
   it('masks Secrets by default', async () => {
@@ -448,6 +455,10 @@ it('overview answers only what fills an etcd, and names the rest as a blind spot
   expectShape(overview.parts[0]?.tables, contract.overviewTables);
   expect(overview).toMatchObject({ parts: [{ question: 'usage' }] });
   expectShape(overview, { blindSpots: ['string'] });
+});
+
+it('overview prints a page about a live etcd', async () => {
+  expect(htmlOf(await ask(['overview', '-o', 'html']))).toContain('pods');
 });
 
 it('demo runs a command against its own etcd, and returns its exit code', async () => {

@@ -74,7 +74,7 @@ export const flags = {
   resources: words('--storage -y --yes -o table --output=table --skip-unreadable'),
   mcp: [],
   lsp: words('--helm'),
-  serve: words('--show-secrets --skip-unreadable --stream=auto --receipt=json'),
+  serve: words('--revision=11 --show-secrets --skip-unreadable --stream=auto --receipt=json'),
   overview: words('--interval=10s --anonymize -o json --output=json'),
 };
 
@@ -116,7 +116,7 @@ export const contextCommands = {
   metrics: words('--command-timeout=30s --byte-budget=64MiB'),
   overview: [],
   mcp: [],
-  lint: words('--live -n web --namespace=web -A --all-namespaces -y --yes'),
+  lint: words('--live -n web --namespace=web -A --all-namespaces -y --yes --skip-git-ignored'),
   'token check': [],
 };
 

@@ -146,12 +146,13 @@ describe('commands, keys and files', () => {
 
 describe('settings', () => {
   it.each(Object.entries(contract.settings))('%s keeps its default and its values', (id, was) => {
-    const { default: value, minimum, maximum, enum: choices } = properties[id] ?? {};
+    const { type, default: value, minimum, maximum, enum: choices } = properties[id] ?? {};
     // More languages may get a hover.
     if (id === 'etcdList.hoverLanguages') {
       expect(value).toEqual(expect.arrayContaining([was.default].flat()));
     } else if ('default' in was) expect(value).toEqual(was.default);
     else expect(value).toBe(choices?.at(-1));
+    expectShape(value, type === 'integer' ? 'number' : String(type));
     expect(minimum ?? -Infinity).toBeLessThanOrEqual(was.from ?? Infinity);
     expect(maximum ?? Infinity).toBeGreaterThanOrEqual(was.to ?? -Infinity);
     expect(choices ?? []).toEqual(expect.arrayContaining([...(was.choices ?? [])]));

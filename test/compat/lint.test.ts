@@ -1,6 +1,6 @@
 /** What repositories and their CI rely on in `lint`. Its output formats are in `offline.test.ts`. */
 import { once } from 'node:events';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -16,6 +16,9 @@ const dir = copySamples();
 
 const lint = (args: readonly string[], env: Record<string, string> = {}) =>
   cli.run(['lint', ...args], { cwd: dir, env });
+
+const service = (name: string, app: string) =>
+  `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {selector: {app: '${app}'}}\n`;
 
 it('keeps the id of the hook for pre-commit', () => {
   const hooks = readFileSync(join(import.meta.dirname, '../../.pre-commit-hooks.yaml'), 'utf8');
@@ -34,8 +37,6 @@ it('--live names the cluster, and the stored object of each finding', async () =
 });
 
 it('--verbose names the selectors that match nothing or were not checked', async () => {
-  const service = (name: string, app: string) =>
-    `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {selector: {app: '${app}'}}\n`;
   writeFileSync(join(dir, 'gaps.yaml'), `${service('db', 'db')}---\n${service('web', '{{ a }}')}`);
   expect(jsonOf(await lint(['gaps.yaml', '--verbose', '-ojson']))).toMatchObject({
     coverage: { matched: 0, withFinding: 0, unmatched: 1, formOnly: 0, notChecked: 1 },
@@ -43,6 +44,25 @@ it('--verbose names the selectors that match nothing or were not checked', async
       { file: 'gaps.yaml', start: { line: 4 }, state: 'unmatched', selector: 'app=db' },
       { state: 'notChecked', reason: 'template' },
     ],
+  });
+});
+
+it('counts each selector in exactly one state', async () => {
+  const { stdout } = await lint(['across', '-ojson']);
+  const report = JSON.parse(stdout) as { selectors: number; coverage: Record<string, number> };
+  const { selectors, coverage } = report;
+  expect(coverage['matched']).toBeGreaterThan(0);
+  expect(coverage['withFinding']).toBeGreaterThan(0);
+  expect(Object.values(coverage).reduce((sum, count) => sum + count)).toBe(selectors);
+});
+
+it('counts a selector as not checked if its Pods may come from a remote base', async () => {
+  mkdirSync(join(dir, 'remote'));
+  const resources = 'resources: [db.yaml, https://git.example/shop//base]\n';
+  writeFileSync(join(dir, 'remote/kustomization.yaml'), resources);
+  writeFileSync(join(dir, 'remote/db.yaml'), service('db', 'db'));
+  expect(jsonOf(await lint(['remote', '-ojson']))).toMatchObject({
+    coverage: { unmatched: 0, notChecked: 1 },
   });
 });
 

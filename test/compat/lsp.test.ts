@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startProcess } from '../lsp/client';
 import { programs } from '../support/programs';
@@ -11,6 +13,33 @@ it('lsp takes its flags, answers on standard output, and exits with 0', async ()
   await client.rpc.sendRequest('shutdown');
   await client.rpc.sendNotification('exit');
   expect(await client.exited).toBe(0);
+});
+
+it('lsp announces completion, hovers and fixes to an editor without capabilities', async () => {
+  const client = await startProcess({ initialize: false }, [], programs.cli, ['lsp']);
+  onTestFinished(() => client.stop());
+  const editor = { processId: null, rootUri: null, capabilities: {} };
+  const offered: unknown = expect.toSatisfy(Boolean);
+  expect(await client.rpc.sendRequest('initialize', editor)).toMatchObject({
+    capabilities: {
+      completionProvider: offered,
+      hoverProvider: offered,
+      codeActionProvider: offered,
+    },
+  });
+});
+
+it('lsp marks the selector that misses the labels of its template', async () => {
+  const client = await startProcess({}, [], programs.cli, ['lsp']);
+  onTestFinished(() => client.stop());
+  const published = new Promise<{ diagnostics: { code: string }[] }>((resolve) => {
+    client.rpc.onNotification('textDocument/publishDiagnostics', resolve);
+  });
+  const text = readFileSync(join(import.meta.dirname, 'samples/findings.yaml'), 'utf8');
+  const textDocument = { uri: 'untitled:findings.yaml', languageId: 'yaml', version: 1, text };
+  await client.notify('textDocument/didOpen', { textDocument });
+  const found = (await published).diagnostics.find(({ code }) => code === 'template-labels');
+  expect(found).toMatchObject({ severity: 1, range: { start: { line: 27 } } });
 });
 
 it('lsp publishes a finding with its code', async () => {

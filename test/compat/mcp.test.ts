@@ -1,7 +1,10 @@
 /** Compares `mcp` with `contract.ts`. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cli } from '../cli/process';
 import { connectMcp, type McpSession } from '../support/mcpClient';
+import { shopSnapshot } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import { copySamples, expectCards } from './support';
@@ -65,6 +68,15 @@ it('mcp answers with isError without a cluster, and for a missing file', async (
   onTestFinished(() => mcp.client.close());
   expect(await mcp.call('usage', {})).toMatchObject({ isError: true });
   expect(await mcp.call('audit', { files: ['missing.jsonl'] })).toMatchObject({ isError: true });
+});
+
+it('mcp answers from a damaged snapshot, with a warning', async () => {
+  writeFileSync(join(dir, 'cut.db'), shopSnapshot().subarray(0, -1));
+  const mcp = await connectMcp(['mcp', '--snapshot=cut.db'], { cwd: dir });
+  onTestFinished(() => mcp.client.close());
+  const { isError, json } = await mcp.call('run_list', { resource: 'pods', limit: 1 });
+  expect(isError).toBe(false);
+  expectShape(json, { names: ['string'], messages: ['string'] });
 });
 
 it('mcp exits with 0 when its input ends', async () => {

@@ -96,6 +96,7 @@ describe('lint', () => {
     expectShape(report, contract.lint);
     const found = Object.fromEntries(report.findings.map((one) => [one.code, one.severity]));
     expect(contract.findings).toMatchObject(found);
+    expect(found).toMatchObject({ syntax: 'error', 'template-labels': 'error' });
     expect(Object.keys(found).length).toBeGreaterThanOrEqual(36);
   });
 
@@ -112,9 +113,15 @@ describe('lint', () => {
     expect(Object.fromEntries(severities)).toEqual(contract.findings);
   });
 
-  it("takes the hook's flag, and both names of a remark", async () => {
-    const given = ['--skip-git-ignored', '--severity=information', '--fail-on=remark'];
-    expect((await run(['lint', ...given, 'findings.etcdlist'])).code).toBe(exitCodes.failed);
+  it('takes both names of a remark, prints it as a remark, and can fail on it', async () => {
+    const budget = 'apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: { name: all }\n';
+    writeFileSync(join(dir, 'remark.yaml'), `${budget}spec: { selector: {} }\n`);
+    const lint = (...args: string[]) =>
+      run(['lint', '--severity=information', 'remark.yaml', ...args]);
+    expect(outcome(await lint('--fail-on=warning', '--skip-git-ignored'))).toBe(0);
+    const { code, stdout } = await lint('--fail-on=remark');
+    expect(code).toBe(exitCodes.failed);
+    expect(stdout).toMatch(/^remark\.yaml:4:\d+: remark: .+ \[empty-selector\]$/m);
   });
 
   it('reads .etcd-list.yaml', async () => {
@@ -349,6 +356,7 @@ it("metrics reads etcd's own metrics", async () => {
   const result = await run(['metrics', 'member.txt', '-o', 'json']);
   const report = jsonOf(result) as { verdict: { findings: unknown } };
   expectShape(report, contract.members);
+  expectShape(report, { blindSpots: 'array' });
   expectCards(report.verdict.findings);
   expect(report).toMatchObject({
     status: 'trouble',
@@ -361,7 +369,9 @@ describe('usage --metrics', () => {
     writeFileSync(join(dir, 'pasted.txt'), text);
     const usage = jsonOf(await run(['usage', '--metrics=pasted.txt', '-o', 'json']));
     expectShape(usage, { findings: 'array' });
-    return usage as { findings: unknown };
+    const report = usage as { findings: unknown[] };
+    if (report.findings.length > 0) expectCards(report.findings);
+    return report;
   }
 
   it('reads the JSON of etcdctl endpoint status', async () => {
@@ -398,22 +408,24 @@ describe('token', () => {
   const [text = ''] = Object.values(contract.tokens);
 
   it.each(Object.entries(contract.tokens))('encode %s', async (from, made) => {
-    expect((await run(['token', 'encode', ...from.split(' ')])).stdout).toBe(`${made}\n`);
+    const result = await run(['token', 'encode', ...from.split(' ')]);
+    expect([outcome(result), result.stdout]).toEqual([0, `${made}\n`]);
   });
 
   it('decode prints JSON, revision and start key', async () => {
-    const { stdout } = await run(['token', 'decode', text, '--prefix=/registry/pods/']);
+    const { code, stdout } = await run(['token', 'decode', text, '--prefix=/registry/pods/']);
+    expect(code).toBe(exitCodes.done);
     for (const [name, value] of Object.entries(contract.decodedToken)) {
       expect(lines(stdout).find((line) => line.startsWith(`${name}  `))).toContain(value);
     }
   });
 
   it('decode finds the token in a line of standard input', async () => {
-    const { stdout } = await run(
+    const { code, stdout } = await run(
       ['token', 'decode', '-'],
       `410 /api/v1/pods?continue=${text}&limit=2\n`,
     );
-    expect(stdout).toContain(contract.decodedToken.json);
+    expect([code, stdout]).toEqual([0, expect.stringContaining(contract.decodedToken.json)]);
   });
 
   it.each([

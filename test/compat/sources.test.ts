@@ -8,10 +8,12 @@ import { cli } from '../cli/process';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
 import { zipOf } from '../unit/diagnosis/audit/log/support';
-import { damagedShop } from '../support/shopSnapshot';
+import { damagedShop, shopSnapshot } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import {
+  bodyClient,
+  client,
   copySamples,
   csvRows,
   htmlOf,
@@ -25,9 +27,6 @@ import {
 const { exitCodes } = contract;
 
 const dir = copySamples();
-
-/** A client for `serve`, which prints the status of each path. */
-const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
 
 /** The value of every Secret in the snapshot and in the fake cluster. */
 const secret = 'aHVudGVyMg==';
@@ -105,6 +104,65 @@ describe('--snapshot', () => {
     expect(result.stdout + result.stderr).not.toContain(secret);
   });
 
+  it('history lists the changes of a whole namespace, newest first, with both states', async () => {
+    const found = jsonOf(await read('history', '/registry/', '-n', 'shop', '--diff', decrypt));
+    expect(found).toMatchObject({
+      oldestRevision: '1',
+      latestRevision: '8',
+      hasMore: false,
+      hasKubernetes: true,
+    });
+    const { changes } = found as { changes: Record<string, unknown>[] };
+    expect(
+      changes.slice(2, 5).map(({ type, name, before, after }) => [type, name, before, after]),
+    ).toEqual([
+      ['created', 'aescbc', undefined, '6'],
+      ['deleted', 'removed', '4', undefined],
+      ['changed', 'logging', '3', '4'],
+    ]);
+    const level = (name: string): unknown => expect.stringContaining(`level: ${name}`);
+    expect(changes[4]).toMatchObject({
+      keyHex: Buffer.from('/registry/configmaps/shop/logging').toString('hex'),
+      texts: { before: level('debug'), after: level('warn'), masked: false },
+    });
+  });
+
+  it('get --revision prints the list of that time', async () => {
+    expect(jsonOf(await read('get', 'cm', '--revision=3'))).toMatchObject({
+      metadata: { resourceVersion: '3' },
+      items: [{ data: { level: 'debug' } }, { metadata: { name: 'removed' } }],
+    });
+  });
+
+  it('get --revision exits with 3 for a revision that the snapshot has compacted', async () => {
+    const file = join(import.meta.dirname, '../unit/engine/sources/snapshot/restored.db.gz');
+    const result = await cli.run(['get', '/registry/', '--revision=2', `--snapshot=${file}`]);
+    expect(result).toMatchObject({ code: exitCodes.expired, stdout: '' });
+  });
+
+  it('get --show-storage covers every resource of a namespace', async () => {
+    const args = ['get', '/registry/', '-n', 'shop', '--show-storage', '--snapshot=snapshot.db'];
+    const result = await cli.run([...args, decrypt], { cwd: dir });
+    expect(outcome(result)).toBe(0);
+    expect(result.stdout).toMatch(/^KEY .* STORED AS +ENCRYPTION\b/);
+    expect(result.stdout).toMatch(/^\/registry\/configmaps\/shop\/logging .* v1 +none$/m);
+    expect(result.stdout).toMatch(/^\/registry\/secrets\/shop\/aesgcm .* v1 +aesgcm \(sample\)$/m);
+  });
+
+  it('resources --storage counts the objects of each resource by version and key', async () => {
+    const encrypted = ['aescbc', 'aesgcm', 'secretbox'].map((provider) => ({
+      apiVersion: null,
+      encryption: { provider, keyName: 'sample' },
+      objects: 1,
+    }));
+    expect(jsonOf(await read('resources', '--storage', '--yes'))).toMatchObject({
+      resources: [
+        { resource: 'configmaps', stored: [{ apiVersion: 'v1', encryption: null, objects: 1 }] },
+        { resource: 'secrets', stored: encrypted },
+      ],
+    });
+  });
+
   it('history --deleted names the revision at which get finds the object', async () => {
     expect(jsonOf(await read('history', 'cm', '-A', '--deleted'))).toMatchObject({
       changes: [{ type: 'deleted', name: 'removed', revision: '5', before: '4' }],
@@ -123,22 +181,61 @@ describe('--snapshot', () => {
     expect([outcome(result), result.stdout]).toEqual([0, `${status}\n`]);
   });
 
-  it('serve without a program prints one line that sets KUBECONFIG', async () => {
-    const { code, stdout } = await cli.run(['serve', '--snapshot=snapshot.db'], {
-      cwd: dir,
-      env: { ETCD_LIST_SHELL: 'bash' },
-      whileRunning: async (child) => {
-        onTestFinished(() => void child.kill());
-        await once(child.stdout!, 'data');
-        child.kill('SIGINT');
-      },
-    });
-    expect(stdout).toMatch(/^export KUBECONFIG=.+\n$/);
-    // Windows ends the process at once.
-    if (process.platform === 'win32') return;
-    const path = stdout.slice('export KUBECONFIG='.length).trim().replaceAll("'", '');
-    expect([code, existsSync(path)]).toEqual([exitCodes.done, false]);
+  it('serve --show-secrets sends the values of a Secret', async () => {
+    const serve = ['serve', '--snapshot=snapshot.db', decrypt, '--show-secrets'];
+    const program = [...bodyClient, '/api/v1/namespaces/shop/secrets/aescbc'];
+    const result = await cli.run([...serve, '--', ...program], { cwd: dir });
+    expect(jsonOf(result)).toMatchObject({ data: { key: secret } });
   });
+
+  it('serve starts a receipt with the selector, and counts the matches', async () => {
+    const serve = ['serve', '--snapshot=snapshot.db', '--receipt=json', '--', ...client];
+    const { stderr } = await cli.run([...serve, '/api/v1/configmaps?labelSelector=!tier'], {
+      cwd: dir,
+    });
+    expect(/^\{"type":"(\w+)"/m.exec(stderr)?.[1]).toBe('list');
+    expect(recordsOf(stderr)).toMatchObject({
+      list: { labelSelector: '!tier' },
+      total: { returned: 1 },
+    });
+  });
+
+  writeFileSync(join(dir, 'cut.db'), shopSnapshot().subarray(0, -1));
+
+  it('lint says that the snapshot is damaged, and exits with 1', async () => {
+    const { code, stdout } = await cli.run(['lint', '-A', '--snapshot=cut.db', '-ojson'], {
+      cwd: dir,
+    });
+    expect(code).toBe(exitCodes.failed);
+    expect(JSON.parse(stdout)).toMatchObject({ cluster: { isDamaged: true } });
+  });
+
+  it.each([
+    ['snapshot.db', 'SIGINT', exitCodes.done],
+    ['snapshot.db', 'SIGHUP', exitCodes.hungUp],
+    ['cut.db', 'SIGINT', exitCodes.failed],
+  ] as const)(
+    'serve of %s prints one line that sets KUBECONFIG, and ends at %s with %i',
+    async (file, signal, wanted) => {
+      let path = '';
+      const { code, stdout } = await cli.run(['serve', `--snapshot=${file}`], {
+        cwd: dir,
+        env: { ETCD_LIST_SHELL: 'bash' },
+        whileRunning: async (child) => {
+          onTestFinished(() => void child.kill());
+          const line = String(await once(child.stdout!, 'data'));
+          path = line.slice('export KUBECONFIG='.length).trim().replaceAll("'", '');
+          const isThere = existsSync(path);
+          child.kill(process.platform === 'win32' ? 'SIGINT' : signal);
+          expect(isThere).toBe(true);
+        },
+      });
+      expect(stdout).toMatch(/^export KUBECONFIG=.+\n$/);
+      // Windows ends the process at once.
+      if (process.platform === 'win32') return;
+      expect([code, existsSync(path)]).toEqual([wanted, false]);
+    },
+  );
 
   it('exits with 2 for a truncated file', async () => {
     writeFileSync(join(dir, 'short.db'), snapshot.subarray(0, 3 * 4096));
@@ -187,10 +284,9 @@ describe('a snapshot with history', () => {
       request: { n: 1 },
       total: { continue: '' },
     });
-    const revision = `--revision=${String(records['total']?.['resourceVersion'])}`;
     const script =
       'process.exitCode = 7; JSON.parse(fs.readFileSync(process.env.KUBECONFIG))["current-context"]';
-    expect(await run(...serve, revision, process.execPath, '-p', script)).toMatchObject({
+    expect(await run(...serve, process.execPath, '-p', script)).toMatchObject({
       code: 7,
       stdout: 'etcd-list\n',
     });
@@ -321,7 +417,10 @@ describe('a snapshot with history', () => {
 
   it('overview gives no all-clear, since a snapshot shows no load', async () => {
     const overview = jsonOf(await run('overview', '--snapshot=snapshot.db.gz', '-o', 'json'));
-    expect(overview).toMatchObject({ status: 'unknown', parts: [{ status: 'healthy' }] });
+    expect(overview).toMatchObject({
+      status: 'unknown',
+      parts: [{ question: 'usage', status: 'healthy' }],
+    });
   });
 
   it('overview --anonymize replaces the names of the file, the objects and their writer', async () => {
@@ -380,7 +479,8 @@ describe('a context without kubectl', () => {
   });
 
   it('resources prints the counts of the API server', async () => {
-    expect((await direct(['resources', '--context=.'])).stdout).toMatch(/^pods +12\b/m);
+    const result = await direct(['resources', '--context=.']);
+    expect([outcome(result), result.stdout]).toEqual([0, expect.stringMatching(/^pods +12\b/m)]);
   });
 
   it('explain says who counted the matches', async () => {
@@ -401,6 +501,10 @@ describe('a context without kubectl', () => {
     expectShape(overview, contract.overview);
     expect(overview.parts.map(({ question }) => question).sort()).toEqual(['load', 'usage']);
     expectShape(overview, contract.health);
+    expect(overview).toHaveProperty(
+      'status',
+      expect.stringMatching(/^(?:trouble|healthy|unknown)$/),
+    );
   });
 
   it('overview --anonymize replaces the context and its address', async () => {
@@ -490,6 +594,7 @@ describe.skipIf(process.platform === 'win32')('--context', () => {
     );
     expectShape(usage, contract.usageOfContext);
     expect(usage).toMatchObject({
+      resources: [{ resource: 'nodes', objects: 3 }],
       uncounted: [{ resource: 'pods', bytes: null }],
       databases: [{ name: 'etcd-0', sizeBytes: 5000 }],
       mostWritten: [

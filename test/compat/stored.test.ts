@@ -1,12 +1,12 @@
 /** Revisions, watches, prefixes and storage details on a live etcd. */
 import { once } from 'node:events';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
 import * as contract from './contract';
 import { each, expectShape } from './shape';
-import { jsonOf, lines, recordsOf } from './support';
+import { bodyClient, client, jsonOf, lines, outcome, recordsOf } from './support';
 
 const time = '2026-01-01T10:00:00Z';
 const secret = {
@@ -27,6 +27,13 @@ async function startEtcd(): ReturnType<typeof startDemoEtcd> {
   return etcd;
 }
 
+type Store = Awaited<ReturnType<typeof startEtcd>>['store'];
+
+function putSecret(store: Store, name: string, labels: object = {}): void {
+  const metadata = { name, namespace: 'web', labels };
+  store.put(utf8(`/registry/secrets/web/${name}`), utf8(JSON.stringify({ ...secret, metadata })));
+}
+
 async function readJson(...args: string[]): Promise<unknown> {
   const etcd = await startEtcd();
   return jsonOf(await cli.run([...args, '-ojson', `--endpoints=${etcd.endpoint}`]));
@@ -37,6 +44,77 @@ it('history has the writer and time, and says what is unknown or left out', asyn
     changes: [{ unknown: 'unreadable' }, { writer: 'helm', time, texts: { masked: false } }],
     isLive: true,
     unsearched: { upTo: '2', revisions: 604, reason: 'earlierObjects' },
+  });
+});
+
+it('history of a live etcd takes a selector and a limit, and counts its requests', async () => {
+  const { store, endpoint } = await startEtcd();
+  for (const name of ['first', 'second', 'other']) putSecret(store, name, { tier: name });
+  store.delete(utf8('/registry/secrets/web/first'));
+  const args = [
+    'history',
+    'secrets',
+    '-n',
+    'web',
+    '-l',
+    'tier!=other',
+    '--limit=2',
+    '-y',
+    '-ojson',
+  ];
+  expect(jsonOf(await cli.run([...args, `--endpoints=${endpoint}`]))).toMatchObject({
+    changes: [
+      { type: 'deleted', name: 'first' },
+      { type: 'created', name: 'second' },
+    ],
+    hasMore: true,
+    cost: { requests: expect.toSatisfy((count: number) => count > 0) as unknown },
+  });
+});
+
+it('history --prefix gives the size of a binary value on an etcd without Kubernetes', async () => {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  for (const last of [1, 2]) etcd.store.put(utf8('blobs/a'), Uint8Array.of(0, 255, last));
+  const found = jsonOf(
+    await cli.run(['history', '--prefix=blobs/', '-ojson', `--endpoints=${etcd.endpoint}`]),
+  );
+  expect(found).toMatchObject({
+    hasKubernetes: false,
+    changes: [{ type: 'changed', binaryBytes: 3 }, { type: 'created' }],
+  });
+  expect(found).not.toHaveProperty('changes.0.unknown');
+});
+
+describe('an autoscaler that is stored in an old version', () => {
+  async function run(command: string, ...args: string[]) {
+    const { store, endpoint } = await startEtcd();
+    const autoscaler = {
+      apiVersion: 'autoscaling/v1',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'till', namespace: 'shop' },
+      spec: { scaleTargetRef: { kind: 'Deployment', name: 'till' }, maxReplicas: 3 },
+    };
+    store.put(
+      utf8('/registry/horizontalpodautoscalers/shop/till'),
+      utf8(JSON.stringify(autoscaler)),
+    );
+    return cli.run([command, `--endpoints=${endpoint}`, ...args]);
+  }
+
+  it.each([
+    ['hpa', 'autoscaling/v2'],
+    ['hpa.v1.autoscaling', 'autoscaling/v1'],
+  ])('is printed by get %s as %s', async (resource, apiVersion) => {
+    expect(jsonOf(await run('get', resource, '-ojson'))).toMatchObject({ items: [{ apiVersion }] });
+  });
+
+  it('is offered by serve in both versions', async () => {
+    const paths = ['v1', 'v2'].map(
+      (version) => `/apis/autoscaling/${version}/horizontalpodautoscalers`,
+    );
+    const result = await run('serve', '--', ...client, ...paths);
+    expect([outcome(result), result.stdout]).toEqual([0, '200\n200\n']);
   });
 });
 
@@ -73,6 +151,18 @@ it('resources --storage has the version and key of a KMS provider', async () => 
   expect(resources[0].stored.map(({ encryption }) => encryption)).toContainEqual(
     expect.objectContaining({ provider: 'kms', version: 'v2', keyId: 'k1' }),
   );
+});
+
+it('resources --storage keeps the colon in the name of a key', async () => {
+  const { store, endpoint } = await startEtcd();
+  store.put(
+    utf8('/registry/configmaps/shop/a'),
+    utf8(`k8s:enc:aescbc:v1:may:2026:${'x'.repeat(32)}`),
+  );
+  const args = ['resources', 'cm', '--storage', '--yes', '-ojson', `--endpoints=${endpoint}`];
+  expect(jsonOf(await cli.run(args))).toMatchObject({
+    resources: [{ stored: [{ encryption: { keyName: 'may:2026' } }] }],
+  });
 });
 
 it.each([
@@ -130,12 +220,8 @@ it('get -w prints one line of JSON for each event, masks Secrets, and counts the
 
 it('get --watch-only prints a deletion, and not the list', async () => {
   const { store, endpoint } = await startEtcd();
-  const put = (name: string): void => {
-    const value = JSON.stringify({ ...secret, metadata: { name, namespace: 'web' } });
-    store.put(utf8(`/registry/secrets/web/${name}`), utf8(value));
-  };
-  put('kept');
-  put('dropped');
+  putSecret(store, 'kept');
+  putSecret(store, 'dropped', { tier: 'db' });
   const watch = ['get', 'secrets', '-n', 'web', '--watch-only', '--output-watch-events', '-ojson'];
   const { stdout } = await cli.run([...watch, '--receipt=json', `--endpoints=${endpoint}`], {
     whileRunning: async (child) => {
@@ -149,6 +235,56 @@ it('get --watch-only prints a deletion, and not the list', async () => {
   });
   expect(JSON.parse(stdout)).toMatchObject({
     type: 'DELETED',
-    object: { metadata: { name: 'dropped' } },
+    object: { metadata: { name: 'dropped', labels: { tier: 'db' } } },
+  });
+});
+
+it('get --watch-only prints the names that match, and counts the other changes as read', async () => {
+  const { store, endpoint } = await startEtcd();
+  putSecret(store, 'earlier', { tier: 'db' });
+  const watch = ['get', 'secrets', '-n', 'web', '-l', 'tier=db', '--watch-only', '-oname'];
+  const { stdout, stderr } = await cli.run(
+    [...watch, '--receipt=json', `--endpoints=${endpoint}`],
+    {
+      whileRunning: async (child) => {
+        onTestFinished(() => void child.kill());
+        await once(child.stderr!, 'data');
+        putSecret(store, 'other');
+        putSecret(store, 'later', { tier: 'db' });
+        await once(child.stdout!, 'data');
+        child.kill('SIGINT');
+      },
+    },
+  );
+  expect(stdout).toBe('secret/later\n');
+  if (process.platform === 'win32') return;
+  expect(recordsOf(stderr)['watch']).toMatchObject({ read: 2, matched: 1 });
+});
+
+describe('a watch from more than 5,000 revisions back', () => {
+  async function startBusyEtcd(): Promise<string> {
+    const { store, endpoint } = await startEtcd();
+    for (let i = 0; i < 5000; i++) store.put(utf8('/registry/masterleases/a'), utf8(''));
+    putSecret(store, 'late');
+    return `--endpoints=${endpoint}`;
+  }
+
+  it('gets 410 from serve', async () => {
+    const path = '/api/v1/configmaps?watch=1&resourceVersion=2&timeoutSeconds=5';
+    const result = await cli.run(['serve', await startBusyEtcd(), '--', ...bodyClient, path]);
+    expect(jsonOf(result)).toMatchObject({ type: 'ERROR', object: { code: 410 } });
+  });
+
+  it('makes get -w warn and go on', async () => {
+    const watch = ['get', 'secrets', '-n', 'web', '-w', '--resource-version=2', '-oname'];
+    const { stdout, stderr } = await cli.run([...watch, await startBusyEtcd()], {
+      whileRunning: async (child) => {
+        onTestFinished(() => void child.kill());
+        await once(child.stdout!, 'data');
+        child.kill('SIGINT');
+      },
+    });
+    expect(stdout).toBe('secret/late\n');
+    expect(stderr).toMatch(/^warning: .*revisions/m);
   });
 });

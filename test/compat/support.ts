@@ -30,6 +30,19 @@ export function vectorOf(metric: object, value: number): string {
   return JSON.stringify({ status: 'success', data: { resultType: 'vector', result } });
 }
 
+/** A client for `serve`, which prints the status of each path. */
+export const client = [process.execPath, join(import.meta.dirname, '../support/getPaths.mjs')];
+
+/** A client for `serve`, which prints the body of one path. */
+export const bodyClient = [
+  process.execPath,
+  '-e',
+  `
+  const { clusters: [{ cluster }], users: [{ user }] } = JSON.parse(fs.readFileSync(process.env.KUBECONFIG));
+  const options = { ca: atob(cluster['certificate-authority-data']), headers: { authorization: 'Bearer ' + user.token } };
+  https.get(cluster.server + process.argv[1], options, (reply) => reply.pipe(process.stdout));`,
+];
+
 /** Runs a command once, for all tests that check its output. */
 export function once(start: () => Promise<CliResult>): () => Promise<CliResult> {
   let result: Promise<CliResult> | undefined;
