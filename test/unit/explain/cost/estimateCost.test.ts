@@ -240,9 +240,8 @@ describe('bytes', () => {
     const sizes = { bytesPerKey: exactly(2000), jsonBytes: sampled(5000, 1250) };
     const { sent } = cost('1.34', 'configmaps', { keys: 1000, resourceKeys: 1000, ...sizes });
     expect(sent.json?.doubt).toBe('wide');
-    expect([sent.json!.low, sent.json!.high, sent.protobuf!.likely]).toEqual(
-      [2.2e6, 5e6, 1.9e6].map((bytes) => expect.closeTo(bytes, -4)),
-    );
+    const totals = [sent.json!.low, sent.json!.high, sent.protobuf!.likely];
+    expect(totals.map((bytes) => Math.floor(bytes / 1000))).toEqual([2200, 5000, 1900]);
   });
 
   it('are a range if the sample of a large namespace contradicts the stored mean', () => {
