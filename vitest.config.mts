@@ -57,7 +57,6 @@ const slow = [
   'test/unit/cli/lintClusterChange.test.ts',
   'test/unit/cli/overview.test.ts',
   'test/unit/cli/projectFile.test.ts',
-  'test/unit/cli/recognize.test.ts',
   'test/unit/cli/run.test.ts',
   'test/unit/cli/whyNothingFound.test.ts',
   'test/unit/client/hover/candidate.test.ts',

@@ -1,4 +1,4 @@
-/** What the `wine` stage runs: its own tests, and the quick tests of paths, processes, files and signals. */
+/** What the `wine` stage runs: its own tests, and quick tests of paths, processes, files and signals. It cannot run a `slow` file. */
 export const chosenFiles = [
   'test/wine',
   'test/smoke',
@@ -19,7 +19,6 @@ export const chosenFiles = [
   'test/unit/common/smallFile.test.ts',
   'test/unit/common/systemShell.test.ts',
   'test/unit/contextNamespace.test.ts',
-  'test/unit/selectors/language/across/checkAcross.test.ts',
   'test/unit/selectors/language/across/versionsInFolder.test.ts',
   'test/unit/selectors/language/manifest/kustomizeContext.test.ts',
   'test/unit/selectors/language/manifest/kustomizeInEditor.test.ts',
