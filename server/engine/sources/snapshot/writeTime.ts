@@ -1,7 +1,6 @@
 /** etcd stores no times, and a copy changes a file's date. So the objects say when a backup was taken. */
 import { isEtcdError } from '#engine/etcd/errors';
 import type { StoredRevision } from '#engine/etcd/interfaces';
-import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { toPrintable } from '#engine/kube/print/printable';
 import { textAt } from '#engine/lists/targets/jsonFields';
 import { findWriteTime as findManagedTime } from '../history/changes';
@@ -10,6 +9,16 @@ import type { EtcdAccess, Source } from '../source';
 
 const SEARCHED_REVISIONS = 5000n;
 const DECODED_WRITES = 20;
+const MANAGED_TIME_STEP_MS = 1000;
+
+/** The times in one write, or NaN. Clients set `renewed` and `lastSeen` by their own clocks. */
+interface Times {
+  readonly revision: bigint;
+  readonly managed: number | undefined;
+  readonly created: number;
+  readonly renewed: number;
+  readonly lastSeen: number;
+}
 
 /**
  * The time of a snapshot's newest write, or of the newest up to `revision`, in milliseconds since
@@ -25,33 +34,67 @@ export async function findWriteTime(
   const last = revision ?? (await reader.status(reader.currentEndpoint, { signal })).revision;
   const first = last > SEARCHED_REVISIONS ? last - SEARCHED_REVISIONS : 0n;
   const writes = [...etcd.reader.revisionsBetween(first, last)].filter((each) => !each.isDeletion);
+  const newest = writes.slice(-DECODED_WRITES).flatMap((write) => readTimes(write, etcd) ?? []);
   // A rewrite, as for a new encryption key, keeps an object's old times. Leases go on meanwhile.
-  const leases = writes.filter(({ key }) => key.includes('/leases/'));
-  const times = [...writes.slice(-DECODED_WRITES), ...leases.slice(-DECODED_WRITES)]
-    .flatMap((write) => readTimes(write, etcd))
+  const leases = readLeases(writes, etcd);
+  const times = [...newest, ...leases]
+    .flatMap(({ managed, lastSeen, created }) => [managed ?? lastSeen, created])
+    .concat(agreedRenewal(leases, newest))
     .filter((time) => time > 0);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function readTimes(write: StoredRevision, etcd: EtcdAccess): number[] {
+/** The last write of each Lease that was written lately. `renewed` stays only where it is needed. */
+function readLeases(writes: readonly StoredRevision[], etcd: EtcdAccess): Times[] {
+  const leases = writes.filter(({ key }) => key.includes('/leases/'));
+  const keys = new Set(leases.slice(-DECODED_WRITES).map(({ key }) => key));
+  return [...keys].flatMap((key) => {
+    const lastTwo = leases.filter((write) => write.key === key).slice(-2);
+    const [last, before] = lastTwo.reverse().flatMap((write) => readTimes(write, etcd) ?? []);
+    if (last === undefined) return [];
+    return lacksServerTime(last, before) ? last : { ...last, renewed: NaN };
+  });
+}
+
+/** Before Kubernetes 1.25, a renewal did not move the time in `managedFields`. */
+function lacksServerTime(last: Times, before: Times | undefined): boolean {
+  if (last.managed === undefined) return true;
+  return last.managed === before?.managed && last.renewed - before.renewed >= MANAGED_TIME_STEP_MS;
+}
+
+/**
+ * A holder's clock may be ahead. So this is the time that more than half of the Leases have reached,
+ * and no renewal counts as later than an object that was created after it.
+ */
+function agreedRenewal(leases: readonly Times[], newest: readonly Times[]): number {
+  const times = leases
+    .filter(({ renewed }) => renewed > 0)
+    .map(({ renewed, revision }) => {
+      const next = newest.find((write) => write.revision > revision && write.created > 0);
+      return Math.min(renewed, next?.created ?? Infinity);
+    })
+    .sort((a, b) => b - a);
+  return times[Math.floor(times.length / 2)] ?? NaN;
+}
+
+function readTimes(write: StoredRevision, etcd: EtcdAccess): Times | undefined {
   try {
     const kv = write.read();
     const options = { key: kv.key, modRevision: kv.modRevision, asStored: true };
     const object = withObject(kv, etcd, (stored) => toPrintable(stored, options).value);
-    if (object === undefined) return [];
-    const times = [findManagedTime(object) ?? clientTime(object)];
-    const created = Date.parse(textAt(object, 'metadata', 'creationTimestamp'));
-    return kv.version === 1n ? [...times, created] : times;
+    if (object === undefined) return undefined;
+    const kind = textAt(object, 'kind');
+    const timeAt = (...path: string[]): number => Date.parse(textAt(object, ...path));
+    return {
+      revision: write.revision,
+      managed: findManagedTime(object),
+      created: kv.version === 1n ? timeAt('metadata', 'creationTimestamp') : NaN,
+      renewed: kind === 'Lease' ? timeAt('spec', 'renewTime') : NaN,
+      lastSeen: kind === 'Event' ? timeAt('lastTimestamp') : NaN,
+    };
   } catch (error) {
     // A damaged value must not hide the others.
-    if (isEtcdError(error, 'other')) return [];
+    if (isEtcdError(error, 'other')) return undefined;
     throw error;
   }
-}
-
-/** Clients set these times by their own clocks, so they count only without `managedFields`. */
-function clientTime(object: JsonObject): number {
-  const kind = textAt(object, 'kind');
-  if (kind === 'Lease') return Date.parse(textAt(object, 'spec', 'renewTime'));
-  return kind === 'Event' ? Date.parse(textAt(object, 'lastTimestamp')) : NaN;
 }

@@ -11,6 +11,7 @@ const at = (minute: number): string => `2026-03-09T18:${minute}:00Z`;
 
 interface Write {
   readonly kind: string;
+  readonly name?: string;
   readonly metadata?: object;
   readonly fields?: object;
   readonly version?: bigint;
@@ -25,9 +26,9 @@ const managed = (kind: string, minute: number, fields = {}): Write => ({
 
 /** The minute that is found in these writes, which have the revisions 1, 2, … */
 async function minuteOf(writes: readonly Write[], upTo?: bigint): Promise<number | undefined> {
-  const stored = writes.map(({ kind, metadata, fields, version = 2n, isBroken }, i) => {
-    const [key, revision] = [`/registry/${kind.toLowerCase()}s/shop/a`, BigInt(i + 1)];
-    const object = { apiVersion: 'v1', kind, metadata: { name: 'a', ...metadata }, ...fields };
+  const stored = writes.map(({ kind, name = 'a', metadata, fields, version = 2n, isBroken }, i) => {
+    const [key, revision] = [`/registry/${kind.toLowerCase()}s/shop/${name}`, BigInt(i + 1)];
+    const object = { apiVersion: 'v1', kind, metadata: { name, ...metadata }, ...fields };
     const read = () => {
       if (isBroken) throw new EtcdError({ code: 'other', message: 'damaged', endpoint: '' });
       const value = utf8(JSON.stringify(object));
@@ -62,6 +63,58 @@ describe("the time of a snapshot's newest write", () => {
   it('comes from a Lease if the last writes only rewrote old objects', async () => {
     const rewrites = Array.from({ length: 100 }, () => managed('Secret', 10));
     expect(await minuteOf([managed('Lease', 40), ...rewrites])).toBe(40);
+  });
+
+  const renewal = (name: string, managedMinute: number, renewTime: string): Write => ({
+    ...managed('Lease', managedMinute, { spec: { renewTime } }),
+    name,
+  });
+  /** As before Kubernetes 1.25: the managed time stays. */
+  const oldLease = (name: string, minute: number): Write[] =>
+    [minute - 1, minute].map((each) => renewal(name, 10, at(each)));
+  const unmanaged = (name: string, minute: number): Write => ({
+    kind: 'Lease',
+    name,
+    fields: { spec: { renewTime: at(minute) } },
+  });
+
+  it.each<[string, Write[], number]>([
+    ['moves no managed time', oldLease('a', 40), 40],
+    ['moves the managed time', [renewal('a', 29, at(58)), renewal('a', 30, at(59))], 30],
+    [
+      'is repeated within a second',
+      [renewal('a', 30, at(59)), renewal('a', 30, at(59).replace('Z', '.5Z'))],
+      30,
+    ],
+    ['is ahead of another Lease', [...oldLease('a', 40), ...oldLease('b', 59)], 40],
+    [
+      'is behind most Leases',
+      [...oldLease('a', 40), ...oldLease('b', 40), ...oldLease('c', 20)],
+      40,
+    ],
+    [
+      'is ahead, and the most frequent',
+      [...oldLease('a', 40), ...oldLease('b', 57), ...oldLease('b', 59)],
+      40,
+    ],
+    ['is ahead, without managedFields', [unmanaged('a', 40), unmanaged('b', 59)], 40],
+    [
+      'stands beside Leases with one write',
+      [...oldLease('a', 40), renewal('b', 10, at(40)), renewal('c', 10, at(40))],
+      40,
+    ],
+    [
+      'is ahead of a later creation',
+      [...oldLease('a', 59), managed('Pod', 15), { kind: 'Pod', metadata: created, version: 1n }],
+      20,
+    ],
+    [
+      'follows a creation',
+      [{ kind: 'Pod', metadata: created, version: 1n }, ...oldLease('a', 40)],
+      40,
+    ],
+  ])('is right if a renewal %s', async (_, writes, minute) => {
+    expect(await minuteOf(writes)).toBe(minute);
   });
 
   it('ignores the writes after the revision that was asked for', async () => {
