@@ -44,13 +44,18 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
       throw refusal(describe('the root of its pages is lost, so its keys cannot be found'));
     }
     const { losses } = state;
+    const hasChecksum = tailBytes === HASH_BYTES;
+    // Before 3.6, a compaction could also remove a deletion at its revision. A newer etcd may have
+    // restored such data, so the right hash outweighs the missing write.
+    const isIntact = hasChecksum && fileDamage === undefined && losses.why === undefined;
+    if (state.hasVersion && !isIntact) losses.expectCompactedWrite();
     if (losses.links.size > 0 && state.size.revisions === 0) {
       throw refusal(describe('all pages with its keys are lost'));
     }
     if (losses.unreadable !== undefined && how.skipsDamage !== true) {
       throw new SnapshotFileError(path, refusal(describe(losses.unreadable)), true);
     }
-    let health: SnapshotHealth = { hasChecksum: tailBytes === HASH_BYTES, isDataFile };
+    let health: SnapshotHealth = { hasChecksum, isDataFile };
     if (fileDamage !== undefined || losses.why !== undefined) {
       const why = describe(losses.unreadable ?? losses.why);
       health = { ...health, damage: { why, lost: losses.lostRevisions() } };

@@ -35,6 +35,8 @@ export interface StoredState {
   readonly size: IndexSize;
   /** The revision of the last compaction; 0 for none. */
   readonly compacted: bigint;
+  /** etcd stores its version since 3.6. */
+  readonly hasVersion: boolean;
   /** As in a running etcd's Status. */
   readonly alarms: readonly string[];
   readonly losses: Losses;
@@ -83,8 +85,6 @@ export async function readState(
     how.signal.throwIfAborted();
   }
   if (isHeapFull()) throw heapTooSmall(found.size, unread, heapLimit);
-  // Before 3.6, which stores its version, a compaction could also remove a deletion at its revision.
-  if (hasVersion) losses.expectCompactedWrite();
   const { runStep = runDirectly } = how;
   return runStep(() => {
     let alarms: string[] = [];
@@ -97,7 +97,8 @@ export async function readState(
         losses.why ??= error.message;
       }
     }
-    return { ...found.state(file.pagesRead * file.pageSize), compacted, alarms, losses };
+    const state = found.state(file.pagesRead * file.pageSize);
+    return { ...state, compacted, hasVersion, alarms, losses };
   });
 }
 
@@ -161,7 +162,7 @@ class Found {
     }
   }
 
-  state(usedBytes: number): Omit<StoredState, 'compacted' | 'alarms' | 'losses'> {
+  state(usedBytes: number): Omit<StoredState, 'compacted' | 'hasVersion' | 'alarms' | 'losses'> {
     const { places, currentPages, size } = this;
     const revision = this.losses.latestRevision;
     let latest = 0;

@@ -82,6 +82,38 @@ it('finds no damage in a whole file whose compaction removed the first writes of
   expect(await damageOf(withoutHash(compactedAt600))).toBeUndefined();
 });
 
+describe('a file of etcd 3.6 without the write at its compacted revision', () => {
+  /** As if an older etcd had compacted at a deletion, after all other writes. */
+  function restored() {
+    const data = dataFile(compactedAt600);
+    const name = 'finishedCompactRev';
+    for (let at = data.bytes.indexOf(name); at >= 0; at = data.bytes.indexOf(name, at + 1))
+      data.bytes.writeBigInt64BE(5000n, at + name.length);
+    return data;
+  }
+  async function healthOf(bytes: Buffer) {
+    const reader = await open(file, bytes, true);
+    reader.close();
+    return reader.health;
+  }
+
+  it('is healthy if its hash is right', async () => {
+    expect(await healthOf(withHash(restored().bytes))).toEqual({
+      hasChecksum: true,
+      isDataFile: false,
+    });
+  });
+
+  it('may lack its newest revisions without a hash, with a wrong one, or with other damage', async () => {
+    const { bytes } = restored();
+    const { zero, leaves } = restored();
+    for (const each of [bytes, withHash(bytes, plain), withHash(zero(leaves[3]!))])
+      expect((await healthOf(each)).damage?.lost.at(-1)).toEqual({
+        from: expect.any(String) as string,
+      });
+  });
+});
+
 describe('an unreadable page', () => {
   it('is refused, and passed over on request', async () => {
     const { bytes, leafWith, range, zero } = dataFile(plain);
