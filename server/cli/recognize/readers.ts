@@ -24,6 +24,7 @@ export const READERS: Readonly<Record<Exclude<Kind, 'unknown'>, Reader>> = {
   senders: { what: 'a count of requests by sender', command: ['explain'], takenBy: [] },
   token: { what: 'a continue token', command: ['token', 'decode'], takenBy: ['token decode'] },
   log: { what: 'a log', command: ['audit'], takenBy: ['audit'] },
+  archive: { what: 'packed files', command: ['audit'], takenBy: ['audit'] },
   counts: { what: 'a count of requests', command: ['audit'], takenBy: ['audit'] },
   scrape: { what: 'metrics', command: ['metrics'], takenBy: ['metrics'] },
   sizes: { what: 'sizes of etcd', command: ['usage', '--metrics'], takenBy: ['serverUsage'] },
@@ -59,7 +60,7 @@ export async function findRightCommand(
     const given = input === STDIN ? stdinHead : Buffer.from(input);
     const head = isText || input === STDIN ? given : await readFileHead(input, context);
     const found = await recognize(head, context);
-    if (found.kind === 'unknown' || isListName(input)) continue;
+    if (found.kind === 'unknown' || found.kind === 'archive' || isListName(input)) continue;
     // The conditions of stored objects quote errors.
     if (plan.command === 'lint' && found.kind === 'error' && DUMP.test(head.toString())) continue;
     const { what, command, takenBy } = READERS[found.kind];

@@ -23,10 +23,12 @@ import { findQueryText, hasSeveralQueries, isArgumentLine, startsLikeQuery } fro
 
 /** With more events than this, the user asks about the log and not about one request. */
 const MAX_PASTED_EVENTS = 5;
+/** Each file of a tar archive starts at a multiple of this. */
+const TAR_BLOCK_BYTES = 512;
 
 export type Recognized =
   | { readonly kind: 'query' | 'request' | 'error' | 'log' | 'counts' | 'scrape' | 'sizes' }
-  | { readonly kind: 'manifest' | 'snapshot' | 'unknown' }
+  | { readonly kind: 'manifest' | 'snapshot' | 'archive' | 'unknown' }
   | { readonly kind: 'token'; readonly token: string }
   /** Counts of requests that name only who sent them. */
   | { readonly kind: 'senders'; readonly senders: ReadonlyMap<string, number> };
@@ -50,7 +52,7 @@ export async function recognize(head: Buffer, context: Context): Promise<Recogni
   if (isBolt(bytes) || isZippedSnapshot) return { kind: 'snapshot' };
   // These hold objects, whose JSON would pass for a manifest.
   if (OTHER_DATABASES.includes(bytes.toString('latin1', 0, 16))) return { kind: 'unknown' };
-  if (isZip(bytes) || isTar(bytes)) return { kind: 'log' };
+  if (isZip(bytes) || isTar(bytes)) return recognizeArchive(bytes, context);
   const isWhole = bytes.length < HEAD_BYTES;
   if (isWhole && isArgumentLine(text)) return { kind: 'query' };
 
@@ -66,6 +68,13 @@ export async function recognize(head: Buffer, context: Context): Promise<Recogni
   if (log.hasTimes && (!isWhole || isGzip(head))) return { kind: 'log' };
   const pasted = recognizeText(text, log.events);
   return pasted.kind === 'unknown' && METRIC.test(text) ? { kind: 'scrape' } : pasted;
+}
+
+/** An `archive` starts with neither a snapshot nor a log. Its later files may be logs. */
+async function recognizeArchive(bytes: Buffer, context: Context): Promise<Recognized> {
+  for (let at = 0; at < bytes.length; at += TAR_BLOCK_BYTES)
+    if (isBolt(bytes.subarray(at))) return { kind: 'snapshot' };
+  return { kind: (await readAsLog(bytes, context)).hasTimes ? 'log' : 'archive' };
 }
 
 export function recognizeText(text: string, events: number): Recognized {

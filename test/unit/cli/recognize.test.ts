@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { runCommand } from '../../cli/inProcess';
+import { tarOf, zipOf } from '../diagnosis/audit/log/support';
 
 const folder = mkdtempSync(join(tmpdir(), 'recognize-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -232,5 +233,33 @@ describe('surprises', () => {
     const selectors = { labelSelector: 'a=b', fieldSelector: 'status.phase!=Running' };
     const list = { resource: 'pods', ...selectors, limit: 500n, toEnd: true };
     expect(listSurprises(list, ['-l', 'a=b', '--limit=5'])).toEqual([]);
+  });
+});
+
+describe('an archive', () => {
+  const tgz = async (name: string, content: string | Buffer): Promise<string> =>
+    save(`${name}.tar.gz`, gzipSync(await tarOf({ 'notes.txt': 'hello', [name]: content })));
+  const asSnapshot = async (path: string): Promise<string> =>
+    (await runCommand(['get', 'pods', '--snapshot', path])).stderr;
+
+  it('with a snapshot is not called a log', async () => {
+    const path = await tgz('night.db', BOLT_START);
+    expect(await asSnapshot(path)).toMatch(/it is a tar archive; unpack it first\W*$/);
+    const { stderr } = await runCommand(['explain', path]);
+    expect(stderr).toMatch(/has a snapshot of etcd.*unpack it first/s);
+  });
+
+  it('with other files is not called a log, though explain searches it for one', async () => {
+    const path = await tgz('other', 'nothing');
+    expect(await asSnapshot(path)).toMatch(/unpack it first\W*$/);
+    expect(await asSnapshot(save('other.zip', zipOf({ a: 'nothing' })))).not.toContain('audit');
+    const { stderr } = await runCommand(['explain', path]);
+    expect(stderr).toContain('has packed files, so this runs: etcd-list audit');
+  });
+
+  it('with a log is called one', async () => {
+    const zip = save('logs.zip', zipOf({ 'audit.log': auditLog(20) }));
+    for (const path of [await tgz('audit.log', auditLog(20)), zip])
+      expect(await asSnapshot(path)).toContain('has a log: run etcd-list audit');
   });
 });
