@@ -60,7 +60,7 @@ export function commandHandlers(services: Services): CommandHandlers {
       panel.runQuery({ query, follow: false, isLink: true, onEnd: () => undefined });
     },
     [commands.showHistory]: (argument) => historyView.show(objects.historySubject(argument)),
-    [commands.showRecovery]: (row) => showRecovery(lsp, row),
+    [commands.showRecovery]: (argument) => showRecovery(lsp, objects, argument),
     [commands.openChange]: (row) => historyView.open(row),
     [commands.copySelector]: async (text) => {
       if (typeof text === 'string') await copyToClipboard(text, 'the selector');

@@ -35,7 +35,12 @@ export interface Services {
   readonly audits: AuditPages;
   readonly objects: Pick<
     ObjectDocuments,
-    'reveal' | 'toggleManagedFields' | 'openNamed' | 'historySubject' | 'linkedQuery'
+    | 'reveal'
+    | 'toggleManagedFields'
+    | 'openNamed'
+    | 'historySubject'
+    | 'recoverySubject'
+    | 'linkedQuery'
   >;
   readonly historyView: Pick<HistoryView, 'show' | 'open'>;
   readonly clusterProblems: Pick<ClusterProblems, 'check'>;

@@ -26,7 +26,7 @@ import type { ObjectDocuments } from './objectDocuments';
 interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' | 'iconPath'> {
   readonly open?: () => Promise<void>;
   /** What `showRecovery` reads. */
-  readonly deleted?: RecoverySubject;
+  readonly recovery?: RecoverySubject;
   /** The revisions that this row folds. */
   readonly children?: HistoryRow[];
 }
@@ -65,7 +65,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
       new TreeItem(''),
       row,
       row.children ? { collapsibleState: TreeItemCollapsibleState.Collapsed } : { command },
-      row.deleted && { contextValue: 'deleted' },
+      row.recovery && { contextValue: 'deleted' },
     );
   }
 
@@ -169,9 +169,9 @@ function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
 function deletedObject(
   { type, keyHex: key, before }: Change,
   { connectionNumber = 0 }: HistorySubject,
-): Pick<HistoryRow, 'deleted'> {
+): Pick<HistoryRow, 'recovery'> {
   if (type !== 'deleted' || before === undefined) return {};
-  return { deleted: { key, revision: Number(before), connectionNumber } };
+  return { recovery: { key, revision: Number(before), connectionNumber } };
 }
 
 /** Offers what the read has left out, or else to read again. */

@@ -13,7 +13,7 @@ import {
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
 import type { TextDocumentShowOptions } from 'vscode';
 import type { Change } from '#protocol/history';
-import type { HistorySubject } from '#protocol/historyParams';
+import type { HistorySubject, RecoverySubject } from '#protocol/historyParams';
 import { linkTitles, type LinkName } from '#protocol/links';
 import type { ListQuery, OpenedObject, OpenObjectParams } from '#protocol/model';
 import { commands } from '#protocol/names';
@@ -25,7 +25,7 @@ import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
 import { firstChangedLine } from './firstChangedLine';
-import { objectName, objectPath, objectText } from './objectText';
+import { findKind, objectName, objectPath, objectText, SHOW_RECOVERY } from './objectText';
 
 const reveal = 'Reveal values';
 
@@ -52,6 +52,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private readonly shown = new Map<string, Shown>();
   /** By URI, for the documents that offer a history. */
   private readonly subjects = new Map<string, HistorySubject>();
+  /** By URI, for those of them that show a Kubernetes object. */
+  private readonly recoveries = new Map<string, RecoverySubject>();
   /** By URI, also for the documents that were opened by name. */
   private readonly linked = new Map<string, Pick<OpenedObject, 'links' | 'connectionNumber'>>();
   private readonly subscriptions;
@@ -65,6 +67,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       workspace.onDidCloseTextDocument(({ uri }) => {
         this.shown.delete(uri.toString());
         this.subjects.delete(uri.toString());
+        this.recoveries.delete(uri.toString());
         this.linked.delete(uri.toString());
       }),
       window.onDidChangeActiveTextEditor(() => this.noteMasked()),
@@ -87,7 +90,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private namedText(uri: Uri, address: ObjectAddress): Promise<string> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openNamedObject', address)).then(
       (object) => {
-        this.offerLenses(uri, object, address.resource);
+        this.offerLenses(uri, object, { resource: address.resource, revision: '' });
         return objectText(object);
       },
       (error: unknown) =>
@@ -111,6 +114,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const history = this.subjects.has(uri.toString())
       ? [lens('Show history', commands.showHistory)]
       : [];
+    if (this.recoveries.has(uri.toString()))
+      history.push(lens(SHOW_RECOVERY, commands.showRecovery));
     const links = this.queriesOf(uri.toString()).map(({ name }) =>
       lens(linkTitles[name], commands.followLink, name),
     );
@@ -144,10 +149,31 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     return link.query;
   }
 
-  private offerLenses(uri: Uri, object: OpenedObject, resource: string): void {
+  private offerLenses(
+    uri: Uri,
+    object: OpenedObject,
+    { resource, revision }: Pick<OpenObjectParams, 'resource' | 'revision'>,
+  ): void {
     const { historyKey: key, links, connectionNumber } = object;
     if (links) this.linked.set(uri.toString(), { links, connectionNumber });
-    if (key !== undefined) this.subjects.set(uri.toString(), { resource, key, connectionNumber });
+    if (key === undefined) return;
+    this.subjects.set(uri.toString(), { resource, key, connectionNumber });
+    if (findKind(object.text))
+      this.recoveries.set(uri.toString(), toRecovery(key, revision, object));
+  }
+
+  recoverySubject(argument: unknown): RecoverySubject {
+    const subject = this.recoveries.get(documentName(argument));
+    if (subject === undefined) throw refused('Open an object of an etcd or a snapshot first.');
+    return subject;
+  }
+
+  /** The state that opening the row would show. */
+  async recoveryOfRow(
+    params: OpenObjectParams,
+    token: CancellationToken,
+  ): Promise<RecoverySubject> {
+    return toRecovery(params.key, params.revision, await this.read(params, token));
   }
 
   historySubject(argument: unknown): HistorySubject {
@@ -262,7 +288,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const uri = Uri.from({ scheme: objectScheme, path: objectPath(object.title), query });
     const shown = { uri, object, params, isWhole };
     this.shown.set(uri.toString(), shown);
-    this.offerLenses(uri, object, params.resource);
+    this.offerLenses(uri, object, params);
     return shown;
   }
 
@@ -302,6 +328,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     this.changed.fire(uri);
     this.lensesChanged.fire();
   }
+}
+
+function toRecovery(key: string, revision: string, object: OpenedObject): RecoverySubject {
+  const { isCompacted, connectionNumber } = object;
+  return { key, revision: isCompacted ? 0 : Number(revision), connectionNumber };
 }
 
 function shownText({ object, params, isWhole }: Shown): string {

@@ -1,8 +1,16 @@
 import { truncate } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
+import { volumeWarning } from '#common/text/volumeWarning';
 import type { OpenedObject } from '#protocol/model';
 
 const MAX_TITLE_LENGTH = 120;
 const EXTENSION = /\.(?:yaml|json|txt)$/;
+
+export const SHOW_RECOVERY = 'Show manifests for recovery';
+
+/** The kind in an object's YAML. Undefined for another text. */
+export const findKind = (text: string): string | undefined =>
+  /(?:^|\n)kind: (\w+)\n/.exec(text)?.[1];
 
 /** The warning, as comments above the text, and whether values are masked or were revealed. */
 export function objectText(
@@ -14,6 +22,8 @@ export function objectText(
     ...(masked ? ['Values of this Secret are masked.'] : []),
     ...(revealed ? ['Values of this Secret are revealed.'] : []),
   ];
+  if (findKind(text) === 'PersistentVolume')
+    lines.push(...asSentence(volumeWarning(SHOW_RECOVERY)).split(/(?<=\.) /));
   if (lines.length === 0) return text;
   return `${lines.map((line) => `# ${line}`).join('\n')}\n${text}`;
 }

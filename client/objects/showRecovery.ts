@@ -6,6 +6,7 @@ import { fits } from '#protocol/schema';
 import { confirmed } from '../common/notices';
 import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
+import type { ObjectDocuments } from './objectDocuments';
 
 const SECRET_CHOICES = [
   { label: 'Leave Secrets out', detail: 'The recovery will be incomplete', isShown: false },
@@ -16,11 +17,17 @@ const SECRET_CHOICES = [
   },
 ];
 
-/** `row` is a deleted object of the history, or a namespace of the explorer. */
-export async function showRecovery(lsp: LspCaller, row: unknown): Promise<void> {
-  const { deleted, namespace } = (row ?? {}) as { deleted?: unknown; namespace?: unknown };
-  const subject = deleted ?? { namespace };
-  if (!fits(RecoverySubject, subject)) throw refused('Choose a deleted object or a namespace.');
+/** `argument` is a row with a `recovery` or a `namespace`, a lens's document, or nothing for the active one. */
+export async function showRecovery(
+  lsp: LspCaller,
+  objects: Pick<ObjectDocuments, 'recoverySubject'>,
+  argument: unknown,
+): Promise<void> {
+  const row =
+    typeof argument === 'object' ? argument : { recovery: objects.recoverySubject(argument) };
+  const { recovery, namespace } = (row ?? {}) as { recovery?: unknown; namespace?: unknown };
+  const subject = recovery ?? { namespace };
+  if (!fits(RecoverySubject, subject)) throw refused('Choose an object or a namespace.');
   const params = { subject, confirmed: false, showSecrets: false };
   let result = await lsp.request('etcdList/recover', params);
   // The answers must not apply to a connection that was opened in the meantime.

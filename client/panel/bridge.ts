@@ -40,8 +40,9 @@ export interface Workbench {
   runCommand(command: Command | 'workbench.trust.manage'): Promise<void>;
   /** Calls `afterDialog` unless it knew the answer without asking. */
   confirm(params: Params<'confirmUnlimited'>, afterDialog: () => void): Promise<boolean>;
-  /** Cancelling the token ends the etcd call; no editor opens after that. */
   showHistory(subject: Params<'showHistory'>): Promise<void>;
+  showRecovery(params: Params<'showRecovery'>, token: CancellationToken): Promise<void>;
+  /** Cancelling the token ends the etcd call; no editor opens after that. */
   openObject(params: Params<'openObject'>, token: CancellationToken): Promise<void>;
   /** Opens the comparison's page, which asks before it reads. */
   compare(query: ListQuery): Promise<void>;
@@ -217,6 +218,7 @@ export class Bridge {
         this.columnChoices.keep(resource, choice).then(nothing),
       commands: ask('etcdList/commands'),
       showHistory: (subject) => workbench.showHistory(subject).then(nothing),
+      showRecovery: (params, token) => workbench.showRecovery(params, token).then(nothing),
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),
       links: async ({ row, ...params }, token) => {
         const object = { ...params, key: row.key, reveal: false };

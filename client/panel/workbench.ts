@@ -1,5 +1,6 @@
 /** VS Code services for the panel: clipboard, files and dialogs. */
 import { commands, env, type LogOutputChannel } from 'vscode';
+import { commands as names } from '#protocol/names';
 import type { ExportFormat } from '#protocol/panel';
 import type { LargeReads } from '../common/largeReads';
 import { confirmed, openSetting } from '../common/notices';
@@ -44,6 +45,13 @@ export function createWorkbench(
     openObject: ({ row, ...params }, token) =>
       objects.open({ ...params, key: row.key, reveal: false }, token),
     showHistory: (subject) => historyView.show(subject),
+    showRecovery: async ({ row, ...params }, token) => {
+      const recovery = await objects.recoveryOfRow(
+        { ...params, key: row.key, reveal: false },
+        token,
+      );
+      await commands.executeCommand(names.showRecovery, { recovery });
+    },
     compare: (query) => comparison.run(query, false),
   };
 }

@@ -184,7 +184,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
   showRecovery: {
     title: 'Show manifests for recovery',
     icon: 'file-code',
-    palette: false,
+    palette: IN_OBJECT,
     menus: [
       onRow('connections', '1_list', 'viewItem == stored.keys.namespace'),
       onRow('history', 'inline', 'viewItem == deleted'),

@@ -1,10 +1,7 @@
+import { volumeWarning } from '#common/text/volumeWarning';
 import { warn, type Context } from './context';
 import type { RowWriter } from './output/rows';
 
-const WARNING =
-  'creating a PersistentVolume from this output can delete its data: "etcd-list recover" prints a safe manifest';
-
-/** A volume that names its old claim's uid counts as released, and Kubernetes then reclaims its disk. */
 export function withVolumeWarning(writer: RowWriter, context: Context): RowWriter {
   let hasVolume = false;
   return {
@@ -15,7 +12,7 @@ export function withVolumeWarning(writer: RowWriter, context: Context): RowWrite
     },
     end: async (end) => {
       await writer.end(end);
-      if (hasVolume) warn(context, WARNING);
+      if (hasVolume) warn(context, volumeWarning('etcd-list recover'));
     },
   };
 }

@@ -26,10 +26,10 @@ export const HistoryParams = record({
 });
 export type HistoryParams = TypeOf<typeof HistoryParams>;
 
-/** A whole namespace, or a key in hex with the last revision at which it existed. */
+/** A whole namespace, or a key in hex with a revision at which it existed; 0 is the latest. */
 export const RecoverySubject = v.union([
   record({ namespace: text(MAX_NAME_LENGTH), connectionNumber }),
-  record({ key: text(8192), revision: whole(1, Number.MAX_SAFE_INTEGER), connectionNumber }),
+  record({ key: text(8192), revision: whole(0, Number.MAX_SAFE_INTEGER), connectionNumber }),
 ]);
 export type RecoverySubject = TypeOf<typeof RecoverySubject>;
 

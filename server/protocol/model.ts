@@ -369,6 +369,8 @@ export interface OpenedObject {
   readonly masked: boolean;
   /** The object's key in hex; absent if the source has no history. */
   readonly historyKey?: string;
+  /** The revision that was asked for is compacted, so this is the latest state. */
+  readonly isCompacted?: true;
   /** Absent for a value that is damaged or not an object. */
   readonly links?: ObjectLinks;
   /** Identifies the connection that read the object. */

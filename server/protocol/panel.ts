@@ -120,6 +120,7 @@ export interface PanelRequests {
   };
   /** Reads the object of a row, and returns the queries that it leads to. */
   links: { params: PanelRequests['openObject']['params']; result: ObjectLinks };
+  showRecovery: PanelRequests['openObject'];
   showHistory: { params: HistorySubject; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };
   encodeToken: { params: EncodeTokenParams; result: TokenFacts };

@@ -139,5 +139,35 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('deployment/search');
       await code.screenshot('manifests for recovery');
     });
+
+    it('warns above an open volume, and offers its recovery there and on its row', async () => {
+      const code = workbench();
+      const discard = () => code.palette('View: Revert and Close Editor');
+      await discard();
+      const spec = { persistentVolumeReclaimPolicy: 'Delete' };
+      const volume = {
+        apiVersion: 'v1',
+        kind: 'PersistentVolume',
+        metadata: { name: 'disk' },
+        spec,
+      };
+      await etcd.writer.put('/registry/persistentvolumes/disk', JSON.stringify(volume));
+      const panel = await ListPanel.open(code);
+      await panel.run({ resource: 'persistentvolumes' });
+      const cell = panel.row('disk').getByRole('gridcell').nth(1);
+      const name = 'Show manifests for recovery';
+      await cell.click({ button: 'right' });
+      await panel.frame.getByRole('menuitem', { name }).click();
+      await editorShows(code, 'patch pv/disk');
+      await code.screenshot('recovery of a row');
+      await discard();
+      await cell.click();
+      await editorShows(code, 'can delete its data');
+      const lens = code.page.getByRole('button', { name });
+      await lens.waitFor();
+      await code.screenshot('open volume');
+      await lens.click();
+      await editorShows(code, 'patch pv/disk');
+    });
   });
 });

@@ -128,6 +128,7 @@ describe.each(etcdVersions.map((version) => ({ version })))('etcd $version', ({ 
       await writer.compact(latest);
       expect(await open(changed)).toMatchObject({
         warning: `Revision ${revision} is compacted: this is the latest state.`,
+        isCompacted: true,
         text: expect.stringContaining('color: new') as string,
       });
       const exact = {

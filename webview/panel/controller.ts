@@ -415,6 +415,11 @@ export class Controller {
     if (object) this.send('openObject', object);
   }
 
+  showRecovery(row: WatchedRow): void {
+    const object = this.listedObject(row);
+    if (object) this.send('showRecovery', object);
+  }
+
   async followLink(name: LinkName, row: WatchedRow): Promise<void> {
     const object = this.listedObject(row);
     if (object) await this.trail.follow(name, object);

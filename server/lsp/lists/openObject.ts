@@ -78,7 +78,8 @@ export function registerOpenObject(router: Router, holder: Holder): void {
     const note = compacted
       ? `Revision ${String(revision)} is compacted: this is the latest state.`
       : changedSince(stored, (await readAt(0n)).stored);
-    return { ...object, warning: [note, object.warning].filter(Boolean).join('\n') };
+    const warning = [note, object.warning].filter(Boolean).join('\n');
+    return { ...object, warning, ...(compacted && { isCompacted: true }) };
   });
   router.handle('etcdList/openNamedObject', ({ cluster, resource, namespace, name }, call) =>
     onConnection(holder.required(), call.signal, async (signal, connection) => {

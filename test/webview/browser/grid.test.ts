@@ -193,6 +193,7 @@ describe.skipIf(noBrowser)('the grid', () => {
     expect(await items.allInnerTexts()).toEqual([
       'Open as YAML',
       'Show history',
+      'Show manifests for recovery',
       'Show Events',
       'Show owner',
       'Copy name',

@@ -450,9 +450,10 @@ describe('rows from another connection', () => {
     expect(sentence(store)).toMatch(/earlier connection to "prod"/);
     store.dispatch({ type: 'trouble', failure: null });
     controller.open(data.row(0));
+    controller.showRecovery(data.row(0));
     expect(sentence(store)).toMatch(/earlier connection to "prod"/);
     expect(host.called('list')).toHaveLength(1);
-    expect(host.called('openObject')).toEqual([]);
+    expect([...host.called('openObject'), ...host.called('showRecovery')]).toEqual([]);
   });
 
   it('cannot be copied as a command with the current endpoints', async () => {
@@ -467,6 +468,15 @@ describe('rows from another connection', () => {
     await controller.outputs.copyCommand('etcdctl', 'etcdctl command');
     await waitFor(() => host.called('copy').length === 1);
   });
+});
+
+it('asks for the recovery of the state that a row opens', async () => {
+  const { controller, host } = await started();
+  await controller.run();
+  controller.showRecovery(data.row(0));
+  controller.open(data.row(0));
+  await waitFor(() => host.called('openObject').length === 1);
+  expect(host.called('showRecovery')).toEqual(host.called('openObject'));
 });
 
 describe('a comparison', () => {

@@ -13,7 +13,7 @@ function menuOf(row: ListRow, columns: ListColumns, status = data.connected()): 
 
 function linksOf(row: ListRow, columns: ListColumns): string {
   return menuOf(row, columns)
-    .flatMap((text) => /^Show (?!history)(.+)/.exec(text)?.[1] ?? [])
+    .flatMap((text) => /^Show (?!history|manifests)(.+)/.exec(text)?.[1] ?? [])
     .join(' ');
 }
 
@@ -22,6 +22,15 @@ it('offers history only where the source has it', () => {
   const without = Object.assign(data.connected(), { cannot: { history: 'it keeps none' } });
   expect(menuOf(data.row(1), columns)).toContain('Show history');
   expect(menuOf(data.row(1), columns, without)).not.toContain('Show history');
+});
+
+it('offers a recovery only for an object of a source with history', () => {
+  const columns = { resource: 'pods', headers: [] };
+  const without = Object.assign(data.connected(), { cannot: { history: 'it keeps none' } });
+  const item = 'Show manifests for recovery';
+  expect(menuOf(data.row(1), columns)).toContain(item);
+  expect(menuOf(data.row(1), columns, without)).not.toContain(item);
+  expect(menuOf(data.row(1, { value: 'hello' }), columns)).not.toContain(item);
 });
 
 it.each([

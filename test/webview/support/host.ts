@@ -66,6 +66,7 @@ export class ScriptedHost {
       pastedRequest: () => Promise.resolve({ problem: 'It has no list request.' }),
       commands: () => Promise.resolve(data.commands),
       showHistory: nothing,
+      showRecovery: nothing,
       openObject: nothing,
       links: () => Promise.resolve({}),
       compare: nothing,

@@ -34,13 +34,15 @@ export function rowMenuEntries(
     },
   ];
   if (!row || rows.length > 1) return copies;
-  const history = { text: 'Show history', act: () => controller.showHistory(row) };
+  const history = [{ text: 'Show history', act: () => controller.showHistory(row) }];
+  if (!isPlainValue(row))
+    history.push({ text: 'Show manifests for recovery', act: () => controller.showRecovery(row) });
   return [
     {
       text: isPlainValue(row) ? 'Open value' : 'Open as YAML',
       act: () => controller.open(row),
     },
-    ...(lacks(controller.store.state.status, 'history') ? [] : [history]),
+    ...(lacks(controller.store.state.status, 'history') ? [] : history),
     ...linksFor(row, controller),
     null,
     ...copies,

@@ -79,7 +79,7 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
     return view.getChildren().filter((row) => view.getTreeItem(row).contextValue === 'deleted');
   };
   expect(await offered()).toMatchObject([
-    { deleted: { key: '2f61', revision: 7, connectionNumber: 3 } },
+    { recovery: { key: '2f61', revision: 7, connectionNumber: 3 } },
   ]);
   request.mockResolvedValue({ ...history, changes, hasKubernetes: false });
   expect(await offered()).toEqual([]);

@@ -211,6 +211,47 @@ describe('ObjectDocuments', () => {
     expect(setup().documents.provideCodeLenses({ uri: opened()[0]! })).toEqual([]);
   });
 
+  it.each([
+    ['a Kubernetes object', { historyKey: '2f61' }, 7],
+    ['the latest state after a compaction', { historyKey: '2f61', isCompacted: true }, 0],
+  ])('offers the recovery of %s, also for its row', async (_, more, revision) => {
+    const { documents, open, source } = setup(() => ({ ...object, ...more }));
+    await open();
+    const uri = opened()[0]!;
+    expect(documents.provideCodeLenses({ uri }).at(-1)?.command).toEqual({
+      title: 'Show manifests for recovery',
+      command: 'etcdList.showRecovery',
+      arguments: [String(uri)],
+    });
+    const subject = { key: '2f61', revision, connectionNumber: 4 };
+    expect(documents.recoverySubject(String(uri))).toEqual(subject);
+    expect(await documents.recoveryOfRow(params, source.token)).toEqual(subject);
+  });
+
+  it.each([
+    ['on a context', {}],
+    ['for a plain value', { historyKey: '2f61', text: 'hello\n' }],
+  ])('offers no recovery %s', async (_, more) => {
+    const { documents, open } = setup(() => ({ ...object, ...more }));
+    await open();
+    const uri = opened()[0]!;
+    expect(JSON.stringify(documents.provideCodeLenses({ uri }))).not.toContain('recovery');
+    expect(() => documents.recoverySubject(String(uri))).toThrow('Open an object of an etcd');
+  });
+
+  it.each([
+    ['apiVersion: v1\nkind: PersistentVolume\n', true],
+    ['apiVersion: v1\nkind: PersistentVolumeClaim\n', false],
+    ['data:\n  a: |\n    kind: PersistentVolume\nkind: ConfigMap\n', false],
+  ])('warns only above a volume: %j', async (text, warns) => {
+    const { documents, open } = setup(() => ({ ...object, text }));
+    await open();
+    const warning =
+      '# Creating a PersistentVolume from this output can delete its data.\n' +
+      '# Use "Show manifests for recovery" on an etcd or a snapshot.\n';
+    expect(documents.provideTextDocumentContent(opened()[0]!)).toBe(warns ? warning + text : text);
+  });
+
   it('toggles managedFields from a code lens', async () => {
     const { documents, open } = setup(() => ({ ...object, wholeText: 'managedFields: []\n' }));
     await open();

@@ -17,6 +17,8 @@ beforeEach(() => {
   for (const mock of Object.values(vscode)) mock.mockReset();
 });
 
+const opened = { key: '2f61', revision: 0 };
+
 /** The server gives these answers in turn, with the texts "1", "2" and so on. Returns the requests. */
 async function run(row: unknown, ...answers: Partial<RecoveryDocument>[]): Promise<unknown[]> {
   const request = vi.fn();
@@ -24,7 +26,7 @@ async function run(row: unknown, ...answers: Partial<RecoveryDocument>[]): Promi
     const plain = { text: `${index + 1}`, lacksSecrets: false, toReplay: 0, connectionNumber: 3 };
     request.mockResolvedValueOnce({ ...plain, ...answer });
   }
-  await showRecovery({ request }, row);
+  await showRecovery({ request }, { recoverySubject: () => opened }, row);
   return request.mock.calls.map(([, params]: unknown[]) => params);
 }
 
@@ -37,7 +39,7 @@ const shop = { kind: 'namespace', resource: 'pods', namespace: 'shop' };
 
 it('opens a deleted object as unsaved YAML, without a question', async () => {
   const deleted = { key: '2f', revision: 7, connectionNumber: 3 };
-  expect(await run({ deleted }, {})).toEqual([
+  expect(await run({ recovery: deleted }, {})).toEqual([
     { subject: deleted, confirmed: false, showSecrets: false },
   ]);
   expect(vscode.show.mock.calls).toEqual([[{ language: 'yaml', content: '1' }]]);
@@ -68,6 +70,13 @@ it('opens nothing if the user dismisses the question about Secrets', async () =>
   expect(vscode.show).not.toHaveBeenCalled();
 });
 
-it.each([undefined, 'shop', { label: 'Refresh' }])('refuses the argument %j', async (row) => {
-  await expect(run(row)).rejects.toThrow('Choose a deleted object or a namespace.');
+it.each([undefined, 'etcd-list:/a.yaml'])(
+  'recovers the open object for the argument %j',
+  async (argument) => {
+    expect(await run(argument, {})).toMatchObject([{ subject: opened }]);
+  },
+);
+
+it.each([null, { label: 'Refresh' }])('refuses the argument %j', async (row) => {
+  await expect(run(row)).rejects.toThrow('Choose an object or a namespace.');
 });

@@ -44,6 +44,7 @@ export function surroundings(server: FakeServer) {
     confirm: vi.fn<Workbench['confirm']>((_params, afterDialog) =>
       Promise.resolve(true).finally(afterDialog),
     ),
+    showRecovery: vi.fn(() => Promise.resolve()),
     showHistory: vi.fn(() => Promise.resolve()),
     openObject: vi.fn(() => Promise.resolve()),
     compare: vi.fn(() => Promise.resolve()),

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { CancellationToken } from 'vscode-languageserver/node';
 import { toHex, utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
+import { EtcdError } from '#engine/etcd/errors';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { EtcdConnection } from '#lsp/connections/etcdConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
@@ -23,12 +24,23 @@ const definitions = readFileSync(
   .split('\n')
   .map((line) => parseDefinition(utf8(line)));
 
+const COMPACTED = 1n;
+
 /** The text of the document, once the definitions were read by a list. */
 const opened = async (resource: string, key: string, object: object): Promise<string> =>
   (await openedObject(resource, key, object)).text;
 
-async function openedObject(resource: string, key: string, object: object): Promise<OpenedObject> {
-  const { range } = fakeEtcd(new Map([[key, utf8(JSON.stringify(object))]]));
+async function openedObject(
+  resource: string,
+  key: string,
+  object: object,
+  revision = '',
+): Promise<OpenedObject> {
+  const stored = fakeEtcd(new Map([[key, utf8(JSON.stringify(object))]]));
+  const range: typeof stored.range = (request, ...rest) =>
+    request.revision === COMPACTED
+      ? Promise.reject(new EtcdError({ code: 'compacted', message: 'compacted', endpoint: '' }))
+      : stored.range(request, ...rest);
   const connection = new EtcdConnection({
     name: 'x',
     id: { kind: 'etcd', id: 'x' },
@@ -49,12 +61,22 @@ async function openedObject(resource: string, key: string, object: object): Prom
     { fault: () => undefined, failure: () => undefined },
   );
   registerOpenObject(router, { required: () => connection, connectionNumber: 1 });
-  const params = { key: toHex(utf8(key)), revision: '', resource, reveal: false };
+  const params = { key: toHex(utf8(key)), revision, resource, reveal: false };
   const answer = await handlers.get('etcdList/openObject')?.(params, CancellationToken.None);
   return answer as OpenedObject;
 }
 
 const metadata = { name: 'a', namespace: 'web' };
+
+it.each([
+  [COMPACTED, true],
+  [COMPACTED + 1n, undefined],
+])('says whether revision %s is compacted', async (revision, isCompacted) => {
+  const config = { apiVersion: 'v1', kind: 'ConfigMap', metadata };
+  const key = '/registry/configmaps/web/a';
+  const object = await openedObject('configmaps', key, config, String(revision));
+  expect(object.isCompacted).toBe(isCompacted);
+});
 
 it('hides managedFields, and returns the full text separately', async () => {
   const managedFields = [{ manager: 'kubectl' }];
