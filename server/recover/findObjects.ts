@@ -3,17 +3,26 @@ import { pathSegmentNameErrors } from '#engine/kube/selectors/index';
 import { RequestError } from '#engine/lists/errors';
 import type { PrepareOptions } from '#engine/lists/prepare';
 import { TargetError } from '#engine/lists/targets/errors';
-import type { ListTarget } from '#engine/lists/targets/target';
+import { textAt } from '#engine/lists/targets/jsonFields';
+import { wantedForm, type ListTarget } from '#engine/lists/targets/target';
 import { NoHistoryError } from '#engine/sources/history/errors';
 import type { RawKey } from '#engine/sources/history/keyPlaces';
 import type { HistoryOptions } from '#engine/sources/history/search';
+import { findWriteTime } from '#engine/sources/snapshot/writeTime';
 import type { Source } from '#engine/sources/source';
 import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
-import type { FoundObject, FoundObjects, RecoveryQuery } from './found';
+import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './found';
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, VOLUMES } from './states/claims';
+import { explainUnknownResource } from './states/deletedDefinition';
 import { findEarlierDeletions } from './states/earlierDeletions';
-import { findDeletedNamespace, findNamespace, readNamespace } from './states/namespaceState';
+import {
+  findDeletedNamespace,
+  findNamespace,
+  findOtherRoots,
+  readNamespace,
+} from './states/namespaceState';
+import { findRivalVolumes } from './states/rivalVolumes';
 import { StateFinder, type State } from './states/stateFinder';
 import { rawKey, Timeline, type Deletions } from './states/timeline';
 
@@ -38,6 +47,7 @@ interface Selection {
   readonly own?: State | undefined;
   /** Where to look for objects that were deleted before these states. */
   readonly earlierPath?: RawKey | undefined;
+  readonly otherRoots?: readonly OtherRoot[];
 }
 
 /** Throws `NoHistoryError`, `RequestError`, `TargetError`, and `EtcdError` for a revision that is not stored. */
@@ -49,12 +59,17 @@ export async function findObjects(
   const { etcd, cannot } = source;
   if (etcd === undefined) throw new NoHistoryError(cannot.history);
   const past = query.revision ? sourceAtRevision(etcd, query.revision, cannot) : source;
-  const scope = { ...(await resolveScope(past, query, options)), isChosen: !!query.revision };
+  const scope = await resolveScope(past, query, options).catch((error: unknown) =>
+    explainUnknownResource(error, etcd, query, options),
+  );
+  const { target } = scope;
+  const named = target && { ...target, form: wantedForm(query.resource ?? '', target) };
   const timeline = new Timeline(etcd, (key) => mayBelong(key, scope.namespace), options);
-  const finder = new StateFinder(etcd, timeline, await timeline.window(), scope.target);
+  const finder = new StateFinder(etcd, timeline, await timeline.window());
   const latest = Number(query.revision ?? 0) || finder.window.latest;
   await timeline.checkRevision(latest);
-  const { states, reason, revision, own, earlierPath } = await select(finder, scope, latest);
+  const selection = await select(finder, { ...scope, isChosen: !!query.revision }, latest);
+  const { states, reason, revision, own, earlierPath, otherRoots = [] } = selection;
   const upTo = revision ?? latest;
 
   const found = new Map<RawKey, FoundObject>();
@@ -63,7 +78,7 @@ export async function findObjects(
     const key = rawKey(state.kv);
     const object = {
       ...finder.nameOf(key),
-      ...finder.read(state.kv),
+      ...finder.read(state.kv, why === 'brought' ? undefined : named),
       reason: why,
       revision: state.revision,
     };
@@ -71,15 +86,18 @@ export async function findObjects(
     if (state.isCompacted && !whyLeftOut(object)) finder.noteGap('compacted', key);
   };
   for (const state of states) add(state, reason);
+  noteStoredVersion([...found.values()], named?.form.apiVersion, options);
   const searches: Deletions[] = earlierPath ? [await timeline.deletions(earlierPath, upTo)] : [];
   const claimsPath = keyOf(finder, CLAIMS, scope.namespace && `${scope.namespace}/`);
   const namespaces = new Map<string, number>();
+  const printedClaims: FoundObject[] = [];
   // The loop also visits what it adds, so a workload's claims bring their volumes.
   for (const object of found.values()) {
     if (whyLeftOut(object)) continue;
     if (object.namespace !== '') namespaces.set(object.namespace, object.revision);
     if (object.isCustom) continue;
     if (object.resource === CLAIMS) {
+      if (object.value) printedClaims.push(object);
       add(await findVolume(finder, object));
     } else if (object.reason !== 'namespace') {
       const { claims, ...deletions } = await findClaims(finder, object, upTo, claimsPath);
@@ -87,9 +105,17 @@ export async function findObjects(
       searches.push(deletions);
     }
   }
-  for (const [name, seenAt] of namespaces) add(await findDeletedNamespace(finder, name, seenAt));
+  const deletedNamespaces: string[] = [];
+  for (const [name, seenAt] of namespaces) {
+    const { isDeleted, state } = await findDeletedNamespace(finder, name, seenAt);
+    if (isDeleted) deletedNamespaces.push(name);
+    add(state);
+  }
   const earlier = await findEarlierDeletions(finder, searches, found, own);
   const { gaps, window } = finder;
+  const { noHistory } = timeline;
+  if (noHistory && found.size === 0) throw noHistory;
+  if (noHistory && (reason === 'resource' || upTo < latest)) gaps.push({ kind: 'noHistory' });
   if (source.snapshot?.damage) gaps.push({ kind: 'damagedFile' });
   const objects = [...found.values()];
   return {
@@ -97,6 +123,11 @@ export async function findObjects(
     revision,
     replacedAt: own?.replacedAt,
     ...earlier,
+    lacksHistory: noHistory !== undefined,
+    rivalVolumes: await findRivalVolumes(finder, printedClaims, searches, earlier.deletedEarlier),
+    otherRoots,
+    deletedNamespaces,
+    writtenAt: await findWriteTime(source, options.signal, query.revision || undefined),
     gaps,
     oldestRevision: window.oldest,
     cost: timeline.cost,
@@ -121,6 +152,18 @@ async function resolveScope(
   if (target.namespaced && name && namespace === '')
     throw new RequestError({ kind: 'noNamespace', resource: target.name, name });
   return { target, namespace: target.namespaced ? namespace : '', name };
+}
+
+/** Says so if an object cannot be converted to the version that the user named. */
+function noteStoredVersion(
+  objects: readonly FoundObject[],
+  wanted: string | undefined,
+  { notice }: FindOptions,
+): void {
+  const shown = objects
+    .map(({ value }) => textAt(value, 'apiVersion'))
+    .find((version) => version !== '' && version !== wanted);
+  if (wanted && shown) notice?.({ kind: 'unconverted', shown, wanted });
 }
 
 /** Whether the key is a volume's, the Namespace's, or in that namespace. */
@@ -151,9 +194,12 @@ async function selectNamespace(
   if (own === undefined) finder.noteGap('notFound', keyOf(finder, 'namespaces', name));
   const revision = own?.revision ?? latest;
   const states = own ? [own] : [];
-  for await (const kv of readNamespace(finder, name, revision))
-    states.push(await finder.beforeDeletion(kv, revision));
-  return { states, reason: 'namespace', revision, own, earlierPath: finder.root };
+  const readStates = async (): Promise<void> => {
+    for await (const kv of readNamespace(finder, name, revision))
+      states.push(await finder.beforeDeletion(kv, revision));
+  };
+  const [otherRoots] = await Promise.all([findOtherRoots(finder, name, revision), readStates()]);
+  return { states, reason: 'namespace', revision, own, earlierPath: finder.root, otherRoots };
 }
 
 /** In a deleted namespace or at a given revision, one state. Otherwise all that the history has. */

@@ -25,7 +25,7 @@ export interface FoundObject extends ObjectName {
   readonly isCustom: boolean;
   /** The user named the object, its resource or its namespace, or another object needs it. */
   readonly reason: 'object' | 'resource' | 'namespace' | 'brought';
-  /** In its current version, and not masked. Undefined if it cannot be read whole. */
+  /** In the named or current version, and not masked. Undefined if it cannot be read whole. */
   readonly value: JsonObject | undefined;
   readonly unreadable?: 'encrypted' | 'damaged' | 'undecoded' | 'unconverted';
   /** True for all that `get` would mask. */
@@ -42,6 +42,26 @@ export interface EarlierDeletion extends ObjectName {
   readonly isReplaced: boolean;
   /** It was deleted before the recovered namespace was made. */
   readonly isOfEarlierNamespace: boolean;
+  /** The volume of a claim. Empty if it was not bound, and for other objects. */
+  readonly volume?: string | undefined;
+}
+
+/** A volume that is not among the objects, and names or was bound to a claim that is. */
+export interface RivalVolume {
+  readonly name: string;
+  readonly claim: ObjectName;
+  /** The volume of the found claim. Empty if that is not bound. */
+  readonly claimVolume: string;
+  /** At the source's latest revision, such as `Released`. Undefined if the volume is deleted. */
+  readonly phase: string | undefined;
+}
+
+/** Another storage root with keys of the namespace, as on OpenShift. */
+export interface OtherRoot {
+  /** As `--root` takes it. */
+  readonly root: string;
+  /** The paths below the root, such as `routes`. Untrusted text. */
+  readonly resources: readonly string[];
 }
 
 /** Why the objects may not be all that was asked for. */
@@ -51,6 +71,8 @@ export type Gap =
   /** It is not stored, and the history has no deletion of it. */
   | ({ readonly kind: 'notFound' } & ObjectName)
   | { readonly kind: 'unsearched'; readonly unsearched: Unsearched }
+  /** The answer depends on deletions, which kine does not show. */
+  | { readonly kind: 'noHistory' }
   | { readonly kind: 'damagedFile' };
 
 export interface FoundObjects {
@@ -63,6 +85,15 @@ export interface FoundObjects {
   readonly deletedEarlier: readonly EarlierDeletion[];
   /** Set if `deletedEarlier` may lack some. That alone leaves the objects complete. */
   readonly unsearchedEarlier?: Unsearched | undefined;
+  /** Set on kine if deletions were looked for: `deletedEarlier` is then unknown. */
+  readonly lacksHistory?: boolean | undefined;
+  readonly rivalVolumes: readonly RivalVolume[];
+  /** Only looked for if a whole namespace was asked for. */
+  readonly otherRoots: readonly OtherRoot[];
+  /** The objects' namespaces that are deleted or terminating, or were made again since. */
+  readonly deletedNamespaces: readonly string[];
+  /** What `findWriteTime` gives for a snapshot and the query's revision. */
+  readonly writtenAt?: number | undefined;
   readonly gaps: readonly Gap[];
   /** Where the history begins. */
   readonly oldestRevision: number;

@@ -1,11 +1,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock as clock } from '#common/clock';
 import { openSource } from '#engine/sources/openSource';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
-import { testRecoveryStates, type WritableEtcd } from '../support/recoveryStates';
+import { kineMissing, startKine } from '../support/kineServer';
+import {
+  stagedCluster,
+  states,
+  testRecoveryStates,
+  type WritableEtcd,
+} from '../support/recoveryStates';
 import { saveSnapshot } from '../support/saveSnapshot';
 
 const VERSION = '3.6';
@@ -34,4 +40,29 @@ async function start(kind: 'etcd' | 'snapshot'): Promise<WritableEtcd> {
 
 describe.each(['etcd', 'snapshot'] as const)('the states of a recovery from a real %s', (kind) => {
   testRecoveryStates(() => start(kind), etcdMissing(VERSION));
+});
+
+it.skipIf(kineMissing())('finds a namespace on kine, with a gap once it terminates', async () => {
+  const kine = await startKine();
+  onTestFinished(() => kine.stop());
+  const { writer, url } = kine;
+  const storage = { root: '/registry', encryption: undefined };
+  const { put, mark, bind, putVolume, find } = stagedCluster({
+    put: (key, value) => writer.put(key, value),
+    delete: (key) => writer.delete(key),
+    compact: (revision) => writer.compact(revision),
+    open: () => openSource({ kind: 'etcd', config: { endpoints: [url] }, ...storage }, { clock }),
+  });
+  await put('namespaces/shop');
+  await putVolume('old', 'Released');
+  await bind('new');
+  const found = await find();
+  expect(states(found)).toEqual(['shop good', 'data good', 'new good']);
+  expect(found).toMatchObject({ gaps: [], lacksHistory: true, rivalVolumes: [{ name: 'old' }] });
+  await mark('namespaces/shop');
+  const terminating = await find();
+  expect(states(terminating)).toEqual(states(found));
+  expect(terminating.gaps).toEqual([{ kind: 'noHistory' }]);
+  await writer.compact(BigInt(await put('configmaps/other/a')));
+  expect((await find()).gaps).toContainEqual(expect.objectContaining({ kind: 'compacted' }));
 });

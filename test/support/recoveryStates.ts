@@ -28,7 +28,9 @@ const TYPES: Record<string, string> = {
   statefulsets: 'apps/v1 StatefulSet',
   jobs: 'batch/v1 Job',
   cronjobs: 'batch/v1beta1 CronJob',
+  horizontalpodautoscalers: 'autoscaling/v2 HorizontalPodAutoscaler',
   'example.com': 'example.com/v1 Widget',
+  'apiextensions.k8s.io': 'apiextensions.k8s.io/v1 CustomResourceDefinition',
 };
 const NAMESPACE = 'namespaces/shop';
 const CLAIM = 'persistentvolumeclaims/shop/data';
@@ -55,12 +57,20 @@ export function stagedCluster(etcd: WritableEtcd) {
     await put(VOLUME);
     return put(CLAIM, 'good', {}, { spec: { volumeName: 'disk' } });
   };
+  const putVolume = (name: string, phase: string, claim = 'data', namespace = 'shop') => {
+    const spec = { claimRef: { namespace, name: claim } };
+    return put(`persistentvolumes/${name}`, 'good', {}, { spec, status: { phase } });
+  };
+  const bind = async (volumeName: string) => {
+    await putVolume(volumeName, 'Bound');
+    return put(CLAIM, 'good', {}, { spec: { volumeName } });
+  };
   const find = async (query: Partial<RecoveryQuery> = {}, options = {}) => {
     const source = await etcd.open();
     const all = { signal: new AbortController().signal, confirmed: false, ...options };
     return findObjects(source, { namespace: 'shop', ...query }, all).finally(() => source.close());
   };
-  return { etcd, put, mark, remove, putStorage, find };
+  return { etcd, put, mark, remove, putStorage, putVolume, bind, find };
 }
 
 export const states = ({ objects }: FoundObjects): string[] =>
@@ -68,6 +78,9 @@ export const states = ({ objects }: FoundObjects): string[] =>
 
 const earlier = ({ deletedEarlier }: FoundObjects) =>
   deletedEarlier.map(({ name, revision }) => [name, revision]);
+
+const rivals = ({ rivalVolumes }: FoundObjects) =>
+  rivalVolumes.map(({ name, phase, claimVolume }) => [name, phase, claimVolume]);
 
 export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip = false): void {
   const test = (title: string, run: (cluster: ReturnType<typeof stagedCluster>) => Promise<void>) =>
@@ -273,6 +286,126 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect(await find()).toEqual(['web good', 'shop good']);
     await c.put(NAMESPACE, 'new');
     expect(await find()).toEqual(['web good']);
+  });
+
+  test('says whether the namespace of a workload was deleted, also if it exists again', async (c) => {
+    const find = async () => (await c.find({ resource: 'deploy', name: 'web' })).deletedNamespaces;
+    await c.put('deployments/shop/web');
+    expect(await find()).toEqual([]);
+    await c.put(NAMESPACE);
+    expect(await find()).toEqual([]);
+    await c.mark(NAMESPACE);
+    await c.remove('deployments/shop/web');
+    expect(await find()).toEqual(['shop']);
+    await c.remove(NAMESPACE);
+    await c.put(NAMESPACE, 'new');
+    expect(await find()).toEqual(['shop']);
+  });
+
+  test('names the other volume of a claim that was made again', async (c) => {
+    const queries = [{}, { resource: 'pvc', name: 'data' }, { resource: 'deploy', name: 'w' }];
+    const check = async (expected: unknown[], more = {}) => {
+      for (const query of queries)
+        expect(rivals(await c.find({ ...query, ...more }))).toEqual(expected);
+    };
+    await c.put(NAMESPACE);
+    await c.put('deployments/shop/w', 'good', {}, { spec: { template: { spec: { volumes } } } });
+    await c.putVolume('of-another-claim', 'Released', 'logs');
+    await c.putVolume('of-another-namespace', 'Released', 'data', 'depot');
+    const revision = BigInt(await c.bind('old'));
+    await check([]);
+    await c.remove(CLAIM);
+    await c.putVolume('old', 'Released');
+    await c.put(CLAIM);
+    await check([['old', 'Released', '']]);
+    await c.bind('new');
+    await check([['old', 'Released', 'new']]);
+    await check([['new', 'Bound', 'old']], { revision });
+    await c.put('persistentvolumes/old', 'good', {}, { status: { phase: 'Available' } });
+    await check([['old', 'Available', 'new']]);
+    await c.remove('persistentvolumes/old');
+    await check([['old', undefined, 'new']]);
+  });
+
+  test("names the old volume although the claim's deletion is compacted", async (c) => {
+    await c.put(NAMESPACE);
+    await c.putVolume('old', 'Released');
+    await c.etcd.compact(BigInt(await c.bind('new')));
+    const claim = {
+      group: '',
+      resource: 'persistentvolumeclaims',
+      namespace: 'shop',
+      name: 'data',
+    };
+    expect((await c.find()).rivalVolumes).toEqual([
+      { name: 'old', claim, claimVolume: 'new', phase: 'Released' },
+    ]);
+    await c.remove('persistentvolumes/old');
+    expect(rivals(await c.find())).toEqual([['old', undefined, 'new']]);
+  });
+
+  test('names no other volume if the new claim has the old one, or is unreadable', async (c) => {
+    await c.put(NAMESPACE);
+    await c.put(CLAIM);
+    await c.remove(CLAIM);
+    await c.bind('disk');
+    expect(rivals(await c.find())).toEqual([]);
+    await c.remove(CLAIM);
+    await c.bind('disk');
+    expect(rivals(await c.find())).toEqual([]);
+    await c.etcd.put(`/registry/${CLAIM}`, utf8('{"kind'));
+    expect(rivals(await c.find())).toEqual([]);
+  });
+
+  test('names the volume of a claim that was deleted earlier', async (c) => {
+    await c.put(NAMESPACE);
+    await c.put('configmaps/shop/a', 'good', {}, { spec: { volumeName: 'none' } });
+    await c.bind('disk');
+    await c.remove('configmaps/shop/a', CLAIM);
+    expect(await c.find()).toMatchObject({
+      deletedEarlier: [{ volume: 'disk' }, { volume: '' }],
+      rivalVolumes: [],
+    });
+  });
+
+  test('names another root that had keys of the namespace before its deletion', async (c) => {
+    await c.put(NAMESPACE);
+    await c.put('configmaps/shop/a');
+    for (const path of ['builds/shop-2/b', 'users/shop'])
+      await c.etcd.put(`/openshift.io/${path}`, utf8('{}'));
+    expect((await c.find()).otherRoots).toEqual([]);
+    await c.etcd.put('/openshift.io/routes/shop/web', utf8('{}'));
+    await c.mark(NAMESPACE);
+    await c.etcd.delete('/openshift.io/routes/shop/web');
+    expect((await c.find()).otherRoots).toEqual([{ root: '/openshift.io', resources: ['routes'] }]);
+  });
+
+  test('names the revision from before a definition and its objects were deleted', async (c) => {
+    const path = 'apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+    const names = { plural: 'widgets', kind: 'Widget' };
+    const spec = { group: 'example.com', names, versions: [{ name: 'v1', served: true }] };
+    await c.put(path, 'good', {}, { spec });
+    const revision = await c.put('example.com/widgets/shop/w');
+    await c.put(path, 'deleting', DELETING, { spec });
+    await c.remove('example.com/widgets/shop/w', path);
+    for (const resource of ['widgets.example.com', 'widget'])
+      await expect(c.find({ resource })).rejects.toThrow(`use --revision=${revision}`);
+    const found = await c.find({ resource: 'widget', revision: BigInt(revision) });
+    expect(states(found)).toEqual(['w good']);
+    await expect(c.find({ resource: 'gadgets' })).rejects.toThrow('there is no resource');
+    const tooEarly = c.find({ resource: 'widget', revision: BigInt(revision - 2) });
+    await expect(tooEarly).rejects.toThrow('there is no resource');
+  });
+
+  test('gives the version that the user names', async (c) => {
+    await c.put('horizontalpodautoscalers/shop/a', 'good', {}, { spec: { maxReplicas: 2 } });
+    await c.put('cronjobs/shop/a');
+    for (const [resource, apiVersion] of [
+      ['hpa', 'autoscaling/v2'],
+      ['hpa.v1.autoscaling', 'autoscaling/v1'],
+      ['cronjobs.v1beta1.batch', 'batch/v1beta1'],
+    ])
+      expect((await c.find({ resource })).objects).toMatchObject([{ value: { apiVersion } }]);
   });
 
   test('reports no gap for an object that is left out', async (c) => {

@@ -1,4 +1,5 @@
 /** Names the deleted objects that a recovery leaves out, so that the user can go further back. */
+import { textAt } from '#engine/lists/targets/jsonFields';
 import type { RawKey } from '#engine/sources/history/keyPlaces';
 import type { EarlierDeletion, FoundObject, FoundObjects } from '../found';
 import { whyLeftOut } from '../manifests/whyLeftOut';
@@ -36,6 +37,7 @@ export async function findEarlierDeletions(
       createRevision: Number(kv.createRevision),
       isReplaced: namesake !== undefined,
       isOfEarlierNamespace: write.revision < (namespace?.kv.createRevision ?? 0),
+      volume: name.resource === CLAIMS ? textAt(finder.peek(kv), 'spec', 'volumeName') : '',
     });
   }
   const deletedEarlier = [...earlier.values()].sort((a, b) => b.revision - a.revision);

@@ -1,8 +1,10 @@
 /** Chooses the one revision at which a namespace is recovered, and reads it. */
-import { concatBytes, latin1, utf8 } from '#common/bytes';
+import { concatBytes, latin1, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
 import type { KeyValue } from '#engine/etcd/interfaces';
 import { discoverPrefixes } from '#engine/lists/targets/discover';
 import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
+import { findKnownRoots } from '#engine/sources/kubernetesRoots';
+import type { OtherRoot } from '../found';
 import { keyOf } from './claims';
 import type { State, StateFinder } from './stateFinder';
 import { rawKey } from './timeline';
@@ -40,16 +42,17 @@ export async function findNamespace(
   return earlier ? { ...earlier, replacedAt: created } : state;
 }
 
-/** The Namespace of an object, if the object cannot be created without it. */
+/** Whether an object's Namespace was deleted since. Gives its `state` unless a new one exists. */
 export async function findDeletedNamespace(
   finder: StateFinder,
   name: string,
   revision: number,
-): Promise<State | undefined> {
+): Promise<{ isDeleted: boolean; state?: State | undefined }> {
   const key = keyOf(finder, 'namespaces', name);
-  if (await finder.existing(key, finder.window.latest)) return undefined;
+  const existing = await finder.existing(key, finder.window.latest);
+  if (existing) return { isDeleted: existing.kv.createRevision > revision };
   const kv = await finder.timeline.get(key, revision);
-  return kv && finder.beforeDeletion(kv, revision);
+  return { isDeleted: kv !== undefined, state: kv && (await finder.beforeDeletion(kv, revision)) };
 }
 
 export async function* readNamespace(
@@ -66,4 +69,25 @@ export async function* readNamespace(
     if (resource !== undefined && resource.namespaced !== false)
       yield* await timeline.list(path, revision);
   }
+}
+
+export async function findOtherRoots(
+  { timeline, root: ownRoot }: StateFinder,
+  name: string,
+  revision: number,
+): Promise<OtherRoot[]> {
+  const { signal } = timeline;
+  const reader = timeline.readerAt(revision);
+  const found: OtherRoot[] = [];
+  for (const root of await findKnownRoots(reader, signal)) {
+    if (root === ownRoot) continue;
+    const resources: string[] = [];
+    for (const { prefix } of await discoverPrefixes(reader, utf8(root), signal)) {
+      const key = concatBytes(utf8(root), prefix, utf8(`/${name}/`));
+      const range = { key, rangeEnd: prefixEnd(key), countOnly: true };
+      if ((await reader.range(range, { signal })).count > 0n) resources.push(utf8Lossy(prefix));
+    }
+    if (resources.length > 0) found.push({ root: root.slice(0, -1), resources });
+  }
+  return found;
 }

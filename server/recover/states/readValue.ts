@@ -1,5 +1,6 @@
 /** Decodes a stored state whole, or says why it cannot be created again. */
 import type { KeyValue } from '#engine/etcd/interfaces';
+import type { WantedForm } from '#engine/kube/convert/convert';
 import { DecodeError, TransformError } from '#engine/kube/decode/errors';
 import { isObject } from '#engine/kube/decode/jsonText';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
@@ -16,19 +17,24 @@ import type { FoundObject } from '../found';
 
 export type Content = Pick<FoundObject, 'kind' | 'value' | 'unreadable' | 'isSecret'>;
 
+/** The resource that the user named, and the form in which its objects are printed. */
+export type NamedResource = Pick<ListTarget, 'convert'> & { readonly form?: WantedForm };
+
 export function readValue(
   { key, value: bytes, modRevision }: KeyValue,
   resource: Resource | undefined,
   storage: EncryptedStorage,
-  convert: ListTarget['convert'] = (object) => object,
+  { convert = (object) => object, form }: NamedResource = {},
 ): Content {
   try {
     const stored = convert(decodeObject(readByKey(storage, bytes, key), metadataFields(true)));
-    const { value, undecoded, damage } = toPrintable(stored, { key, modRevision, reveal: true });
+    const options = { ...form, key, modRevision, reveal: true };
+    const { value, undecoded, damage } = toPrintable(stored, options);
     const known = { kind: stored.kind, isSecret: isSecret(stored) || isMasked(stored, key) };
     if (damage !== undefined) return { ...known, value: undefined, unreadable: 'damaged' };
     if (undecoded === 'unknown') return { ...known, value: undefined, unreadable: 'undecoded' };
-    if (resource?.custom === false && !isServed(textAt(value, 'apiVersion'), resource))
+    const version = textAt(value, 'apiVersion');
+    if (resource?.custom === false && version !== form?.apiVersion && !isServed(version, resource))
       return { ...known, value: undefined, unreadable: 'unconverted' };
     return { ...known, value: undecoded ? (withoutRemovedFields(value) as JsonObject) : value };
   } catch (error) {

@@ -1,13 +1,14 @@
 /** Finds the state that an object had before its deletion began, and notes what is missing. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KeyValue } from '#engine/etcd/interfaces';
+import type { JsonObject } from '#engine/kube/decode/jsonValue';
+import { toPrintable } from '#engine/kube/print/printable';
 import {
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
   type Resource,
 } from '#engine/kube/resources/resources';
-import type { ListTarget } from '#engine/lists/targets/target';
 import type { Unsearched } from '#protocol/history';
 import { withObject } from '#engine/sources/history/compareStates';
 import { KeyPlaces, type RawKey } from '#engine/sources/history/keyPlaces';
@@ -15,7 +16,7 @@ import type { RevisionWindow } from '#engine/sources/history/pastReader';
 import type { Write } from '#engine/sources/history/search';
 import type { EtcdAccess } from '#engine/sources/source';
 import type { Gap, ObjectName } from '../found';
-import { readValue, type Content } from './readValue';
+import { readValue, type Content, type NamedResource } from './readValue';
 import { rawKey, type Timeline } from './timeline';
 
 export interface State {
@@ -37,8 +38,6 @@ export class StateFinder {
     private readonly etcd: EtcdAccess,
     readonly timeline: Timeline,
     readonly window: RevisionWindow,
-    /** The resource that the user named. */
-    private readonly target: ListTarget | undefined,
   ) {
     this.root = rawKey({ key: rootBytes(etcd.root) });
     this.places = new KeyPlaces(etcd.root);
@@ -55,11 +54,15 @@ export class StateFinder {
     return { group, resource, namespace, name };
   }
 
-  read(kv: KeyValue): Content & { isCustom: boolean } {
+  read(kv: KeyValue, named?: NamedResource): Content & { isCustom: boolean } {
     const resource = this.resourceOf(rawKey(kv));
     const isCustom = resource?.custom !== false;
-    // Only a custom resource has `convert`, and it brings no other objects.
-    return { ...readValue(kv, resource, this.etcd, this.target?.convert), isCustom };
+    return { ...readValue(kv, resource, this.etcd, named), isCustom };
+  }
+
+  /** What can be read of an object that is not printed, even if it has unknown fields. */
+  peek(kv: KeyValue): JsonObject | undefined {
+    return withObject(kv, this.etcd, (object) => toPrintable(object, kv).value);
   }
 
   noteGap(kind: 'notFound' | 'compacted', key: RawKey): void {
@@ -103,7 +106,8 @@ export class StateFinder {
       const before = Number(state.kv.modRevision) - 1;
       if (before < oldest) return { kv: state.kv, revision: oldest, isCompacted: true };
       const older = await this.timeline.get(rawKey(kv), before);
-      if (older === undefined) break;
+      // Some releases of kine find no key at a compacted revision, and report no error.
+      if (older === undefined) return { ...state, isCompacted: kv.createRevision <= before };
       state = { kv: older, revision: before };
     }
     return state;

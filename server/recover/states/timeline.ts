@@ -8,6 +8,7 @@ import { Turns } from '#common/turns';
 import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
 import { rootBytes } from '#engine/kube/resources/resources';
 import type { HistoryCost } from '#protocol/history';
+import { NoHistoryError } from '#engine/sources/history/errors';
 import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
 import { PastReader, type RevisionWindow } from '#engine/sources/history/pastReader';
 import type { FoundWrites, HistoryOptions, Search, Write } from '#engine/sources/history/search';
@@ -21,6 +22,8 @@ export type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
 export class Timeline {
   readonly cost: HistoryCost = { requests: 0, bytes: 0, replayedRevisions: 0 };
   readonly signal: AbortSignal;
+  /** Set after a search on kine, which finds no deletions. */
+  noHistory: NoHistoryError | undefined;
   private readonly turns = new Turns(systemClock);
   private readonly search: Search;
   private readonly isLive: boolean;
@@ -111,7 +114,13 @@ export class Timeline {
     const keys = isPrefix ? { key, rangeEnd: prefixEnd(key) } : { key };
     // The search for one key ends at its last deletion.
     const limit = isPrefix ? Infinity : 0;
-    return searchLive(this.etcd.reader, { ...this.search, keys, limit, selects });
+    try {
+      return await searchLive(this.etcd.reader, { ...this.search, keys, limit, selects });
+    } catch (error) {
+      if (!(error instanceof NoHistoryError)) throw error;
+      this.noHistory = error;
+      return { writes: [] };
+    }
   }
 
   private async storedWrites(): Promise<Map<RawKey, Write[]>> {

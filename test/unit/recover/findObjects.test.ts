@@ -5,9 +5,12 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { systemClock as clock } from '#common/clock';
 import { findObjects } from '#recover/findObjects';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import { etcdSource } from '#engine/sources/etcdSource';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openSource } from '#engine/sources/openSource';
 import { encodeEnvelope, encodeObjectMeta } from '../../support/encode';
+import { overriding } from '../../support/readerOverride';
 import { stagedCluster, states, testRecoveryStates } from '../../support/recoveryStates';
 import { damagedShop } from '../../support/shopSnapshot';
 
@@ -133,7 +136,7 @@ it.each([
   await expect(stagedCluster(await startEtcd()).find(query)).rejects.toMatchObject(error);
 });
 
-it('reports a damaged snapshot', async () => {
+it('reports a damaged snapshot, and its time', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-list-recover-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const path = join(folder, 'damaged.db');
@@ -143,8 +146,13 @@ it('reports a damaged snapshot', async () => {
   const storage = { root: '/registry', encryption: undefined };
   const source = await openSource({ kind: 'snapshot', ...file, ...storage }, { clock });
   onTestFinished(() => source.close());
-  const { gaps } = await findObjects(source, { namespace: 'shop' }, { signal, confirmed: false });
+  const find = (revision?: bigint) =>
+    findObjects(source, { namespace: 'shop', revision }, { signal, confirmed: false });
+  const { gaps, writtenAt, oldestRevision } = await find();
   expect(gaps).toContainEqual({ kind: 'damagedFile' });
+  expect(writtenAt).toBeGreaterThan(0);
+  expect((await find(0n)).writtenAt).toBe(writtenAt);
+  expect((await find(BigInt(oldestRevision))).writtenAt).not.toBe(writtenAt);
 });
 
 it('converts a named custom resource, also at a revision before its definition was deleted', async () => {
@@ -165,9 +173,89 @@ it('converts a named custom resource, also at a revision before its definition w
     },
   };
   await etcd.put(`/registry/${path}`, utf8(JSON.stringify(definition)));
+  await put('namespaces/shop');
   const revision = BigInt(await put('example.com/widgets/shop/w'));
-  await remove('example.com/widgets/shop/w', path);
+  await remove('example.com/widgets/shop/w', path, 'namespaces/shop');
   expect((await find({ resource: 'widgets', revision })).objects).toMatchObject([
     { isCustom: true, value: { apiVersion: 'example.com/v2' } },
+    { kind: 'Namespace', value: { apiVersion: 'v1' } },
   ]);
+});
+
+it('asks no question for a name that is no resource', async () => {
+  const { find } = await startBusyCluster();
+  const ask = vi.fn(() => Promise.resolve(true));
+  await expect(find({ resource: 'typo' }, { ask })).rejects.toThrow('there is no resource');
+  expect(ask).not.toHaveBeenCalled();
+});
+
+it('says that an object keeps its version, only if the user named another', async () => {
+  const { etcd, put, find } = stagedCluster(await startEtcd());
+  await etcd.put('/registry/cronjobs/shop/broken', utf8('{"kind'));
+  await put('cronjobs/shop/new', 'good', {}, { apiVersion: 'batch/v1' });
+  const notice = vi.fn();
+  for (const resource of ['cronjobs', 'cronjobs.v1.batch', 'cronjobs.v1beta1.batch'])
+    await find({ resource }, { notice });
+  expect(notice.mock.calls).toEqual([
+    [{ kind: 'unconverted', shown: 'batch/v1', wanted: 'batch/v1beta1' }],
+  ]);
+});
+
+it('lists the volumes only if it prints a claim', async () => {
+  const requests = async (count: number) => {
+    const { put, putVolume, find } = stagedCluster(await startEtcd());
+    await put('configmaps/shop/a');
+    for (let i = 0; i < count; i++) await putVolume(`disk-${i}`, 'Released');
+    return (await find({ resource: 'cm', name: 'a' })).cost.requests;
+  };
+  expect(await requests(20)).toBe(await requests(1));
+});
+
+describe('on kine', () => {
+  /** A read of one key at a revision before `hidden.before` finds nothing, and does not fail. */
+  async function startKine(hidden = { before: 0n }) {
+    const etcd = await startEtcd();
+    const asKine = (reader: EtcdReader): EtcdReader =>
+      overriding(reader, {
+        status: async (...args) => ({ ...(await reader.status(...args)), isKine: true }),
+        async range(request, options) {
+          const reply = await reader.range(request, options);
+          const isHidden = !!request.revision && request.revision < hidden.before;
+          return isHidden && !request.rangeEnd ? { ...reply, kvs: [] } : reply;
+        },
+      });
+    const open = async () => {
+      const access = (await etcd.open()).etcd;
+      return etcdSource({ ...access, reader: asKine(access.reader) });
+    };
+    const cluster = stagedCluster({ ...etcd, open });
+    for (const path of ['namespaces/shop', 'configmaps/shop/a']) await cluster.put(path);
+    return cluster;
+  }
+
+  it('finds a namespace that exists, and reports a gap for a terminating one', async () => {
+    const { find, mark } = await startKine();
+    const found = await find();
+    expect(states(found)).toEqual(['shop good', 'a good']);
+    expect(found).toMatchObject({ gaps: [], lacksHistory: true });
+    await mark('namespaces/shop');
+    const terminating = await find();
+    expect(states(terminating)).toEqual(['shop good', 'a good']);
+    expect(terminating.gaps).toEqual([{ kind: 'noHistory' }]);
+  });
+
+  it('reports a gap if the state before the deletion is compacted', async () => {
+    const hidden = { before: 0n };
+    const { find, mark } = await startKine(hidden);
+    hidden.before = BigInt(await mark('namespaces/shop'));
+    expect((await find()).gaps).toMatchObject([{ kind: 'compacted', name: 'shop' }]);
+  });
+
+  it('reports a gap for a whole resource, and refuses a deleted object', async () => {
+    const { find } = await startKine();
+    expect((await find({ resource: 'cm' })).gaps).toEqual([{ kind: 'noHistory' }]);
+    expect(await find({ resource: 'cm', name: 'a' })).toMatchObject({ lacksHistory: false });
+    for (const query of [{ resource: 'cm', name: 'gone' }, { namespace: 'gone' }])
+      await expect(find(query)).rejects.toThrow('this server is kine');
+  });
 });
