@@ -44,6 +44,9 @@ beforeAll(async () => {
   put('resourceclaims/old/gpu', 'resource.k8s.io/v1alpha3 ResourceClaim', {});
   for (const [plural, type] of BETAS_OF_20) put(`${plural}/old`, type, {});
   put('devicetaintrules/old', 'resource.k8s.io/v1alpha3 DeviceTaintRule', {});
+  put('cronjobs/old/sweep', 'batch/v1beta1 CronJob', {});
+  put('cronjobs/new/sweep', 'batch/v1 CronJob', {});
+  put('leases/old/leader', 'coordination.k8s.io/v1beta1 Lease', {});
   put('events/old/web', 'v1 Event', {});
 });
 
@@ -59,6 +62,12 @@ it.each([
     'networking.k8s.io/v1',
     'stored as extensions/v1beta1, not as networking.k8s.io/v1.',
   ],
+  ['cronjobs.v1beta1.batch', 'batch/v1beta1', undefined],
+  [
+    'leases',
+    'coordination.k8s.io/v1',
+    'stored as coordination.k8s.io/v1beta1, not as coordination.k8s.io/v1.',
+  ],
   ['/registry/horizontalpodautoscalers/', 'autoscaling/v1', undefined],
   ['events.v1.events.k8s.io', 'events.k8s.io/v1', undefined],
   [
@@ -71,6 +80,28 @@ it.each([
   expect(JSON.parse(stdout)).toMatchObject({ apiVersion });
   expect(/stored (?:as|version) .*/.exec(stderr)?.[0]).toBe(note);
 });
+
+it.each([
+  ['hpa web -n old', 'autoscaling/v2'],
+  ['hpa.v1.autoscaling web -n old', 'autoscaling/v1'],
+  ['cronjobs -n old', 'batch/v1'],
+  ['cronjobs.v1beta1.batch -n old', 'batch/v1beta1'],
+])('recover %s prints %s', async (words, apiVersion) => {
+  const { stdout, stderr } = await run(`recover ${words}`);
+  expect(stdout).toContain(`apiVersion: ${apiVersion}\n`);
+  expect(stderr).not.toContain('stored version');
+});
+
+it.each(['get -o yaml', 'recover'])(
+  '%s says that it cannot print the named version',
+  async (command) => {
+    const { stdout, stderr } = await run(`${command} cronjobs.v1beta1.batch -n new`);
+    expect(stdout).toContain('apiVersion: batch/v1\n');
+    expect(stderr).toContain(
+      'stored version batch/v1: only an API server converts it to batch/v1beta1',
+    );
+  },
+);
 
 it.each(BETAS_OF_20)('converts the %s of 1.20 to v1', async (plural, type) => {
   const { stdout } = await run(`get ${plural} -o ndjson`);

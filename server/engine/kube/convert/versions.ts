@@ -83,6 +83,7 @@ export const CURRENT_STEPS: readonly Step[] = [
   steps('batch', 'CronJob', 'v1beta1', 'v1'),
   steps(CERTIFICATES, 'CertificateSigningRequest', 'v1beta1', 'v1'),
   steps(CERTIFICATES, 'ClusterTrustBundle', 'v1alpha1', 'v1beta1'),
+  steps('coordination.k8s.io', 'Lease', 'v1beta1', 'v1'),
   steps('coordination.k8s.io', 'LeaseCandidate', 'v1alpha2', 'v1beta1'),
   steps('discovery.k8s.io', 'EndpointSlice', 'v1beta1', 'v1', convertEndpointSlice),
   steps(FLOW_CONTROL, 'FlowSchema', FLOW_BETAS, 'v1'),

@@ -2,6 +2,7 @@
 import { utf8, utf8Lossy, prefixEnd, concatBytes } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
 import { pathJoin } from '#common/pathClean';
+import { currentVersion } from '../convert/convert';
 import type { ItemType } from '../decode/envelope';
 import {
   NON_OBJECT_PREFIXES,
@@ -92,8 +93,11 @@ export function findResource(text: string): FoundResource | undefined {
 
 function findIn(name: string, group: string, version: string): FoundResource | undefined {
   const match = BUILT_IN.find((resource) => resource.group === group && isNamed(resource, name));
-  if (match !== undefined && version !== '' && !match.versions.includes(version)) return undefined;
-  return found(match, version);
+  if (match === undefined || version === '') return found(match);
+  const apiVersion = `${group}/${version}`;
+  // An object that an older release stored can be printed in that version.
+  const isOld = currentVersion({ apiVersion, kind: match.kind }) !== apiVersion;
+  return match.versions.includes(version) || isOld ? found(match, version) : undefined;
 }
 
 /** kubectl accepts the beginning of a group, as in `storageclass.storage`. */

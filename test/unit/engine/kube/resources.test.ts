@@ -20,6 +20,8 @@ describe('findResource', () => {
     ['deployments.apps', 'apps', 'deployments', 'v1'],
     ['deployments.v1.apps', 'apps', 'deployments', 'v1'],
     ['hpa.v1.autoscaling', 'autoscaling', 'horizontalpodautoscalers', 'v1'],
+    ['cronjobs.v1beta1.batch', 'batch', 'cronjobs', 'v1beta1'],
+    ['hpa.v2beta2.autoscaling', 'autoscaling', 'horizontalpodautoscalers', 'v2beta2'],
     ['events', '', 'events', 'v1'],
     ['events.events.k8s.io', 'events.k8s.io', 'events', 'v1'],
     ['widgets.example.com', 'example.com', 'widgets', ''],
@@ -34,12 +36,19 @@ describe('findResource', () => {
     ]);
   });
 
-  it.each(['podz', '', '.', 'deployments.v7.apps', 'x', '../x.y.z', 'a b.c.d', 'deployments.foo'])(
-    'does not know %j',
-    (text) => {
-      expect(findResource(text)).toBeUndefined();
-    },
-  );
+  it.each([
+    'podz',
+    '',
+    '.',
+    'deployments.v7.apps',
+    'jobs.v1beta1.batch',
+    'x',
+    '../x.y.z',
+    'a b.c.d',
+    'deployments.foo',
+  ])('does not know %j', (text) => {
+    expect(findResource(text)).toBeUndefined();
+  });
 
   it('leaves the scope of a custom resource unknown', () => {
     expect(findResource('widgets.example.com')?.resource.namespaced).toBeUndefined();
