@@ -3,7 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { defined, edit, objectsOf, unlessEmpty } from '#engine/kube/convert/edit';
 import type { Conversion } from '#engine/kube/convert/edit';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { Change, ChosenValue } from './changes';
+import { findChosenValue, wasSent } from './chosenValues';
 import {
   isGeneratedName,
   isGeneratedToken,
@@ -14,7 +16,6 @@ import {
   TOKEN_TYPE,
   without,
 } from './fields';
-import type { Change } from './model';
 
 /** An edit, and the change that it counts as. Without a change, the cluster fills the same in again. */
 type Step = readonly [change: Change | undefined, edit: Conversion];
@@ -38,6 +39,16 @@ const TOKEN_LABELS: readonly string[] = [
   'kubernetes.io/legacy-token-invalid-since',
 ];
 
+/** Where a Pod has a `labelSelector` with `matchLabelKeys` beside it. */
+const KEYED_SELECTORS: readonly string[] = [
+  'spec.topologySpreadConstraints',
+  ...['podAffinity', 'podAntiAffinity'].flatMap((name) => [
+    `spec.affinity.${name}.requiredDuringSchedulingIgnoredDuringExecution`,
+    `spec.affinity.${name}.preferredDuringSchedulingIgnoredDuringExecution.podAffinityTerm`,
+  ]),
+];
+const KEY_OPERATORS = { matchLabelKeys: 'In', mismatchLabelKeys: 'NotIn' } as const;
+
 const COMMON_STEPS: readonly Step[] = [
   ['ownersRemoved', remove('metadata', ['ownerReferences'])],
   // `kubectl create` would fill it with the whole manifest. The next `kubectl apply` of the user's own
@@ -58,7 +69,15 @@ const STEPS: ReadonlyMap<string, readonly Step[]> = new Map<string, readonly Ste
   ],
   // A claim with `volumeName` waits for that volume: nothing provisions it, or fills it from its `dataSource`.
   ['PersistentVolumeClaim', [['unbound', remove('metadata.annotations', BINDING_MARKS)]]],
-  ['StatefulSet', [[undefined, remove('spec.volumeClaimTemplates', ['status'])]]],
+  [
+    'StatefulSet',
+    [
+      [undefined, remove('spec.volumeClaimTemplates', ['status'])],
+      // A new claim would inherit them, and the garbage collector would delete it.
+      ['ownersRemoved', remove('spec.volumeClaimTemplates.metadata', ['ownerReferences'])],
+      ['claimsRetained', retainScaledClaims],
+    ],
+  ],
   ['CronJob', [['suspended', setInSpec({ suspend: true })]]],
   [
     'Job',
@@ -68,7 +87,13 @@ const STEPS: ReadonlyMap<string, readonly Step[]> = new Map<string, readonly Ste
       ['queueRemoved', remove('metadata.labels', ['kueue.x-k8s.io/queue-name'])],
     ],
   ],
-  ['Service', [['clusterIpRemoved', removeClusterIp]]],
+  [
+    'Service',
+    [
+      ['clusterIpRemoved', removeClusterIp],
+      [undefined, removeAssignedClusterIps],
+    ],
+  ],
   ['Secret', [['tokenRemoved', removeToken]]],
   ['ServiceAccount', [['tokenRemoved', removeTokenReferences]]],
   [
@@ -76,14 +101,13 @@ const STEPS: ReadonlyMap<string, readonly Step[]> = new Map<string, readonly Ste
     [
       [
         'unscheduled',
-        remove('spec', [
-          'nodeName',
-          'priority',
-          'preemptionPolicy',
-          'overhead',
-          'ephemeralContainers',
-        ]),
+        (pod) => (wasSent(pod, 'nodeName') ? pod : remove('spec', ['nodeName'])(pod)),
       ],
+      [
+        'unscheduled',
+        remove('spec', ['priority', 'preemptionPolicy', 'overhead', 'ephemeralContainers']),
+      ],
+      ['expressionsRemoved', removeAddedExpressions],
       ['tokenRemoved', removeTokenVolumes],
     ],
   ],
@@ -93,7 +117,7 @@ const STEPS: ReadonlyMap<string, readonly Step[]> = new Map<string, readonly Ste
 export function makeSafe(
   stored: JsonObject,
   kind: string,
-): { manifest: JsonObject; changes: Change[] } {
+): { manifest: JsonObject; changes: Change[]; chosen: ChosenValue | undefined } {
   const changes = new Set<Change>();
   // The comparison below also looks at prototypes, which a clone makes alike.
   let object = structuredClone(stored);
@@ -108,11 +132,18 @@ export function makeSafe(
     labels: unlessEmpty(objectAt(object, 'metadata', 'labels')),
     annotations: unlessEmpty(objectAt(object, 'metadata', 'annotations')),
   });
-  return { manifest: { ...without(object, ['status']), metadata }, changes: [...changes] };
+  const manifest = { ...without(object, ['status']), metadata };
+  return { manifest, changes: [...changes], chosen: findChosenValue(stored, kind) };
 }
 
 function setInSpec(members: JsonObject): Conversion {
   return (object) => ({ ...object, spec: { ...objectAt(object, 'spec'), ...members } });
+}
+
+/** An older number of replicas would delete the claims above it. No policy means `Retain`. */
+function retainScaledClaims(statefulSet: JsonObject): JsonObject {
+  const retain: Conversion = (policy) => ({ ...policy, whenScaled: 'Retain' });
+  return edit(statefulSet, 'spec.persistentVolumeClaimRetentionPolicy', retain);
 }
 
 function removeJobSelector(job: JsonObject): JsonObject {
@@ -125,7 +156,37 @@ function removeJobSelector(job: JsonObject): JsonObject {
 
 function removeClusterIp(service: JsonObject): JsonObject {
   if (valueAt(service, 'spec', 'clusterIP') === 'None') return service;
+  if (findChosenValue(service, 'Service')?.isKept) return service;
   return remove('spec', ['clusterIP', 'clusterIPs'])(service);
+}
+
+/** The cluster may have added a second address to the chosen one. */
+function removeAssignedClusterIps(service: JsonObject): JsonObject {
+  if (valueAt(service, 'spec', 'clusterIP') === 'None' || wasSent(service, 'clusterIPs'))
+    return service;
+  return remove('spec', ['clusterIPs'])(service);
+}
+
+/**
+ * The API server appends an expression for each key that the Pod has as a label, and refuses a Pod
+ * that already has one. Upstream: `applyLabelKeysToLabelSelector`.
+ */
+function removeAddedExpressions(pod: JsonObject): JsonObject {
+  const labels = objectAt(pod, 'metadata', 'labels');
+  const restore: Conversion = (term) => {
+    const expressions = objectsOf(valueAt(term, 'labelSelector', 'matchExpressions'));
+    const added = Object.entries(KEY_OPERATORS).flatMap(([list, operator]) =>
+      listAt(term, list)
+        .filter((key) => Object.hasOwn(labels, textAt(key)))
+        .map((key) =>
+          expressions.findLast((each) => each['key'] === key && each['operator'] === operator),
+        ),
+    );
+    return edit(term, 'labelSelector', (selector) =>
+      removeItems(selector, 'matchExpressions', (each) => added.includes(each)),
+    );
+  };
+  return KEYED_SELECTORS.reduce((object, path) => edit(object, path, restore), pod);
 }
 
 /** The controller deletes a token Secret that names an old uid, and fills one that has no data. */

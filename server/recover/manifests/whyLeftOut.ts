@@ -52,6 +52,7 @@ export function whyLeftOut(found: FoundObject, services?: Services): Reason | un
     return isNamed ? undefined : 'podNotNamed';
   }
   if (isNamed) return undefined;
+  if (kind === 'PersistentVolumeClaim' && isEphemeralClaim(value)) return 'ephemeralClaim';
   if (kind === 'ServiceAccount' && found.name === 'default' && found.value !== undefined) {
     return hasOwnSettings(value) ? 'defaultAccount' : 'madeAgain';
   }
@@ -66,10 +67,23 @@ function isFinished(kind: string, value: JsonObject): boolean {
   );
 }
 
-export function hasBuiltInOwner(value: JsonObject, kinds: readonly string[] = []): boolean {
+function hasBuiltInOwner(value: JsonObject, kinds: readonly string[] = []): boolean {
   return objectsAt(value, 'metadata', 'ownerReferences').some(
     (owner) =>
       BUILT_IN_OWNER.test(textAt(owner, 'apiVersion')) && kinds.includes(textAt(owner, 'kind')),
+  );
+}
+
+/**
+ * Without its owner, such a claim blocks a new Pod of that name. It is called `POD-VOLUME`, unlike a
+ * StatefulSet's claim, `TEMPLATE-POD`, which a Pod also owns while it is scaled down.
+ */
+export function isEphemeralClaim(claim: JsonObject): boolean {
+  return objectsAt(claim, 'metadata', 'ownerReferences').some(
+    ({ apiVersion, kind, name }) =>
+      apiVersion === 'v1' &&
+      kind === 'Pod' &&
+      textAt(claim, 'metadata', 'name').startsWith(`${textAt(name)}-`),
   );
 }
 

@@ -1,4 +1,4 @@
-/** The five rules that make any output of `recover` safe to create. */
+/** The rules that hold for any output of `recover`. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
@@ -69,6 +69,14 @@ const MEMBERS: Record<string, Record<string, fc.Arbitrary<unknown>>> = {
     }),
   },
   PersistentVolumeClaim: { spec: someOf({ volumeName: constant('disk') }) },
+  StatefulSet: {
+    spec: someOf({
+      persistentVolumeClaimRetentionPolicy: constantFrom('Delete', 'Retain').map((whenScaled) => ({
+        whenScaled,
+      })),
+      volumeClaimTemplates: constant([{ metadata: { ownerReferences: [{ uid: OLD_UID }] } }]),
+    }),
+  },
   Secret: { data: constant({ password: PASSWORD }) },
   CronJob: { spec: someOf({ suspend: fc.boolean() }) },
   Job: {
@@ -142,6 +150,13 @@ describe('any plan', () => {
     forEachPrinted(['PersistentVolumeClaim'], ({ stored, manifest }) => {
       expect(manifest['spec']).toEqual(stored['spec']);
       expect(valueAt(manifest, 'metadata', 'annotations')).toBeUndefined();
+    });
+  });
+
+  it('has no StatefulSet that deletes claims when it has fewer replicas', () => {
+    forEachPrinted(['StatefulSet'], ({ manifest }) => {
+      const policy = objectAt(manifest, 'spec', 'persistentVolumeClaimRetentionPolicy');
+      expect(policy['whenScaled'] ?? 'Retain').toBe('Retain');
     });
   });
 

@@ -5,7 +5,14 @@
 import { isObject } from '../decode/jsonText';
 import { compareYamlKeys, type MemberOrder } from './order';
 import { TextBuffer } from './textBuffer';
-import { isOtherType, libraryYaml, quotedYaml, UNSAFE_IN_YAML } from './yamlLibrary';
+import {
+  escapedYaml,
+  isOtherType,
+  libraryYaml,
+  NOT_ASCII,
+  quotedYaml,
+  UNSAFE_IN_YAML,
+} from './yamlLibrary';
 import type { JsonObject, JsonValue } from '../decode/jsonValue';
 
 /** One line of printable ASCII that starts with no indicator or document marker. */
@@ -17,6 +24,12 @@ const MAX_KEY_LENGTH = 1022;
 
 export function yamlText(value: JsonValue, order: MemberOrder = 'given'): string {
   return new YamlPrinter(order).print(value) ?? quotedYaml(value, order);
+}
+
+/** In kubectl's order, and only in ASCII, which no code page garbles. The parsed values are the same. */
+export function asciiYaml(value: JsonValue): string {
+  const text = yamlText(value, 'kubectl');
+  return text.search(NOT_ASCII) < 0 ? text : escapedYaml(value);
 }
 
 type Collection = JsonObject | readonly JsonValue[];

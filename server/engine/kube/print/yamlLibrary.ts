@@ -108,6 +108,24 @@ export function quotedYaml(value: JsonValue, order: MemberOrder): string {
   );
 }
 
+/** All but printable ASCII, tabs and line ends. */
+export const NOT_ASCII = /[^\t\n -~]/gu;
+
+/** The tag escapes, since the library must know a key's final length. */
+const ESCAPED_TEXT: ScalarTag = {
+  tag: 'tag:yaml.org,2002:str',
+  default: true,
+  identify: (value) => typeof value === 'string' && value.search(NOT_ASCII) >= 0,
+  stringify: ({ value }) => JSON.stringify(value).replace(NOT_ASCII, yamlEscape),
+  resolve: (text) => text,
+};
+
+/** In kubectl's order. Only the texts that need an escape get quotes for it. */
+export function escapedYaml(value: JsonValue): string {
+  const customTags = (all: Tags): Tags => [ESCAPED_TEXT, ...STYLE.customTags(all)];
+  return stringify(value, { ...STYLE, sortMapEntries: comparePairs, customTags });
+}
+
 const keyOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
 
 function yamlEscape(character: string): string {
