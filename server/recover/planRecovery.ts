@@ -6,9 +6,10 @@ import type { FoundObject, FoundObjects, ObjectName } from './found';
 import { objectAt, objectsAt, podVolumes } from './manifests/fields';
 import { makeSafe } from './manifests/makeSafe';
 import type { PlanEntry, Reason, RecoveryPlan } from './manifests/model';
-import { hasBuiltInOwner, whyLeftOut } from './manifests/whyLeftOut';
+import { hasUnfinishedRollout, isPaused } from './manifests/rollouts';
+import { isEphemeralClaim, whyLeftOut } from './manifests/whyLeftOut';
 
-const WORKLOADS: readonly string[] = [
+export const WORKLOADS: readonly string[] = [
   'StatefulSet',
   'DaemonSet',
   'Deployment',
@@ -18,6 +19,7 @@ const WORKLOADS: readonly string[] = [
 ];
 const OTHER_KINDS = '*';
 const CUSTOM = '';
+const JOBS: readonly string[] = ['Job', 'CronJob'];
 
 const ORDER: readonly string[] = [
   'Namespace',
@@ -35,8 +37,7 @@ const ORDER: readonly string[] = [
   'LimitRange',
   'ResourceQuota',
   ...WORKLOADS,
-  'Job',
-  'CronJob',
+  ...JOBS,
   CUSTOM,
 ];
 
@@ -54,21 +55,25 @@ export function planRecovery(
   const missing: PlanEntry[] = [];
   for (const found of objects.toSorted((a, b) => rank(a) - rank(b))) {
     const why = whyLeftOut(found, services);
-    if (why !== undefined) {
+    if (why === 'customNotNamed' && found.resource.endsWith('networkpolicies')) {
+      unwanted.push(leaveOut(found, 'customPolicy'));
+    } else if (why !== undefined) {
       unwanted.push(leaveOut(found, why));
     } else if (found.value === undefined || found.unreadable !== undefined) {
       missing.push(leaveOut(found, found.unreadable ?? 'damaged'));
     } else if (found.isSecret && !showSecrets) {
       missing.push(leaveOut(found, 'secret'));
     } else {
-      const { manifest, changes } = makeSafe(found.value, builtInKind(found));
-      printed.push({ found, manifest, entry: { ...nameOf(found), changes } });
+      const { manifest, ...edits } = makeSafe(found.value, builtInKind(found));
+      printed.push({ found, manifest, entry: { ...nameOf(found), ...edits } });
     }
   }
   const originals = printed.map(({ found }) => found);
   const builtIn = originals.filter(({ isCustom }) => !isCustom);
   const custom = originals.filter(({ isCustom }) => isCustom);
   const claims = builtIn.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+  const withPods = builtIn.filter(({ kind }) => [...WORKLOADS, ...JOBS].includes(kind));
+  const active = withPods.filter((found) => !JOBS.includes(found.kind) && !isPaused(found));
   return {
     manifests: printed.map(({ manifest }) => manifest),
     entries: [...printed.map(({ entry }) => entry), ...missing, ...unwanted],
@@ -76,8 +81,15 @@ export function planRecovery(
       definitions: distinct(custom.map(({ resource, group }) => `${resource}.${group}`)),
       storageClasses: distinct(builtIn.flatMap(findStorageClasses)),
     },
-    workloads: builtIn.filter(({ kind }) => WORKLOADS.includes(kind)).map(nameOf),
-    podClaims: claims.filter(({ value = {} }) => hasBuiltInOwner(value, ['Pod'])).map(nameOf),
+    workloads: active.map(nameOf),
+    paused: withPods.filter(isPaused).map(nameOf),
+    unfinishedRollouts: active.filter(hasUnfinishedRollout).map(nameOf),
+    podNamespaces: distinct(withPods.map(({ namespace }) => namespace)),
+    claims: claims.map(({ namespace, value }) => ({
+      namespace,
+      volume: textAt(value, 'spec', 'volumeName'),
+    })),
+    podClaims: claims.filter(({ value = {} }) => isEphemeralClaim(value)).map(nameOf),
     helmJobs: objects.filter(isFinishedHelmJob).map(nameOf),
     isWholeNamespace: builtIn.some(
       ({ kind, reason }) => kind === 'Namespace' && reason === 'namespace',
@@ -87,6 +99,7 @@ export function planRecovery(
       .map(({ name, value = {} }) => ({
         name,
         policy: textAt(value, 'spec', 'persistentVolumeReclaimPolicy'),
+        claimNamespace: textAt(value, 'spec', 'claimRef', 'namespace'),
       })),
     missing,
   };

@@ -1,12 +1,14 @@
-/** Finds deleted objects, and prints them as manifests that are safe to create again. */
+/** Finds deleted objects, and prints them as manifests for `kubectl create`. */
 import type { Clock } from '#common/clock';
 import { mapInTurns } from '#common/turns';
-import { yamlText } from '#engine/kube/print/yaml';
+import { asciiYaml } from '#engine/kube/print/yaml';
+import { describeWriteTime } from '#engine/notices/snapshotDamage';
 import type { Source } from '#engine/sources/source';
 import { findObjects, type FindOptions } from './findObjects';
 import type { FoundObjects, RecoveryQuery } from './found';
 import type { RecoveryPlan } from './manifests/model';
 import { planRecovery } from './planRecovery';
+import { judgeRecovery, type Verdict } from './verdict';
 
 export interface Recovery {
   /** Without the objects, whose values are not masked. */
@@ -14,8 +16,9 @@ export interface Recovery {
   readonly plan: RecoveryPlan;
   /** One document for each manifest. Empty if there is none. */
   readonly yaml: string;
-  /** There are manifests, and nothing that belongs with them is missing. */
-  readonly isComplete: boolean;
+  readonly verdict: Verdict;
+  /** For a snapshot: a clause with its time, or that this is unknown. */
+  readonly backupTime?: string | undefined;
 }
 
 /** Throws what `findObjects` throws. */
@@ -26,7 +29,10 @@ export async function recover(
 ): Promise<Recovery> {
   const { objects, ...search } = await findObjects(source, query, options);
   const plan = planRecovery({ objects }, options);
-  const documents = await mapInTurns(plan.manifests, (each) => yamlText(each, 'kubectl'), options);
-  const isComplete = documents.length > 0 && plan.missing.length === 0 && search.gaps.length === 0;
-  return { search, plan, yaml: documents.join('---\n'), isComplete };
+  const documents = await mapInTurns(plan.manifests, (each) => asciiYaml(each), options);
+  const backupTime =
+    source.snapshot &&
+    describeWriteTime(search.writtenAt, options.clock.now(), source, query.revision);
+  const verdict = judgeRecovery(search, plan);
+  return { search, plan, yaml: documents.join('---\n'), verdict, backupTime };
 }

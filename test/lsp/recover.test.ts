@@ -55,6 +55,13 @@ it('returns the object of a deletion, even if another one has its name by now', 
   expect(text).not.toMatch(/at the end|earlier deletions/);
 });
 
+it('returns the latest state of an object for revision 0', async () => {
+  const { put, recover } = await start();
+  for (const state of ['old', 'new']) put('ConfigMap', 'a', { data: { state } });
+  const { text } = await recover({ key: toHex(utf8(keyOf('ConfigMap', 'a'))), revision: 0 });
+  expect(manifestsIn(text)).toMatchObject([{ data: { state: 'new' } }]);
+});
+
 it('returns all of a deleted namespace, and its Secrets only on request', async () => {
   const { put, remove, recover } = await start();
   put('Secret', 'login', { data: { password: btoa('hunter2') } });
@@ -98,6 +105,14 @@ it('names every object in comments that change no manifest', async () => {
   expect(`${top}#${end}`).toMatch(/^(#[ -~]*\n)+$/);
 });
 
+it('gives the command that prints the settings of the default account', async () => {
+  const { put, recover } = await start();
+  put('ServiceAccount', 'default', { automountServiceAccountToken: false });
+  expect((await recover({ namespace: 'shop' })).text).toMatch(
+    /^# {3}etcd-list recover serviceaccount default -n shop --revision=\d+ --snapshot SNAPSHOT > /m,
+  );
+});
+
 it('replays many revisions only if the user agreed', async () => {
   const { etcd, put, remove, recover } = await start();
   put('ConfigMap', 'a');
@@ -126,7 +141,7 @@ it('refuses a key that is no object, a compacted state, and another connection',
   const deleted = await remove(keyOf('ConfigMap', 'a'));
   const { connectionNumber } = await recover(deleted);
   etcd.store.compact(etcd.store.revision);
-  expect(await sentence(deleted)).toContain('Open a snapshot from before the deletion');
+  expect(await sentence(deleted)).toContain('open a snapshot from before the deletion');
   await connectTo(client, etcd.endpoint);
   expect(await sentence({ ...deleted, connectionNumber })).toContain('connection has changed');
 });

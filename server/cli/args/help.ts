@@ -91,9 +91,10 @@ export const recoverHelp: HelpText = {
   # Get back one workload, with its claims and their volumes
   etcd-list recover deployment web -n shop --snapshot backup.db > web.yaml`,
   notes: `
-A deleted object is printed as it was before its deletion began. Volumes get the policy Retain, and
-Jobs are suspended. Custom resources are printed only if you name their resource. Read standard
-error before you run "kubectl create". The exit code is 1 if anything is missing, such as Secrets.`,
+Follow the summary on standard error from its first line: it keeps the disks that still exist, and
+says what the file lacks. Objects are printed as they were before their deletion began. In the file,
+volumes have the policy Retain, and Jobs are suspended. recover never writes to a cluster. The exit
+code is 1 if the file may be incomplete, for example without Secrets, or a claim deleted earlier.`,
 };
 
 export const serveHelp: HelpText = {

@@ -2,7 +2,6 @@
 import { createPatch, OMIT_HEADERS } from 'diff';
 import { utf8Lossy } from '#common/bytes';
 import { rawPrefixWord } from '#common/rawPrefix';
-import { keepSlashes, untrustedShellWord } from '#common/shellWord';
 import { cellText } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { alignTable } from '#common/text/table';
@@ -26,6 +25,7 @@ import { note, type Context } from '../context';
 import { failure, usageError } from '../exit';
 import { historyOptions } from '../historyOptions';
 import { noteEmptyRoot, noticePrinter } from '../notices';
+import { sameSourceCommand } from '../sameSourceCommand';
 import { withSession } from '../session';
 import { nothingFound } from '../snapshotReport';
 import type { Style } from '../style';
@@ -139,7 +139,7 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
     const command = lastStateCommand(deletion, plan, context);
     context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
     if (plan.deleted && (history.hasKubernetes || !isPrefix(plan.request)))
-      context.notes.line(`to get it back safely: ${recoverCommand(deletion, plan, context)}`);
+      context.notes.line(`to get it back: ${recoverCommand(deletion, plan, context)}`);
   }
   if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
   for (const text of historyNotes(history)) note(context, text);
@@ -159,7 +159,7 @@ function recoverCommand({ namespace, name }: Change, plan: HistoryPlan, context:
   const place = namespace === '' ? [] : ['-n', namespace];
   // A key does not show how its resource is called.
   const resource = isPrefix(plan.request) ? 'RESOURCE' : plan.request.resource;
-  return commandText(['recover', `${resource}/${name}`, ...place], plan, context);
+  return sameSourceCommand(['recover', `${resource}/${name}`, ...place], plan, context);
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): string {
@@ -169,12 +169,5 @@ function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): 
     isPrefix(plan.request) || name.startsWith('-')
       ? [rawPrefixWord(Buffer.from(keyHex, 'hex')), '--limit=1']
       : [plan.request.resource, name, ...(namespace === '' ? [] : ['-n', namespace])];
-  return commandText(['get', ...object, `--revision=${before}`, '-o', 'yaml'], plan, context);
-}
-
-/** A command that reads the same source. */
-function commandText(start: readonly string[], plan: HistoryPlan, { invocation }: Context): string {
-  const words = [...start, ...plan.connectionWords];
-  if (plan.skipUnreadable) words.push('--skip-unreadable');
-  return keepSlashes([invocation.program, ...words.map(untrustedShellWord)].join(' '));
+  return sameSourceCommand(['get', ...object, `--revision=${before}`, '-o', 'yaml'], plan, context);
 }

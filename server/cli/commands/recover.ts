@@ -7,6 +7,7 @@ import { note, type Context } from '../context';
 import { ExitCode, failure, usageError } from '../exit';
 import { historyOptions } from '../historyOptions';
 import { noteEmptyRoot, noticePrinter } from '../notices';
+import { sameSourceCommand } from '../sameSourceCommand';
 import { withSession } from '../session';
 
 const ADVICE = {
@@ -32,7 +33,8 @@ export function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCod
     if (recovery.plan.entries.length === 0) await noteEmptyRoot(source, context);
     if (source.snapshot === undefined)
       for (const text of liveHistoryNotes(recovery.search.cost)) note(context, text);
-    for (const line of accountLines(recovery, { ...ADVICE, verbose })) notes.line(line);
-    return recovery.isComplete ? ExitCode.done : ExitCode.failed;
+    const command = (words: readonly string[]): string => sameSourceCommand(words, plan, context);
+    for (const line of accountLines(recovery, { ...ADVICE, verbose, command })) notes.line(line);
+    return recovery.verdict === 'complete' ? ExitCode.done : ExitCode.failed;
   });
 }

@@ -1,5 +1,6 @@
 /** What `etcd-list recover` prints, as one text with the account in comments. */
 import { latin1 } from '#common/bytes';
+import { untrustedShellWord } from '#common/shellWord';
 import { cellText } from '#common/text/escape';
 import { EtcdError } from '#engine/etcd/errors';
 import { mayReplay } from '#protocol/history';
@@ -13,7 +14,8 @@ import type { OpenConnection } from '../connections/openConnection';
 import { badRequest } from '../failures';
 import { parseKey } from './openObject';
 
-const COMPACTED = 'etcd has compacted that state. Open a snapshot from before the deletion.';
+const COMPACTED =
+  'etcd has compacted that state. List again, or open a snapshot from before the deletion.';
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(
@@ -31,6 +33,8 @@ export async function recoveryDocument(
     showSecrets: `${RUN_AGAIN} "Include Secrets".`,
     searchFurther: `${RUN_AGAIN} "Search".`,
     addKey: `${remedies.addEncryptionConfig}.`,
+    command: (words: readonly string[]): string =>
+      `etcd-list ${words.map(untrustedShellWord).join(' ')} --snapshot SNAPSHOT`,
   };
   const short = comments(accountLines(recovery, { ...advice, verbose: false }));
   const full = comments(accountLines(recovery, { ...advice, verbose: true }));

@@ -1,5 +1,6 @@
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import type { FoundObject, ObjectName } from '../found';
+import type { Change, ChosenValue } from './changes';
 
 /** Why an object is left out. */
 export type Reason =
@@ -11,6 +12,10 @@ export type Reason =
   | 'podNotNamed'
   /** A custom resource. Naming its resource prints it. */
   | 'customNotNamed'
+  /** The same for a network policy, which repeats no work. */
+  | 'customPolicy'
+  /** The claim of a generic ephemeral volume. Naming it prints it. */
+  | 'ephemeralClaim'
   /**
    * The ServiceAccount `default` has settings of its own, but Kubernetes makes a plain one before
    * `kubectl create` can. Naming it prints it, for `kubectl apply`.
@@ -20,28 +25,9 @@ export type Reason =
   | 'secret'
   | NonNullable<FoundObject['unreadable']>;
 
-/** What a manifest lost or gained, besides its status and the server's metadata, which all lose. */
-export type Change =
-  | 'ownersRemoved'
-  | 'lastAppliedRemoved'
-  /** A volume's reclaim policy was not `Retain`. */
-  | 'retained'
-  /** A volume or a claim lost the marks of its old binding. Both still name each other. */
-  | 'unbound'
-  /** A Job or a CronJob that was not suspended before. */
-  | 'suspended'
-  /** A Job lost its generated selector and labels. */
-  | 'selectorRemoved'
-  /** A Job lost the label by which Kueue would resume it. */
-  | 'queueRemoved'
-  | 'clusterIpRemoved'
-  /** A Secret lost its token, or a ServiceAccount or a Pod its references to generated ones. */
-  | 'tokenRemoved'
-  /** A Pod lost its node, its computed priority and overhead, and its debug containers. */
-  | 'unscheduled';
-
 export interface PlanEntry extends ObjectName {
   readonly changes: readonly Change[];
+  readonly chosen?: ChosenValue | undefined;
   /** Only if it is left out. */
   readonly why?: Reason;
 }
@@ -58,13 +44,24 @@ export interface RecoveryPlan {
   };
   /** The printed objects that start Pods at once. */
   readonly workloads: readonly ObjectName[];
+  /** The printed Deployments that start none until they are resumed. */
+  readonly paused: readonly ObjectName[];
+  readonly unfinishedRollouts: readonly ObjectName[];
+  /** The namespaces of the printed workloads, Jobs and CronJobs. */
+  readonly podNamespaces: readonly string[];
+  /** The printed claims. `volume` is empty for one that is not bound. */
+  readonly claims: readonly { readonly namespace: string; readonly volume: string }[];
   /** The printed claims of generic ephemeral volumes. */
   readonly podClaims: readonly ObjectName[];
   /** The finished Jobs of Helm releases, which are left out. */
   readonly helmJobs: readonly ObjectName[];
   readonly isWholeNamespace: boolean;
   /** The printed volumes, each with its former reclaim policy. `Delete` and `Recycle` erase a disk. */
-  readonly volumes: readonly { readonly name: string; readonly policy: string }[];
+  readonly volumes: readonly {
+    readonly name: string;
+    readonly policy: string;
+    readonly claimNamespace: string;
+  }[];
   /** The objects that belong in the output, but are masked or unreadable. */
   readonly missing: readonly PlanEntry[];
 }

@@ -49,6 +49,12 @@ async function run(command: string, path: string) {
 }
 
 describe('the time of a backup', () => {
+  it('is shown by recover', async () => {
+    expect((await run('recover deploy/web -n shop', whole)).said).toMatch(
+      /^The snapshot's newest write is from 2026-12-30 11:59:\d\d UTC, 27 min/m,
+    );
+  });
+
   it('is shown by resources, also in JSON', async () => {
     expect((await run('resources', whole)).said).toMatch(
       /newest write is from 2026-12-30 11:59:\d\d UTC, 27 min/,

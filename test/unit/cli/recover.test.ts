@@ -12,10 +12,12 @@ async function startEtcd() {
   return etcd;
 }
 
+type Put = (kind: string, name: string, namespace: string | undefined, body?: object) => void;
+
 /** The ConfigMap `settings` is deleted. The other objects exist. */
-async function start() {
+async function start(more: (put: Put, remove: (key: string) => void) => void = () => undefined) {
   const etcd = await startEtcd();
-  const put = (kind: string, name: string, namespace: string | undefined, body = {}) => {
+  const put: Put = (kind, name, namespace, body = {}) => {
     const key = ['/registry', `${kind.toLowerCase()}s`, namespace, name].filter(Boolean).join('/');
     const object = { apiVersion: 'v1', kind, metadata: { name, namespace }, ...body };
     etcd.store.put(utf8(key), utf8(JSON.stringify(object)));
@@ -26,6 +28,7 @@ async function start() {
   put('Secret', 'db', 'shop', { data: { password: 'aHVudGVyMg==' } });
   put('PersistentVolumeClaim', 'data', 'bank', { spec: { volumeName: 'lost' } });
   etcd.store.delete(utf8('/registry/configmaps/shop/settings'));
+  more(put, (key) => etcd.store.delete(utf8(`/registry/${key}`)));
   return (words: string) => runCommand([...words.split(' '), `--endpoints=${etcd.endpoint}`]);
 }
 
@@ -56,16 +59,36 @@ it('includes an earlier deletion with the --revision that it names', async () =>
   expect(documents(stdout)).toMatchObject([{ kind: 'Namespace' }, { kind: 'Secret' }, { data }]);
 });
 
+it('exits with 1 after an earlier deletion of a claim, and still shows create', async () => {
+  const run = await start((put, remove) => {
+    put('PersistentVolumeClaim', 'data', 'shop', { spec: { volumeName: 'disk' } });
+    remove('persistentvolumeclaims/shop/data');
+  });
+  const { code, stderr } = await run('recover -n shop --show-secrets');
+  expect([code, stderr]).toEqual([1, expect.stringContaining('Objects are missing')]);
+  expect(stderr).toContain('patch pv/disk -p');
+  expect(stderr).toMatch(/create -f FILE\n$/);
+});
+
+it('prints a command for the default account that works on the same source', async () => {
+  const settings = { automountServiceAccountToken: false };
+  const run = await start((put) => put('ServiceAccount', 'default', 'shop', settings));
+  const { code, stderr } = await run('recover -n shop --show-secrets');
+  const [, command = ''] = /etcd-list (recover .*) \S*--endpoints.* > /.exec(stderr) ?? [];
+  expect([code, documents((await run(command)).stdout)]).toMatchObject([0, [settings]]);
+  expect(stderr).not.toContain("snapshot's newest write");
+});
+
 it.each([
   ['-n shop', 'Add --show-secrets', 1],
   ['cm other -n shop', 'configmap/other', 0],
   ['pvc data -n bank', 'persistentvolume/lost', 1],
   ['pods -n shop', 'Nothing was found', 0],
-])('recover %s exits with 1, and suggests no kubectl', async (words, reason, printed) => {
+])('recover %s exits with 1, and does not suggest to create it', async (words, reason, printed) => {
   const { code, stdout, stderr } = await (await start())(`recover ${words}`);
   expect([code, documents(stdout).length]).toEqual([1, printed]);
   expect(stderr).toContain(reason);
-  expect(stdout + stderr).not.toMatch(/kubectl|aHVudGVyMg/);
+  expect(stdout + stderr).not.toMatch(/create -f|aHVudGVyMg/);
 });
 
 it.each([
@@ -84,7 +107,7 @@ it.each([
 it('history --deleted prints a recover command that works', async () => {
   const run = await start();
   const { stderr } = await run('history cm --deleted');
-  const [, command = ''] = /safely: etcd-list (.*) --endpoints/.exec(stderr) ?? [];
+  const [, command = ''] = /get it back: etcd-list (.*) --endpoints/.exec(stderr) ?? [];
   expect(documents((await run(command)).stdout)).toMatchObject([{ data }]);
 });
 

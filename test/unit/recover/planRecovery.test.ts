@@ -322,6 +322,6 @@ describe('the whole plan', () => {
       }),
     );
     expect(result.needs.storageClasses).toEqual(['fast', 'old', 'scratch', 'slow']);
-    expect(result.volumes).toEqual([{ name: 'disk', policy: 'Delete' }]);
+    expect(result.volumes).toEqual([{ name: 'disk', policy: 'Delete', claimNamespace: '' }]);
   });
 });

@@ -1,0 +1,163 @@
+/** The section of the account that says what the file lacks, and what keeps it from being created. */
+import { qualifiedName } from '#common/groupResource';
+import { programWord } from '#common/shellWord';
+import { counted, thousands } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
+import { mayReplay, unsearchedText, type Unsearched } from '#protocol/history';
+import type { EarlierDeletion, Gap } from '../found';
+import type { Reason } from '../manifests/model';
+import type { Recovery } from '../recover';
+import { isMissed } from '../verdict';
+import { labelled, MAX_NAMED, type AccountOptions, type Item, type ListObjects } from './wording';
+
+const REASONS: Readonly<Record<Exclude<Reason, 'finished' | 'madeAgain'>, string>> = {
+  secret: 'Secret values',
+  encrypted: 'Encrypted',
+  damaged: 'Damaged',
+  undecoded: 'Has fields that this release cannot decode',
+  unconverted: 'Stored in a version that this release cannot convert',
+  customNotNamed: 'Custom resources, which can repeat work, such as a restore',
+  podNotNamed: 'Pods without a built-in owner, which can repeat work',
+  ephemeralClaim: 'Claims of ephemeral volumes, which come back empty',
+  customPolicy: 'Network policies that are custom resources',
+  defaultAccount: 'The settings of the default account',
+};
+
+export function lacks(recovery: Recovery, options: AccountOptions, list: ListObjects): Item[] {
+  const { plan, search } = recovery;
+  const objectsOf = (kind: Gap['kind']): string =>
+    list(search.gaps.flatMap((gap) => (gap.kind === kind && 'name' in gap ? [gap] : [])));
+  return [
+    ...Object.entries(REASONS).map(([reason, text]) =>
+      labelled(text, list(plan.entries.filter(({ why }) => why === reason))),
+    ),
+    ...extraFiles(recovery, options),
+    labelled('The state before the deletion, which is compacted', objectsOf('compacted')),
+    labelled('Not found, now or in the history', objectsOf('notFound')),
+    ...outsideScope(recovery),
+    labelled(
+      'The older template of an unfinished rollout. The newest one will start on the old data',
+      list(plan.unfinishedRollouts),
+    ),
+    labelled(
+      'The Pods of a paused Deployment. Once resumed, its newest template will start on the old data',
+      list(plan.paused),
+    ),
+    ...earlierDeletions(recovery, options, list),
+  ];
+}
+
+/** Only for objects that repeat no work, and without which Pods would run less protected. */
+function extraFiles({ plan, search: { revision } }: Recovery, { command }: AccountOptions): Item[] {
+  const state = revision === undefined ? [] : [`--revision=${revision}`];
+  const commands = new Set<string>();
+  for (const entry of plan.entries) {
+    const isAccount = entry.why === 'defaultAccount';
+    if (!isAccount && entry.why !== 'customPolicy') continue;
+    const resource = qualifiedName(entry);
+    const subject = isAccount ? ['serviceaccount', 'default'] : [resource];
+    const print = command(['recover', ...subject, '-n', entry.namespace, ...state]);
+    commands.add(`${print} > ${programWord(`${entry.namespace}-${resource}.yaml`)}`);
+  }
+  if (commands.size === 0) return [];
+  return [
+    'Print the policies or the account into their own files, and create those before any Pod starts:',
+    ...[...commands].map((text) => ({ command: text })),
+  ];
+}
+
+function outsideScope({ plan, search }: Recovery): string[] {
+  const lines = search.otherRoots.map(
+    ({ root, resources }) =>
+      `The keys of this namespace under a second root, ${root}: ${resources.join(', ')}`,
+  );
+  if (plan.isWholeNamespace)
+    return [...lines, 'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks'];
+  for (const name of search.deletedNamespaces.filter((each) => plan.podNamespaces.includes(each)))
+    lines.push(
+      `The Secrets, ConfigMaps and NetworkPolicies of the deleted namespace. They need "recover -n ${name}".`,
+    );
+  return lines;
+}
+
+function earlierDeletions(
+  { search }: Recovery,
+  options: AccountOptions,
+  list: ListObjects,
+): string[] {
+  const { deletedEarlier, unsearchedEarlier, lacksHistory, gaps } = search;
+  const missed = deletedEarlier.filter(isMissed).slice(0, MAX_NAMED);
+  const isNamed = (each: EarlierDeletion, index: number): boolean =>
+    options.verbose ||
+    index < MAX_NAMED ||
+    missed.includes(each) ||
+    (each.resource === 'namespaces' && each.isReplaced);
+  const lines = deletedEarlier.filter(isNamed).map((each) => {
+    const note = each.isReplaced ? ' (an earlier object of that name)' : '';
+    return `Deleted earlier: --revision=${each.revision} includes ${list([each])}${note}`;
+  });
+  const rest = deletedEarlier.filter((each, index) => !isNamed(each, index));
+  lines.push(
+    labelled('Also deleted earlier', list(rest.filter(({ isReplaced }) => !isReplaced))),
+    labelled('Also earlier objects of the same name', list(rest.filter((each) => each.isReplaced))),
+    adviseRevision(deletedEarlier),
+  );
+  if (deletedEarlier.length > 0)
+    lines.push(
+      'An earlier revision also undoes later changes, such as a new password, and lacks newer objects.',
+    );
+  if (lacksHistory) lines.push('Earlier deletions are unknown, since kine does not show them.');
+  // The obstacles name a search that is a gap.
+  if (unsearchedEarlier && !gaps.some(({ kind }) => kind === 'unsearched'))
+    lines.push(`Earlier deletions are unknown. ${describeUnsearched(unsearchedEarlier, options)}`);
+  return lines;
+}
+
+/** Names the revision at which most of this namespace's deleted objects existed. Empty if it has none. */
+function adviseRevision(deletedEarlier: readonly EarlierDeletion[]): string {
+  const deletions = deletedEarlier.filter((each) => !each.isOfEarlierNamespace);
+  const creations = deletions.map((each) => each.createRevision).sort((a, b) => b - a);
+  let best = { revision: 0, count: 0 };
+  let madeLater = 0;
+  for (const [index, { revision }] of deletions.entries()) {
+    while ((creations[madeLater] ?? 0) > revision) madeLater++;
+    const count = index + 1 - madeLater;
+    if (count > best.count) best = { revision, count };
+  }
+  if (best.count === 0) return '';
+  const total = counted(deletedEarlier.length, 'deleted object');
+  const share = best.count < deletedEarlier.length ? `${thousands(best.count)} of the` : 'the';
+  return `To include ${share} ${total}, add --revision=${best.revision}.`;
+}
+
+/** Why the file must not be created, and what helps. */
+export function obstacles({ search, plan }: Recovery, options: AccountOptions): string[] {
+  const isMissing = (...reasons: Reason[]): boolean =>
+    plan.missing.some(({ why }) => why && reasons.includes(why));
+  const tryOlder = search.lacksHistory
+    ? 'Deleted objects need a backup.'
+    : `Deletions before revision ${search.oldestRevision} need an older snapshot.`;
+  const lines = new Set<string>();
+  if (isMissing('secret')) lines.add(`Secrets are left out. ${options.showSecrets}`);
+  if (isMissing('encrypted')) lines.add(`Encrypted objects are left out. ${options.addKey}`);
+  if (isMissing('damaged', 'undecoded', 'unconverted'))
+    lines.add('Unreadable objects are left out. "etcd-list get" shows what can be read of each.');
+  for (const gap of search.gaps) {
+    if ('name' in gap) lines.add(`The history lacks what was asked for. ${tryOlder}`);
+    if (gap.kind === 'unsearched') lines.add(describeUnsearched(gap.unsearched, options));
+    if (gap.kind === 'noHistory')
+      lines.add('kine does not show deletions, so the file may lack objects. Use a backup.');
+    if (gap.kind === 'damagedFile')
+      lines.add('The snapshot is damaged, so objects may be missing or outdated. Try another one.');
+  }
+  if (lines.size === 0)
+    lines.add(
+      plan.entries.length > 0 ? 'All objects are left out.' : `Nothing was found. ${tryOlder}`,
+    );
+  return [...lines];
+}
+
+function describeUnsearched(unsearched: Unsearched, { searchFurther }: AccountOptions): string {
+  const text = asSentence(unsearchedText(unsearched));
+  return mayReplay(unsearched) ? `${text} ${searchFurther}` : text;
+}

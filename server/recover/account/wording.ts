@@ -1,0 +1,62 @@
+/** What all parts of the account share: the front end's advice, sections, and names of objects. */
+import { qualifiedName } from '#common/groupResource';
+import { cellText } from '#common/text/escape';
+import { thousands } from '#common/text/numbers';
+import { wrapText } from '#common/text/wrapText';
+import type { ObjectName } from '../found';
+import { builtInKindOf } from '../verdict';
+
+/** The sentences say what to do in this front end. */
+export interface AccountOptions {
+  /** Name every object. */
+  readonly verbose: boolean;
+  readonly nameAll?: string;
+  readonly showSecrets: string;
+  readonly addKey: string;
+  readonly searchFurther: string;
+  /** Quotes the words into a command of etcd-list that reads the same source. */
+  readonly command: (words: readonly string[]) => string;
+}
+
+export type ListObjects = (objects: readonly ObjectName[]) => string;
+
+/** A text is wrapped, and skipped if empty. A command is already quoted, and stays on one line. */
+export type Item = string | { readonly command: string };
+
+/** Without `verbose`, longer lists are counted or cut. */
+export const MAX_NAMED = 3;
+
+export function section(heading: string, items: readonly Item[]): string[] {
+  const lines = items.flatMap((item) => {
+    if (typeof item !== 'string') return `  ${cellText(item.command)}`;
+    return item ? wrapText(cellText(item), '  ', '    ') : [];
+  });
+  return lines.length > 0 ? [heading, ...lines] : [];
+}
+
+/** Empty if there are no names. */
+export const labelled = (label: string, names: string): string => names && `${label}: ${names}`;
+
+/** `deployment/web, 4 pods`. */
+export function listObjects(
+  objects: readonly ObjectName[],
+  verbose: boolean,
+  withNamespace: boolean,
+): string {
+  const byResource = new Map<string, string[]>();
+  for (const object of objects) {
+    const { resource, namespace, name } = object;
+    const kind = builtInKindOf(object);
+    const plural = kind ? resource : qualifiedName(object);
+    const place = withNamespace && namespace !== '' ? ` in ${namespace}` : '';
+    const names = byResource.get(plural) ?? [];
+    names.push(`${kind?.toLowerCase() ?? plural}/${name}${place}`);
+    byResource.set(plural, names);
+  }
+  const namesAll = verbose || objects.length <= MAX_NAMED;
+  return [...byResource]
+    .flatMap(([plural, names]) =>
+      namesAll || names.length === 1 ? names : `${thousands(names.length)} ${plural}`,
+    )
+    .join(', ');
+}

@@ -1,0 +1,32 @@
+/** Decides whether a recovery is complete, and whether the user should create it. */
+import { BUILT_IN } from '#engine/kube/resources/resources';
+import type { EarlierDeletion, FoundObjects, ObjectName } from './found';
+
+import type { RecoveryPlan } from './manifests/model';
+import { WORKLOADS } from './planRecovery';
+
+export type Verdict =
+  | 'complete'
+  /** Something may be missing that only the user can judge. The manifests can be created. */
+  | 'needsCheck'
+  /** There are no manifests, or something that belongs with them is missing. */
+  | 'blocked';
+
+export function judgeRecovery(search: Omit<FoundObjects, 'objects'>, plan: RecoveryPlan): Verdict {
+  const { gaps, deletedEarlier, rivalVolumes, otherRoots } = search;
+  if (plan.manifests.length === 0 || plan.missing.length > 0 || gaps.length > 0) return 'blocked';
+  const doubts = [...deletedEarlier.filter(isMissed), ...rivalVolumes, ...otherRoots];
+  return doubts.length > 0 ? 'needsCheck' : 'complete';
+}
+
+/** Whether the user probably wanted it back. Helm and CronJobs delete Secrets and Jobs all the time. */
+export function isMissed(deletion: EarlierDeletion): boolean {
+  const kind = builtInKindOf(deletion) ?? '';
+  if (kind === 'PersistentVolumeClaim') return true;
+  return !deletion.isOfEarlierNamespace && [...WORKLOADS, 'CronJob'].includes(kind);
+}
+
+/** Undefined for a custom resource. */
+export function builtInKindOf({ group, resource }: ObjectName): string | undefined {
+  return BUILT_IN.find((each) => each.group === group && each.resource === resource)?.kind;
+}
