@@ -14,7 +14,6 @@ import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './found';
 import { whyLeftOut } from './manifests/whyLeftOut';
 import { CLAIMS, findClaims, findVolume, keyOf, VOLUMES } from './states/claims';
-import { explainUnknownResource } from './states/deletedDefinition';
 import { findEarlierDeletions } from './states/earlierDeletions';
 import {
   findDeletedNamespace,
@@ -59,9 +58,7 @@ export async function findObjects(
   const { etcd, cannot } = source;
   if (etcd === undefined) throw new NoHistoryError(cannot.history);
   const past = query.revision ? sourceAtRevision(etcd, query.revision, cannot) : source;
-  const scope = await resolveScope(past, query, options).catch((error: unknown) =>
-    explainUnknownResource(error, etcd, query, options),
-  );
+  const scope = await resolveScope(past, query, options);
   const { target } = scope;
   const named = target && { ...target, form: wantedForm(query.resource ?? '', target) };
   const timeline = new Timeline(etcd, (key) => mayBelong(key, scope.namespace), options);

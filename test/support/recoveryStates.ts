@@ -380,21 +380,21 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     expect((await c.find()).otherRoots).toEqual([{ root: '/openshift.io', resources: ['routes'] }]);
   });
 
-  test('names the revision from before a definition and its objects were deleted', async (c) => {
+  test('leads from the last revision of a deleted definition to its objects', async (c) => {
     const path = 'apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
     const names = { plural: 'widgets', kind: 'Widget' };
     const spec = { group: 'example.com', names, versions: [{ name: 'v1', served: true }] };
     await c.put(path, 'good', {}, { spec });
-    const revision = await c.put('example.com/widgets/shop/w');
-    await c.put(path, 'deleting', DELETING, { spec });
-    await c.remove('example.com/widgets/shop/w', path);
-    for (const resource of ['widgets.example.com', 'widget'])
-      await expect(c.find({ resource })).rejects.toThrow(`use --revision=${revision}`);
-    const found = await c.find({ resource: 'widget', revision: BigInt(revision) });
+    await c.put('example.com/widgets/shop/w');
+    const marked = await c.put(path, 'deleting', DELETING, { spec });
+    await c.remove('example.com/widgets/shop/w');
+    const emptied = await c.put(path, 'emptied', DELETING, { spec });
+    await c.remove(path);
+    await expect(c.find({ resource: 'widget' })).rejects.toThrow('there is no resource');
+    const late = await c.find({ resource: 'widget', revision: BigInt(emptied) });
+    expect(late.deletedEarlier).toMatchObject([{ name: 'w', revision: marked }]);
+    const found = await c.find({ resource: 'widget', revision: BigInt(marked) });
     expect(states(found)).toEqual(['w good']);
-    await expect(c.find({ resource: 'gadgets' })).rejects.toThrow('there is no resource');
-    const tooEarly = c.find({ resource: 'widget', revision: BigInt(revision - 2) });
-    await expect(tooEarly).rejects.toThrow('there is no resource');
   });
 
   test('gives the version that the user names', async (c) => {

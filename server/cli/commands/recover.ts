@@ -1,4 +1,5 @@
 /** `recover`: manifests on standard output, and their account on standard error. */
+import { TargetError } from '#engine/lists/targets/errors';
 import { liveHistoryNotes } from '#protocol/history';
 import { accountLines } from '#recover/account';
 import { recover } from '#recover/recover';
@@ -17,6 +18,10 @@ const ADVICE = {
   searchFurther: 'Use --snapshot, or --yes.',
 };
 
+/** We do not search for it: most unknown names are typos, and a search makes etcd replay revisions. */
+const DELETED_DEFINITION =
+  'if its definition was deleted, add a --revision from before that: "etcd-list history crd --deleted" shows when';
+
 export function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCode> {
   const { query, showSecrets, verbose, yes } = plan;
   const { clock, notes, rows } = context;
@@ -26,9 +31,13 @@ export function runRecover(plan: RecoverPlan, context: Context): Promise<ExitCod
     if (source.snapshot?.damage !== undefined && !plan.skipUnreadable)
       throw failure('no manifests are printed. To read what is left, add --skip-unreadable');
     const options = { ...historyOptions(yes, context), notice: noticePrinter(context), clock };
-    const recovery = await recover(source, query, { ...options, showSecrets }).finally(() =>
-      notes.clearStatus(),
-    );
+    const recovery = await recover(source, query, { ...options, showSecrets })
+      .finally(() => notes.clearStatus())
+      .catch((error: unknown) => {
+        if (error instanceof TargetError && error.kind === 'unknownResource')
+          note(context, DELETED_DEFINITION);
+        throw error;
+      });
     await rows.write(recovery.yaml);
     if (recovery.plan.entries.length === 0) await noteEmptyRoot(source, context);
     if (source.snapshot === undefined)

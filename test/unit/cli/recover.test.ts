@@ -104,6 +104,14 @@ it.each([
   expect([code, stdout, stderr]).toEqual([2, '', expect.stringContaining(reason)]);
 });
 
+it('points to --revision for an unknown resource, with a command that works', async () => {
+  const run = await start();
+  const { code, stderr } = await run('recover widgets -n shop');
+  const [, command = ''] = /add a --revision.*"etcd-list (.*)"/.exec(stderr) ?? [];
+  expect([code, (await run(command)).code]).toEqual([2, 0]);
+  expect((await run('recover cm settings')).stderr).not.toContain('--revision');
+});
+
 it('history --deleted prints a recover command that works', async () => {
   const run = await start();
   const { stderr } = await run('history cm --deleted');

@@ -182,11 +182,11 @@ it('converts a named custom resource, also at a revision before its definition w
   ]);
 });
 
-it('asks no question for a name that is no resource', async () => {
-  const { find } = await startBusyCluster();
-  const ask = vi.fn(() => Promise.resolve(true));
-  await expect(find({ resource: 'typo' }, { ask })).rejects.toThrow('there is no resource');
-  expect(ask).not.toHaveBeenCalled();
+it('reads no history for a name that is no resource', async () => {
+  const { find } = stagedCluster(await startEtcd());
+  const onProgress = vi.fn();
+  await expect(find({ resource: 'typo' }, { onProgress })).rejects.toThrow('there is no resource');
+  expect(onProgress).not.toHaveBeenCalled();
 });
 
 it('says that an object keeps its version, only if the user named another', async () => {
