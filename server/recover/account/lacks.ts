@@ -1,6 +1,6 @@
 /** The section of the account that says what the file lacks, and what keeps it from being created. */
 import { qualifiedName } from '#common/groupResource';
-import { programWord } from '#common/shellWord';
+import { programWord, untrustedShellWord } from '#common/shellWord';
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { mayReplay, unsearchedText, type Unsearched } from '#protocol/history';
@@ -61,7 +61,7 @@ function extraFiles({ plan, search: { revision } }: Recovery, { command }: Accou
   }
   if (commands.size === 0) return [];
   return [
-    'Print the policies or the account into their own files, and create those before any Pod starts:',
+    'Pods start without these policies or settings until you create them too. Print them into their own files, and follow each summary:',
     ...[...commands].map((text) => ({ command: text })),
   ];
 }
@@ -75,7 +75,7 @@ function outsideScope({ plan, search }: Recovery): string[] {
     return [...lines, 'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks'];
   for (const name of search.deletedNamespaces.filter((each) => plan.podNamespaces.includes(each)))
     lines.push(
-      `The Secrets, ConfigMaps and NetworkPolicies of the deleted namespace. They need "recover -n ${name}".`,
+      `The Secrets, ConfigMaps and NetworkPolicies of the deleted namespace. They need "recover -n ${untrustedShellWord(name)}".`,
     );
   return lines;
 }

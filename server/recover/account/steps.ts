@@ -12,7 +12,8 @@ const FREE =
   '[{op: test, path: /status/phase, value: Released}, {op: remove, path: /spec/claimRef/uid}]';
 
 /** Covers every volume that the account names: the live policy may differ from the stored one. */
-export function retainStep({ plan, search }: Recovery): string[] {
+export function retainStep(recovery: Recovery): string[] {
+  const { plan, search } = recovery;
   const objects = [...plan.entries, ...search.gaps.filter((gap) => 'name' in gap)];
   const names = [
     ...objects.filter((each) => builtInKindOf(each) === 'PersistentVolume').map(({ name }) => name),
@@ -21,11 +22,28 @@ export function retainStep({ plan, search }: Recovery): string[] {
     ...search.deletedEarlier.map(({ volume = '' }) => volume),
   ];
   const volumes = operands('pv', names);
-  if (volumes.length === 0) return [];
-  return section('First, keep the disks. Run this now, also for volumes that are still Bound:', [
-    kubectl('patch', ...volumes, '-p', RETAIN),
-    'NotFound means another cluster, or that the volume is gone. The others are still patched.',
-  ]);
+  const items: Item[] = [];
+  if (volumes.length > 0)
+    items.push(
+      kubectl('patch', ...volumes, '-p', RETAIN),
+      'NotFound means another cluster, or that the volume is gone. The others are still patched.',
+    );
+  if (mayLackClaims(recovery))
+    items.push(
+      'Some claims may be missing here. To keep their volumes too, run the first command of docs/backups.md.',
+    );
+  return section(
+    'First, keep the disks. Run this now, also for volumes that are still Bound:',
+    items,
+  );
+}
+
+/** Only a claim that was found and read names its volume. */
+function mayLackClaims({ plan, search }: Recovery): boolean {
+  const lost = [...plan.missing, ...search.gaps.filter((gap) => 'name' in gap)];
+  // The claims of a terminating Namespace go first.
+  const kinds = ['PersistentVolumeClaim', 'Namespace'];
+  return lost.some((each) => kinds.includes(builtInKindOf(each) ?? ''));
 }
 
 /** The last line is the command that creates the objects. */

@@ -160,6 +160,10 @@ it('keeps the deletions of an earlier namespace apart, and marks earlier objects
   expect(text([web], { deletedEarlier: former })).not.toContain('To include');
 });
 
+it('names no revision if the objects are of several', () => {
+  expect(lines([web])[0]).toBe('Printed 1 of 1 object.');
+});
+
 it('says that it went back to an earlier namespace', () => {
   expect(lines([web], { replacedAt: 9 })[1]).toBe(
     'This is an earlier namespace: an empty one replaced it at revision 9.',
@@ -217,7 +221,7 @@ it.each<[string, FoundObject[], Gap[]]>([
   ['The snapshot is damaged', [], [{ kind: 'damagedFile' }]],
 ])('ends with "%s" instead of the command', (reason, objects, gaps) => {
   const account = text([web, ...objects], { gaps });
-  expect(account).toMatch(/^Incomplete: printed 1 of/);
+  expect(account).toMatch(/^Incomplete: printed 1 of/m);
   expect(account.split('\n').slice(-2)).toEqual([
     'Do not create them yet:',
     expect.stringContaining(reason),
@@ -318,6 +322,17 @@ describe('the commands', () => {
     expect(lines(objects, search)[1]).toBe(command);
   });
 
+  const lostClaim = { ...boundClaim(''), value: undefined, unreadable: 'undecoded' } as const;
+  it.each<[string, FoundObject[], Gap[], boolean]>([
+    ['a claim is unreadable', [lostClaim], [], true],
+    ['a claim is not found', [web], [{ kind: 'notFound', ...claim }], true],
+    ['a namespace is compacted', [], [{ ...found('Namespace', 'shop'), kind: 'compacted' }], true],
+    ['a Secret is left out', [found('Secret', 's')], [], false],
+  ])("begin with the guide's command only for unknown volumes: %s", (_, objects, gaps, isShown) => {
+    const pointer = /^First, keep the disks.*\n.*first command of docs\/backups.md/;
+    expect(pointer.test(text(objects, { gaps }))).toBe(isShown);
+  });
+
   it('name 500 volumes on one line', () => {
     const volumes = Array.from({ length: 500 }, (_, i) => volume(`disk-${i}`, 'Delete'));
     const counts = commands(volumes).map((line) => line.split(' pv/').length - 1);
@@ -413,6 +428,8 @@ describe('what the file lacks', () => {
     expect(lacks([found('CronJob', 'sweep')], search)).toContain(advice);
     expect(recoveryOf([web], search).verdict).toBe('complete');
     expect(lacks(maps(1), search)).toBe('');
+    const odd = [{ ...web, namespace: 'a;b' }];
+    expect(lacks(odd, { deletedNamespaces: ['a;b'] })).toContain("recover -n 'a;b'");
     expect(lacks([found('Namespace', 'shop'), web], search)).not.toContain(advice);
   });
 
