@@ -59,6 +59,16 @@ export interface RangeStreamChunk extends Omit<RangeReply, 'revision'> {
   readonly revision?: bigint;
 }
 
+/** How much of a call's reply is here. It starts again when the call moves to another endpoint. */
+export interface ArrivingBytes {
+  /** All messages so far, with gRPC's framing. */
+  readonly received: number;
+  /** What `received` will be at the end; undefined for a stream. */
+  readonly expected: number | undefined;
+  /** From the start of the call, including any connecting, to the first byte of its reply. */
+  readonly firstByteMs: number;
+}
+
 export interface CallOptions {
   /** Aborting ends the gRPC call itself; the call then fails with code `cancelled`. */
   readonly signal?: AbortSignal | undefined;
@@ -68,6 +78,8 @@ export interface CallOptions {
   readonly serializable?: boolean;
   /** For `range`: asks this endpoint alone, without waiting for `ConnectionObserver.beforeCall`. */
   readonly endpoint?: string;
+  /** Called for each piece of the reply, of about 16 KB. A snapshot never calls it. */
+  readonly onBytes?: ((arriving: ArrivingBytes) => void) | undefined;
 }
 
 export interface PingOptions {
@@ -118,6 +130,8 @@ export interface WatchStream extends AsyncIterable<WatchBatch> {
   readonly opened: Promise<OpenedWatch>;
   /** Asks for a progress notification on this stream (WatchProgressRequest). */
   requestProgress(): void;
+  /** Whether replies to reads have filled the link since the last call. The watch may wait behind them. */
+  readonly isQueued?: () => boolean;
   /** Ends the call. Iteration then finishes without an error. */
   cancel(): void;
 }
@@ -188,7 +202,10 @@ export interface ReplyHeader {
 export interface ConnectionObserver {
   /** An established connection ended, for whatever reason. */
   closed(endpoint: string): void;
-  /** Called for each message before it is used. Closing the reader here discards the message. */
+  /**
+   * Called for each message before it is used. Closing the reader here discards the message. Also
+   * called, without a header, while a message arrives.
+   */
   answered(endpoint: string, header: ReplyHeader | undefined): void;
   /** A call failed at `error.endpoint`. It may still succeed at another one. */
   failed(error: EtcdError): void;
