@@ -138,7 +138,7 @@ const SETTINGS: Readonly<Record<SettingName, Declaration>> = {
   deadlineSeconds: {
     group: 'lists',
     order: 20,
-    description: 'Timeout of a request to etcd or an API server, in seconds.',
+    description: 'Seconds that a request to etcd or an API server may wait without receiving data.',
   },
   'watchCache.memoryLimitMiB': {
     group: 'lists',

@@ -34,6 +34,7 @@ export async function connectionConfig(
       plan.commandTimeoutMs === 0
         ? MAX_TIMER_MS
         : checkTimeout('--command-timeout', plan.commandTimeoutMs),
+    isDeadlineTotal: plan.isTimeoutGiven,
     byteBudget: plan.byteBudget,
     clock: context.clock,
     log,

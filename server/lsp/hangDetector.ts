@@ -10,10 +10,10 @@ export interface HangDetectorParts {
   readonly onHang: (failure: EtcdError) => void;
 }
 
-/** How long calls may wait without any answer before a ping. */
+/** How long calls may wait without a byte of any answer before a ping. */
 const MAX_QUIET_MS = 1500;
 const FIRST_PING: PingOptions = { deadlineMs: 1000 };
-/** On a slow link, the answer to the first ping queues behind the large reply that we wait for. */
+/** The first ping's connection may have died alone. */
 const SECOND_PING: PingOptions = { deadlineMs: 3000, newConnection: true };
 
 export class HangDetector {

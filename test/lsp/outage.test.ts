@@ -189,7 +189,6 @@ it('ends an outage before the first row of a list arrives', async () => {
 });
 
 it('is not unreachable while a large reply fills a slow link', async () => {
-  // Pages share their connection with the first ping; streams do not.
   const etcd = await startDemoEtcd({ rangeStream: false });
   server.after(() => etcd.stop());
   etcd.store.put(Buffer.from('/k/large'), Buffer.alloc(1_000_000));
@@ -197,13 +196,25 @@ it('is not unreachable while a large reply fills a slow link', async () => {
   const { client } = await connected([proxy.endpoint]);
   await client.notify('etcdList/settings', { deadlineSeconds: 600 });
   proxy.slow(10_000);
-  const { accepted } = proxy;
+  const before = proxy.passed('toClient');
   const waiting = list(client, { resource: '/k/', limit: '1' });
-  // Each round of pings opens a connection, so the first round is over.
-  await waitFor(() => proxy.accepted >= accepted + 2);
+  // These bytes take longer than a hang takes to show.
+  await waitFor(() => proxy.passed('toClient') > before + 70_000);
   await proxy.heal();
   expect((await waiting).total.returned).toBe(1);
   expect(wasDown(client)).toBe(false);
+});
+
+it('lists over a new connection after a sleep, and sends the request once', async () => {
+  const etcd = await demo('a');
+  const proxy = await proxyTo(etcd.endpoint);
+  const { client } = await connected([proxy.endpoint]);
+  const query = { resource: '/k/', limit: '2', readMode: 'pages' } as const;
+  proxy.forget();
+  const forgottenAt = Date.now();
+  await waitFor(() => Date.now() - forgottenAt > 1500, { what: 'the connection to count as idle' });
+  const { failure, total } = await list(client, query);
+  expect([failure, total.returned, total.requests]).toEqual([undefined, 2, 1]);
 });
 
 it('is unreachable when all endpoints go silent in the middle of a stream', async () => {

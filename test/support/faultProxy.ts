@@ -19,6 +19,8 @@ export interface FaultProxy {
   passed(direction: Direction): number;
   /** Ends every open connection at once. New ones are accepted. */
   cut(): void;
+  /** The open connections lose all bytes from now on, as after a sleep. New ones work. */
+  forget(): void;
   /** Sends new connections to another `host:port`, like a tunnel that is pointed elsewhere. */
   pointAt(target: string): void;
   /** Cuts as soon as this many more bytes have gone to the client. */
@@ -150,6 +152,9 @@ export async function startFaultProxy(target: string): Promise<FaultProxy> {
     },
     passed: (direction) => faults.passed[direction],
     cut,
+    forget: () => {
+      for (const socket of [...pairs].flat()) socket.unpipe().resume();
+    },
     pointAt: (other) => {
       url = new URL(`tcp://${other}`);
     },

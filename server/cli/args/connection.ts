@@ -80,7 +80,7 @@ export const CONNECTION_FLAGS = grouped(
     ),
     commandTimeout: filled(
       '--command-timeout <duration>',
-      `Timeout of each etcd request, 0 for none (default: "${DEFAULT_COMMAND_TIMEOUT}")`,
+      `Timeout of each whole request, 0 for none (default: ${DEFAULT_COMMAND_TIMEOUT} of silence)`,
       'give a time like 5s',
     ),
     root: filled(
@@ -192,6 +192,7 @@ export function connectionPlan(given: ConnectionFlags, env: Environment): Connec
     passwordFile: given.passwordFile,
     dialTimeoutMs: duration(given.dialTimeout, 'DIAL_TIMEOUT', '2s'),
     commandTimeoutMs: duration(given.commandTimeout, 'COMMAND_TIMEOUT', DEFAULT_COMMAND_TIMEOUT),
+    isTimeoutGiven: setting(given.commandTimeout, 'COMMAND_TIMEOUT') !== undefined,
     snapshot: given.snapshot,
     root,
     encryptionConfig: given.encryptionConfig,
@@ -304,6 +305,8 @@ export interface ConnectionPlan {
   readonly dialTimeoutMs: number;
   /** Timeout of one read; 0 for no limit. */
   readonly commandTimeoutMs: number;
+  /** A given timeout limits the whole read. The default counts only silence. */
+  readonly isTimeoutGiven: boolean;
   /** A snapshot or data file that is read in place of an etcd. */
   readonly snapshot: string | undefined;
   /** Read what is left of a damaged snapshot. Undefined if the command has no flag for it. */

@@ -1,23 +1,27 @@
 /** One attempt of a call on one endpoint: its context and its cancellation. */
+import type { EventEmitter } from 'node:events';
 import { status, type Client, type Metadata } from '@grpc/grpc-js';
-import type { ReadMethod } from './allowList';
+import { after } from '#common/clock';
+import { Silence } from '#common/silence';
 import { isConnecting, type Lane } from './client';
 import { EtcdError, type EtcdErrorCode } from './errors';
-import type { ConnectionObserver } from './interfaces';
+import { followReply, type ReplyListeners } from './followReply';
+import { findWire, followTraffic } from './traffic';
 import type { Where } from './translate';
 
-export interface Attempt {
-  readonly lane: Lane;
-  readonly method: ReadMethod;
+export interface Attempt extends ReplyListeners {
+  /** All lanes to this endpoint. In a tunnel they share one queue. */
+  readonly allLanes: readonly Lane[];
   readonly token: string | undefined;
   readonly signal: AbortSignal | undefined;
   /** Aborts when the whole connection is closed. */
   readonly closed: AbortSignal;
-  /** Milliseconds left of the whole call when this attempt starts. */
+  /** The call's timeout. */
+  readonly limitMs: number;
+  /** Milliseconds left of a total timeout when this attempt starts. */
   readonly timeoutMs: number;
   /** Milliseconds to wait for a connection. */
   readonly connectTimeoutMs: number;
-  readonly observer: ConnectionObserver | undefined;
   /** The endpoint has answered an earlier call. */
   readonly hasAnswered: boolean;
 }
@@ -49,10 +53,23 @@ export function cancelledError(attempt: Attempt): EtcdError {
   });
 }
 
-export function deadlineError(attempt: Attempt, waitedMs: number): EtcdError {
-  return attemptError(attempt, 'deadline', `no answer within ${Math.round(waitedMs)} ms`, {
+export function deadlineError(attempt: Attempt, call?: EventEmitter): EtcdError {
+  const hasBegun = call !== undefined && findWire(call)?.httpStatusCode !== undefined;
+  const unfinished = attempt.silence ? 'the answer stopped for' : 'the answer took longer than';
+  const what = hasBegun ? unfinished : 'no answer within';
+  return attemptError(attempt, 'deadline', `${what} ${Math.round(attempt.limitMs)} ms`, {
     grpcCode: status.DEADLINE_EXCEEDED,
   });
+}
+
+/** Calls `onLate` at the call's limit of silence, or after `totalMs` if it has none. */
+export function limitWait(
+  attempt: Attempt,
+  onLate: () => void,
+  totalMs = attempt.timeoutMs,
+): () => void {
+  const { silence, queuedBehind } = attempt;
+  return silence?.count(onLate, followTraffic(queuedBehind)) ?? after(totalMs, onLate);
 }
 
 /** With this metadata, the call fails at once if it cannot connect. */
@@ -69,6 +86,7 @@ export function callMetadata(attempt: Attempt, own: Metadata): Metadata {
 export function supervise(
   attempt: Attempt,
   client: Client,
+  call: EventEmitter,
   stop: (error: EtcdError) => void,
 ): () => void {
   const onAbort = (): void => stop(cancelledError(attempt));
@@ -79,9 +97,12 @@ export function supervise(
   };
   const signals = [attempt.signal, attempt.closed];
   for (const signal of signals) signal?.addEventListener('abort', onAbort, { once: true });
-  const timer = setTimeout(onConnectTimeout, attempt.connectTimeoutMs);
+  const connecting = new Silence(attempt.connectTimeoutMs);
+  const stopCounting = connecting.count(onConnectTimeout, followTraffic(attempt.allLanes));
+  const stopFollowing = followReply(attempt, call);
   return () => {
-    clearTimeout(timer);
+    stopCounting();
+    stopFollowing();
     for (const signal of signals) signal?.removeEventListener('abort', onAbort);
   };
 }

@@ -8,6 +8,7 @@ import { noop } from 'cockatiel';
 import { Etcd3 } from 'etcd3';
 import { assertReadOnly } from './allowList';
 import type { Endpoint } from './endpoints';
+import { Traffic } from './traffic';
 
 export interface LaneOptions {
   readonly endpoint: Endpoint;
@@ -15,6 +16,8 @@ export interface LaneOptions {
   /** Largest message in bytes, or -1. */
   readonly byteBudget: number;
   readonly serverName?: string;
+  /** Defaults to `WINDOW_BYTES.watches`. */
+  readonly windowBytes?: number | undefined;
   /** Defaults to `defaultKeepalive`. */
   readonly keepalive?: Keepalive | undefined;
 }
@@ -29,8 +32,7 @@ export interface Keepalive {
 
 /**
  * Detects a dead connection within 40 s, like the API server's client
- * (`storagebackend/factory/etcd3.go`: 30 s and 10 s). That client pings only when idle. Here the
- * reply can queue behind data, so slow connections need a longer timeout.
+ * (`storagebackend/factory/etcd3.go`: 30 s and 10 s). Arriving replies restart both times.
  */
 export const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_000 };
 
@@ -38,6 +40,7 @@ export const defaultKeepalive: Keepalive = { intervalMs: 10_000, timeoutMs: 30_0
 export interface Lane {
   readonly endpoint: string;
   readonly usesTls: boolean;
+  readonly traffic: Traffic;
   /** Hands a client and fresh metadata to `begin`, which must not throw or wait. */
   start(begin: (client: Client, metadata: Metadata) => void): Promise<void>;
   /** Drops the connection that this client uses, so that the next call makes a new one. */
@@ -47,11 +50,14 @@ export interface Lane {
   close(): void;
 }
 
+const MIB = 1024 ** 2;
+
 /**
- * Bytes in flight that HTTP/2 allows, per stream and per connection. Large, since a page is
- * megabytes; finite, since this much of a stalled stream piles up here.
+ * Bytes in flight that HTTP/2 allows, per stream and per connection. A distant etcd sends at most
+ * this much in one round trip. A call's reply is held whole anyway, but this much of a stalled stream
+ * or watch piles up here.
  */
-const flowControlWindow = 4 * 1024 * 1024;
+export const WINDOW_BYTES = { calls: 32 * MIB, streams: 16 * MIB, watches: 4 * MIB } as const;
 
 class ReadOnlyChannel extends Channel {
   override createCall(...args: Parameters<Channel['createCall']>) {
@@ -84,7 +90,7 @@ function channelOptions(options: LaneOptions): ChannelOptions {
   const { keepalive = defaultKeepalive } = options;
   return {
     'grpc.max_receive_message_length': options.byteBudget,
-    'grpc-node.flow_control_window': flowControlWindow,
+    'grpc-node.flow_control_window': options.windowBytes ?? WINDOW_BYTES.watches,
     'grpc.enable_http_proxy': 0,
     'grpc.enable_retries': 0,
     'grpc.service_config_disable_resolution': 1,
@@ -153,6 +159,7 @@ export function openLane(options: LaneOptions): Lane {
   return {
     endpoint: options.endpoint.name,
     usesTls: options.credentials._isSecure(),
+    traffic: new Traffic(),
     start: (begin) => {
       // A new channel reconnects at once instead of repeating the old failure. No call is lost:
       // calls do not wait for a connection, so they have already failed.

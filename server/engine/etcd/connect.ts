@@ -3,7 +3,7 @@ import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { systemClock, type Clock } from '#common/clock';
 import { silentLog, type Log } from '#common/log';
 import type { AuthConfig } from './authenticator';
-import { openLane, type Keepalive } from './client';
+import { openLane, WINDOW_BYTES, type Keepalive } from './client';
 import { ConnectionConfigError } from './configError';
 import { parseEndpoints, type Endpoint, type EndpointSet } from './endpoints';
 import type { EtcdReader } from './interfaces';
@@ -21,10 +21,12 @@ export interface ConnectionConfig {
   /** Reads from one member's own state unless a call asks otherwise; linearizable when absent. */
   readonly serializable?: boolean;
   /**
-   * Milliseconds a call may take in total; for streams see `Reader.rangeStream`. 60 000 when
-   * absent. A function is evaluated at the start of each call.
+   * Milliseconds a call may wait without a byte of its reply; 60 000 when absent. A function is
+   * evaluated at the start of each call.
    */
   readonly deadlineMs?: number | (() => number);
+  /** `deadlineMs` limits the whole call, or the wait for each message of a stream. */
+  readonly isDeadlineTotal?: boolean;
   /** Milliseconds to wait for one endpoint's connection; 5000 when absent. */
   readonly connectTimeoutMs?: number;
   /** Largest reply message in bytes, -1 for any size; 1 GiB when absent. */
@@ -43,29 +45,31 @@ const defaults = { deadlineMs: 60_000, connectTimeoutMs: 5_000, byteBudget: 1024
  */
 export function connect(config: ConnectionConfig): EtcdReader {
   const { log = silentLog, clock = systemClock, serializable = false, auth } = config;
+  const { isDeadlineTotal = false } = config;
   const limits = checkedLimits(config);
   const set = parseEndpoints(config.endpoints);
   const tls = tlsOf(set, config.tls);
   checkAuth(auth, tls, set, log);
   const channel = tls ? channelCredentials(tls) : credentials.createInsecure();
-  const lane = (endpoint: Endpoint) => {
+  const lane = (endpoint: Endpoint, windowBytes?: number) => {
     const serverName = tls && (tls.serverName ?? endpoint.serverName);
     return openLane({
       endpoint,
       credentials: channel,
       byteBudget: limits.byteBudget,
       keepalive: config.keepalive,
+      windowBytes,
       ...(serverName !== undefined && { serverName }),
     });
   };
   const endpoints = set.endpoints.map((endpoint): EndpointLanes => ({
     name: endpoint.name,
-    calls: lane(endpoint),
-    streams: lane(endpoint),
-    watches: lane(endpoint),
-    pings: lane(endpoint),
+    calls: lane(endpoint, WINDOW_BYTES.calls),
+    streams: lane(endpoint, WINDOW_BYTES.streams),
+    watches: lane(endpoint, WINDOW_BYTES.watches),
+    openSpare: () => lane(endpoint),
   }));
-  const session = new Session({ endpoints, auth, clock, log, ...limits });
+  const session = new Session({ endpoints, auth, clock, log, isDeadlineTotal, ...limits });
   return new Reader({
     session,
     endpoints,

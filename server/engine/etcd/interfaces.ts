@@ -48,6 +48,8 @@ export interface RangeReply {
   readonly endpoint: string;
   /** Set if a serializable read was requested but kine made a linearizable one. */
   readonly serializable?: false;
+  /** Set if kine answered. */
+  readonly isKine?: true;
 }
 
 /**
@@ -78,13 +80,16 @@ export interface CallOptions {
   readonly serializable?: boolean;
   /** For `range`: asks this endpoint alone, without waiting for `ConnectionObserver.beforeCall`. */
   readonly endpoint?: string;
+  /** For a `range` that is sent side by side with others: what etcd will load. It may have to wait. */
+  readonly expectedBytes?: number;
   /** Called for each piece of the reply, of about 16 KB. A snapshot never calls it. */
   readonly onBytes?: ((arriving: ArrivingBytes) => void) | undefined;
 }
 
 export interface PingOptions {
+  /** Does not run while the endpoint's other replies arrive. */
   readonly deadlineMs: number;
-  /** Opens a connection for this ping alone. Only one such ping may run per endpoint. */
+  /** Opens a connection for this ping alone. */
   readonly newConnection?: boolean;
 }
 

@@ -38,25 +38,10 @@ export class MessageSlot<T> {
     this.#serve();
   }
 
-  /**
-   * The next message; undefined at the end. Rejects with `late()` after `timeoutMs` without one,
-   * Infinity waits for ever. One call at a time.
-   */
-  take(timeoutMs: number, late: () => Error): Promise<T | undefined> {
+  /** The next message; undefined at the end. One call at a time. */
+  take(): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
-      const timer = Number.isFinite(timeoutMs)
-        ? setTimeout(() => this.abort(late()), timeoutMs)
-        : undefined;
-      this.#waiter = {
-        resolve: (message) => {
-          clearTimeout(timer);
-          resolve(message);
-        },
-        reject: (error) => {
-          clearTimeout(timer);
-          reject(error);
-        },
-      };
+      this.#waiter = { resolve, reject };
       this.#serve();
     });
   }

@@ -19,6 +19,7 @@ import {
   cancelledError,
   deadlineError,
   isStopped,
+  limitWait,
   sameBuffer,
   supervise,
   whereOf,
@@ -33,8 +34,8 @@ import { translateFailure } from './translate';
 export interface MessageSource {
   readonly attempt: Attempt;
   /**
-   * The next message, undefined after the last. Rejects with an `EtcdError`; code `deadline` when
-   * none comes within `timeoutMs`, which ends the call.
+   * The next message, undefined after the last. Rejects with an `EtcdError`; code `deadline` ends
+   * the call. `timeoutMs` is the wait if the call's timeout is a total; Infinity always waits for ever.
    */
   next(timeoutMs: number): Promise<Buffer | undefined>;
   /** Sends a message of a duplex call; ignored once the call is over. */
@@ -88,17 +89,21 @@ function openStream(attempt: Attempt, open: Open): MessageSource {
       if (isStopped(attempt)) slot.abort(cancelledError(attempt));
       if (slot.ended) return;
       call = open(client, callMetadata(attempt, metadata), { interceptors: [gate(slot)] });
-      listen(attempt, call, slot, supervise(attempt, client, stop));
+      listen(attempt, call, slot, supervise(attempt, client, call, stop));
     })
     .catch((error: unknown) => slot.abort(unstarted(attempt, error)));
   return {
     attempt,
     next: async (timeoutMs) => {
+      const onLate = (): void => slot.abort(deadlineError(attempt, call));
+      const stopWaiting = timeoutMs < Infinity ? limitWait(attempt, onLate, timeoutMs) : undefined;
       try {
-        return await slot.take(timeoutMs, () => deadlineError(attempt, timeoutMs));
+        return await slot.take();
       } catch (error) {
         call?.cancel();
         throw error;
+      } finally {
+        stopWaiting?.();
       }
     },
     send: (message) => {

@@ -17,6 +17,7 @@ import type {
 } from './interfaces';
 import { isKineHeader, KineReads, refusedByKine, type PlainRead } from './kine';
 import { openServerStream, type MessageSource } from './messageStream';
+import { ReadQueue } from './readQueue';
 import { decodeReply, type WithHeader } from './replies';
 import type { Codec } from './rpc/codec';
 import {
@@ -58,6 +59,7 @@ export class Reader implements EtcdReader {
   readonly #lanes: readonly EndpointLanes[];
   readonly #user: string | undefined;
   readonly #reads: KineReads;
+  readonly #queue = new ReadQueue();
   readonly endpoints: readonly string[];
   readonly serializable: boolean;
   readonly byteBudget: number;
@@ -87,8 +89,9 @@ export class Reader implements EtcdReader {
     return this.#reads.isKine;
   }
 
-  range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
-    return this.#reads.range(request, options);
+  async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
+    const reply = await this.#queue.run(() => this.#reads.range(request, options), options);
+    return this.isKine ? { ...reply, isKine: true } : reply;
   }
 
   async #read(request: RangeRequest, options?: CallOptions): Promise<PlainRead> {
@@ -108,8 +111,8 @@ export class Reader implements EtcdReader {
   }
 
   /**
-   * `deadlineMs` limits the time to the first message and then between two messages that the
-   * consumer waits for, not the stream as a whole: how long that lasts depends on its reader.
+   * The timeout runs only while the consumer waits, and starts again at each message: how long the
+   * whole stream lasts depends on its reader.
    */
   async *rangeStream(
     request: RangeRequest,
@@ -119,7 +122,6 @@ export class Reader implements EtcdReader {
       yield await this.range(request, options);
       return;
     }
-    const idleMs = this.#session.totalMs(options);
     const opened = await this.#openStream(request, options).catch(async (error: unknown) => {
       if (this.#reads.isIdentified || refusedByKine(error) === undefined) throw error;
       await this.#reads.identify(options);
@@ -129,7 +131,7 @@ export class Reader implements EtcdReader {
       let message = opened.first;
       while (message !== undefined) {
         yield { ...chunkOf(message, opened.source.attempt), ...this.#linearized(options) };
-        message = await nextOf(opened.source, idleMs);
+        message = await nextOf(opened.source);
       }
     } catch (error) {
       if (isEtcdError(error)) opened.source.attempt.observer?.failed(error);
@@ -247,10 +249,10 @@ async function firstOf(attempt: Attempt, request: Uint8Array): Promise<Opened> {
   return { source, first: await source.next(attempt.timeoutMs) };
 }
 
-function nextOf(source: MessageSource, timeoutMs: number): Promise<Buffer | undefined> {
-  const { observer, lane } = source.attempt;
+function nextOf(source: MessageSource): Promise<Buffer | undefined> {
+  const { observer, lane, limitMs } = source.attempt;
   const endWait = observer?.waiting(lane.endpoint);
-  return source.next(timeoutMs).finally(endWait);
+  return source.next(limitMs).finally(endWait);
 }
 
 const emptyRange = (): RangeResponse => ({ header: undefined, kvs: [], more: false, count: 0n });

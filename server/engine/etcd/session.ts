@@ -3,9 +3,17 @@ import { setMaxListeners } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import type { Clock } from '#common/clock';
 import type { Log } from '#common/log';
+import { Silence } from '#common/silence';
 import { MAX_TIMER_MS } from './limits';
 import type { ReadMethod } from './allowList';
-import { attemptError, cancelledError, deadlineError, isStopped, type Attempt } from './attempt';
+import {
+  attemptError,
+  cancelledError,
+  deadlineError,
+  isStopped,
+  limitWait,
+  type Attempt,
+} from './attempt';
 import { createAuthenticator, type AuthConfig, type Authenticator } from './authenticator';
 import type { Lane } from './client';
 import { isEtcdError, isLearnerRefusal, type EtcdError } from './errors';
@@ -20,15 +28,21 @@ export interface EndpointLanes {
   readonly calls: Lane;
   readonly streams: Lane;
   readonly watches: Lane;
-  /** A connection that is open only during a ping. */
-  readonly pings: Lane;
+  /** One more lane, which the caller must close. */
+  readonly openSpare: () => Lane;
 }
+
+const allLanes = ({ calls, streams, watches }: EndpointLanes): Lane[] => [calls, streams, watches];
+
+/** Reads end, but a busy watch would keep a call that hangs from ever timing out. */
+export const readLanes = ({ calls, streams }: EndpointLanes): Lane[] => [calls, streams];
 
 export interface SessionOptions {
   readonly endpoints: readonly EndpointLanes[];
   readonly auth: AuthConfig | undefined;
   /** Evaluated at the start of each call. */
   readonly deadlineMs: () => number;
+  readonly isDeadlineTotal: boolean;
   readonly connectTimeoutMs: number;
   readonly clock: Clock;
   readonly log: Log;
@@ -36,7 +50,7 @@ export interface SessionOptions {
 
 export interface CallPlan {
   readonly method: ReadMethod;
-  readonly lane: 'calls' | 'streams' | 'watches' | 'pings';
+  readonly lane: 'calls' | 'streams' | 'watches';
   readonly options: CallOptions | undefined;
   /** Asks this endpoint alone. */
   readonly only?: EndpointLanes;
@@ -46,9 +60,11 @@ type Work<T> = (attempt: Attempt) => Promise<T>;
 
 interface Running {
   readonly plan: CallPlan;
-  /** Monotonic milliseconds at which the whole call must be over. */
+  readonly limitMs: number;
+  /** Undefined if the limit is a total. */
+  readonly silence: Silence | undefined;
+  /** Monotonic milliseconds at which a total limit is reached. */
   readonly endsAt: number;
-  readonly totalMs: number;
 }
 
 export class Session {
@@ -80,34 +96,27 @@ export class Session {
     this.#current = (this.#current + 1) % this.#options.endpoints.length;
   }
 
-  /** The call's total timeout in milliseconds, capped at the longest timer. */
-  totalMs(options: CallOptions | undefined): number {
-    const ms = options?.deadlineMs ?? this.#options.deadlineMs();
-    return ms > 0 ? Math.min(ms, MAX_TIMER_MS) : 0;
-  }
-
   observe(observer: ConnectionObserver): void {
     this.#observer = observer;
-    for (const { name, calls, streams, watches } of this.#options.endpoints) {
-      for (const lane of [calls, streams, watches]) {
-        lane.observe(() => observer.closed(name));
-      }
+    for (const lane of this.#options.endpoints.flatMap(allLanes)) {
+      lane.observe(() => observer.closed(lane.endpoint));
     }
   }
 
   close(): void {
     this.#closing.abort();
-    for (const { calls, streams, watches } of this.#options.endpoints) {
-      for (const lane of [calls, streams, watches]) lane.close();
-    }
+    for (const lane of this.#options.endpoints.flatMap(allLanes)) lane.close();
   }
 
   /** etcd and kine list their members from memory, whereas Status may wait for the database. */
   async ping(endpoint: EndpointLanes, { deadlineMs, newConnection }: PingOptions): Promise<void> {
-    const lane = newConnection ? 'pings' : 'calls';
-    const plan: CallPlan = { method: 'memberList', lane, options: undefined };
-    const endsAt = this.#options.clock.monotonic() + deadlineMs;
-    const attempt = this.#attempt({ plan, endsAt, totalMs: deadlineMs }, endpoint, undefined);
+    const plan: CallPlan = { method: 'memberList', lane: 'calls', options: { deadlineMs } };
+    const attempt: Attempt = {
+      ...this.#attempt(this.#start(plan, false), endpoint, undefined),
+      lane: newConnection ? endpoint.openSpare() : endpoint.calls,
+      queuedBehind: allLanes(endpoint),
+      observer: undefined,
+    };
     try {
       await unaryCall(attempt, memberListRequest.encode({ linearizable: false }));
     } catch (error) {
@@ -115,14 +124,13 @@ export class Session {
       // Report `unavailable`, not `deadline`: no setting raises this timeout.
       throw attemptError(attempt, 'unavailable', 'it stopped answering', { cause: error });
     } finally {
-      if (newConnection) endpoint.pings.close();
+      if (newConnection) attempt.lane.close();
     }
   }
 
   /** Runs `work` on one endpoint after another, and once more when the token is refused. */
   async run<T>(plan: CallPlan, work: Work<T>): Promise<T> {
-    const totalMs = this.totalMs(plan.options);
-    const running = { plan, totalMs, endsAt: this.#options.clock.monotonic() + totalMs };
+    const running = this.#start(plan);
     const auth = this.#auth;
     if (auth === undefined) return this.#pass(running, undefined, work);
     const token = await this.#await(running, this.current, () => auth.token());
@@ -137,6 +145,13 @@ export class Session {
     } catch (error) {
       throw isEtcdError(error, 'userEmpty') ? asInvalidToken(error) : error;
     }
+  }
+
+  #start(plan: CallPlan, isTotal = this.#options.isDeadlineTotal): Running {
+    const ms = plan.options?.deadlineMs ?? this.#options.deadlineMs();
+    const limitMs = ms > 0 ? Math.min(ms, MAX_TIMER_MS) : 0;
+    const silence = isTotal ? undefined : new Silence(limitMs);
+    return { plan, limitMs, silence, endsAt: this.#options.clock.monotonic() + limitMs };
   }
 
   /** Tries each endpoint at most once, starting with the one that answered last. */
@@ -172,6 +187,11 @@ export class Session {
   ): Promise<T> {
     const { only, method } = running.plan;
     const observer = this.#observer;
+    // This comes first, since a new connection needs the observer's check.
+    const test = this.#testIfIdle(endpoint, endpoint[running.plan.lane]);
+    if (test !== undefined) {
+      await this.#observed(endpoint, () => this.#await(running, endpoint, () => test));
+    }
     // The observer's own calls name their endpoint, and may need to log in.
     const check =
       only || method === 'authenticate' ? undefined : observer?.beforeCall(endpoint.name);
@@ -181,12 +201,33 @@ export class Session {
       await this.#await(running, endpoint, () => check);
     }
     const attempt = this.#attempt(running, endpoint, token);
+    const result = await this.#observed(endpoint, () => work(attempt));
+    this.#hasAnswered.add(endpoint);
+    if (!only) this.#current = this.#options.endpoints.indexOf(endpoint);
+    return result;
+  }
+
+  /** A request that was lost on a dead connection cannot be sent again: etcd may be working on it. */
+  #testIfIdle(endpoint: EndpointLanes, lane: Lane): Promise<void> | undefined {
+    const { clock, connectTimeoutMs } = this.#options;
+    const newOneAnswers = (): Promise<boolean> =>
+      this.ping(endpoint, { deadlineMs: connectTimeoutMs, newConnection: true }).then(
+        () => true,
+        (error: unknown) => !isEtcdError(error, 'unavailable'),
+      );
+    return lane.traffic.testIfIdle(clock.now(), newOneAnswers, () => {
+      // The other idle connections have probably died too. Their running calls go on.
+      for (const each of allLanes(endpoint)) {
+        if (each === lane || each.traffic.isIdle(clock.now())) each.close();
+      }
+    });
+  }
+
+  async #observed<T>(endpoint: EndpointLanes, wait: () => Promise<T>): Promise<T> {
+    const observer = this.#observer;
     const endWait = observer?.waiting(endpoint.name);
     try {
-      const result = await work(attempt);
-      this.#hasAnswered.add(endpoint);
-      if (!only) this.#current = this.#options.endpoints.indexOf(endpoint);
-      return result;
+      return await wait();
     } catch (error) {
       if (!isEtcdError(error)) throw error;
       if (error.message.startsWith('etcdserver:')) this.#hasAnswered.add(endpoint);
@@ -203,20 +244,27 @@ export class Session {
   }
 
   #attempt(running: Running, endpoint: EndpointLanes, token: string | undefined): Attempt {
-    const { plan, endsAt, totalMs } = running;
+    const { plan, endsAt, limitMs, silence } = running;
+    const { clock } = this.#options;
     const attempt: Attempt = {
       lane: endpoint[plan.lane],
+      allLanes: allLanes(endpoint),
+      queuedBehind: readLanes(endpoint),
       method: plan.method,
       token,
       signal: plan.options?.signal,
       closed: this.#closing.signal,
-      timeoutMs: endsAt - this.#options.clock.monotonic(),
+      limitMs,
+      silence,
+      timeoutMs: silence ? limitMs : endsAt - clock.monotonic(),
       connectTimeoutMs: this.#options.connectTimeoutMs,
       observer: this.#observer,
+      onBytes: plan.options?.onBytes,
+      clock,
       hasAnswered: this.#hasAnswered.has(endpoint),
     };
     if (isStopped(attempt)) throw cancelledError(attempt);
-    if (attempt.timeoutMs <= 0) throw deadlineError(attempt, totalMs);
+    if (attempt.timeoutMs <= 0) throw deadlineError(attempt);
     return attempt;
   }
 
@@ -228,13 +276,13 @@ export class Session {
         settle();
         reject(cancelledError(attempt));
       };
-      const timer = setTimeout(() => {
+      const stopWaiting = limitWait(attempt, () => {
         settle();
-        reject(deadlineError(attempt, running.totalMs));
-      }, attempt.timeoutMs);
+        reject(deadlineError(attempt));
+      });
       const signals = [attempt.signal, attempt.closed];
       const settle = (): void => {
-        clearTimeout(timer);
+        stopWaiting();
         for (const signal of signals) signal?.removeEventListener('abort', onAbort);
       };
       for (const signal of signals) signal?.addEventListener('abort', onAbort, { once: true });
@@ -245,10 +293,8 @@ export class Session {
   async #authenticate({ username, password }: AuthConfig): Promise<string | undefined> {
     const request = authenticateRequest.encode({ name: username, password });
     const plan: CallPlan = { method: 'authenticate', lane: 'calls', options: undefined };
-    const totalMs = this.totalMs(undefined);
-    const running = { plan, totalMs, endsAt: this.#options.clock.monotonic() + totalMs };
     try {
-      return await this.#pass(running, undefined, async (attempt) => {
+      return await this.#pass(this.#start(plan), undefined, async (attempt) => {
         const reply = await unaryCall(attempt, request);
         return decodeReply(authenticateResponse, reply, attempt).token;
       });

@@ -5,7 +5,7 @@
  */
 
 /** A compression flag, then the length of the message. */
-const HEADER_BYTES = 5;
+export const HEADER_BYTES = 5;
 
 export class StreamDecoder {
   private readonly header = Buffer.alloc(HEADER_BYTES);

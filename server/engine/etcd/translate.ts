@@ -152,8 +152,6 @@ function exhausted({ details }: EtcdCallFailure): EtcdErrorCode {
 function messageOf({ code, details, contentType }: EtcdCallFailure): string {
   const foreign = contentType !== undefined && !isGrpcContentType(contentType);
   if (foreign && !httpStatus.test(details)) return `the reply is ${contentType}, not gRPC`;
-  const waited = /^Deadline exceeded after ([\d.]+)s/.exec(details)?.[1];
-  if (waited !== undefined) return `no answer within ${Math.round(Number(waited) * 1000)} ms`;
   const text = tidyDetails(details);
   if (text === CLOSED_EARLY) return 'the server closed the connection before HTTP/2 began';
   return text || `gRPC status ${code}`;

@@ -3,7 +3,9 @@ import {
   asBuffer,
   callMetadata,
   cancelledError,
+  deadlineError,
   isStopped,
+  limitWait,
   sameBuffer,
   supervise,
   whereOf,
@@ -51,14 +53,19 @@ function begin(
     sameBuffer,
     request,
     callMetadata(attempt, metadata),
-    { deadline: Date.now() + attempt.timeoutMs },
     finish,
   );
-  const release = supervise(attempt, client, (error) => {
+  const stop = (error: EtcdError): void => {
     release();
     reject(error);
     call.cancel();
-  });
+  };
+  const stopSupervising = supervise(attempt, client, call, stop);
+  const stopCounting = limitWait(attempt, () => stop(deadlineError(attempt, call)));
+  const release = (): void => {
+    stopSupervising();
+    stopCounting();
+  };
   call.on('metadata', (received: Metadata) => {
     contentType = contentTypeOf(received);
   });

@@ -17,7 +17,8 @@ import { decodeReply } from './replies';
 import { Event_EventType } from './rpc/generated/kv_pb';
 import type * as m from './rpc/messages';
 import { watchRequest, watchResponse } from './rpc/codecs';
-import type { CallPlan, Session } from './session';
+import { readLanes, type CallPlan, type Session } from './session';
+import { followTraffic } from './traffic';
 import { translateFailure } from './translate';
 
 /** The watch ID that addresses all watches on a call. */
@@ -58,6 +59,7 @@ export function openWatch(
   opened.catch(() => undefined);
   return {
     opened,
+    isQueued: followTraffic(readLanes(session.current)),
     requestProgress: () => {
       acknowledgement.then(
         ({ source }) => source.send(watchRequest.encode({ progressRequest: {} })),

@@ -3,6 +3,7 @@
  * under a lock. So an existing key is walked with Range, and watches go back in growing steps.
  */
 import { latin1 } from '#common/bytes';
+import { Silence } from '#common/silence';
 import { EtcdError } from '#engine/etcd/errors';
 import { progressIsSound } from '#engine/etcd/features';
 import type { EtcdReader, WatchEvent } from '#engine/etcd/interfaces';
@@ -36,7 +37,7 @@ export async function searchLive(etcd: EtcdReader, search: Search): Promise<Foun
   if (status.isKine)
     throw new NoHistoryError('history needs etcd or a snapshot, and this server is kine');
   const past = new PastReader(countingReader(etcd, search), signal);
-  const { oldest, latest } = await past.window(keys.key);
+  const { oldest, latest } = await past.window(keys.key, search.oldest);
   const walks = keys.rangeEnd === undefined && !search.onlyDeleted;
   let writes: Write[] = [];
   /** All later revisions have been searched. */
@@ -113,19 +114,16 @@ async function replay(
   // Among all keys, an event marks the end, so no progress is needed.
   const watched = hasProgress && !isAllKeys ? keys : ALL_KEYS;
   const request = { ...watched, startRevision: BigInt(after + 1), prevKv: true, fragment: true };
-  const watch = etcd.watch(request, { signal });
-  cost.requests++;
   const writes: Write[] = [];
   const batch = new Set<number>();
   let replayed = latest - after;
   const baseMs = hasProgress ? PROGRESS_DEADLINE_MS : EVENT_DEADLINE_MS;
-  const deadlineMs = baseMs + replayed * REPLAY_MS_PER_REVISION;
-  // Counted in ticks, so that a pause of our own process is not taken for etcd's silence.
-  let silentMs = 0;
+  const silence = new Silence(baseMs + replayed * REPLAY_MS_PER_REVISION);
+  const watch = etcd.watch(request, { signal, onBytes: () => silence.reset() });
+  cost.requests++;
+  const stopCounting = silence.count(() => watch.cancel(), watch.isQueued);
   const timer = setInterval(() => {
-    silentMs += PROGRESS_INTERVAL_MS;
-    if (silentMs > deadlineMs) watch.cancel();
-    else if (hasProgress) watch.requestProgress();
+    if (hasProgress) watch.requestProgress();
   }, PROGRESS_INTERVAL_MS);
   try {
     for await (const { events, revision, partial } of watch) {
@@ -137,7 +135,6 @@ async function replay(
           keepNewest(writes, write, search);
       }
       search.onProgress?.(cost);
-      silentMs = 0;
       const reached = Number(events.at(-1)?.kv.modRevision ?? revision);
       if (reached > upTo || (reached === upTo && !partial))
         return { found: writes.reverse(), replayed };
@@ -147,6 +144,7 @@ async function replay(
       batch.clear();
     }
   } finally {
+    stopCounting();
     clearInterval(timer);
   }
   return { replayed, isSilent: true };

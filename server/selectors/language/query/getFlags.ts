@@ -238,7 +238,7 @@ export const GET_FLAGS = [
     name: 'command-timeout',
     short: '',
     value: 'text',
-    about: 'Timeout of each etcd request, 0 for none (default: "60s")',
+    about: 'Timeout of each whole request, 0 for none (default: 60s of silence)',
     group: 'connection',
   },
   {

@@ -171,6 +171,7 @@ describe('the allow-list', () => {
       'endpoint',
       'observe',
       'start',
+      'traffic',
       'usesTls',
     ]);
     expect(server.seen).toEqual([]);
@@ -574,8 +575,8 @@ describe('range stream', () => {
     const iterator = stream[Symbol.asyncIterator]();
     await iterator.next();
     await settled(() => sent);
-    // The flow control window is 4 MiB; the rest is buffered in the server and in this process.
-    expect(sent).toBeLessThan(25);
+    // The flow control window is 16 MiB; the rest is buffered in the server and in this process.
+    expect(sent).toBeLessThan(37);
     let received = 1;
     while ((await iterator.next()).done !== true) received++;
     expect(received).toBe(total);
@@ -598,7 +599,7 @@ describe('range stream', () => {
   });
 
   it('applies the deadline to each gap between messages, not to the whole stream', async () => {
-    const limitMs = 4_000;
+    const [limitMs, tickMs] = [4_000, 1_000];
     const calls: StreamCall[] = [];
     const server = await fake({ rangeStream: (call) => calls.push(call) });
     const timers = handTimers();
@@ -610,13 +611,13 @@ describe('range stream', () => {
     expect((await first).done).toBe(false);
     for (let i = 0; i < 7; i++) {
       const message = iterator.next();
-      await waitFor(() => timers.isSet(limitMs));
-      timers.advance(limitMs - 1_000);
+      await waitFor(() => timers.isSet(tickMs));
+      timers.advance(limitMs - tickMs);
       calls[0]!.write(encodeChunk(oneKey));
       expect((await message).done).toBe(false);
     }
     const silence = failureOf(iterator.next());
-    await waitFor(() => timers.isSet(limitMs));
+    await waitFor(() => timers.isSet(tickMs));
     timers.advance(limitMs - 1);
     expect(server.seen[0]!.cancelled).toBe(false);
     timers.advance(1);

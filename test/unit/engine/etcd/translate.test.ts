@@ -81,14 +81,6 @@ describe('translateFailure', () => {
   });
 });
 
-describe('an exceeded deadline', () => {
-  it('is reported without the internal details of grpc-js', () => {
-    const details =
-      'Deadline exceeded after 3.004s,name resolution: 0.001s,metadata filters: 0.001s,time to current attempt start: 0.02s,remote_addr=127.0.0.1:1';
-    expect(translate(status.DEADLINE_EXCEEDED, details).message).toBe('no answer within 3004 ms');
-  });
-});
-
 describe('a refused read', () => {
   const denied = (user: string | undefined, key: string, rangeEnd?: string): string =>
     describeEtcdError(

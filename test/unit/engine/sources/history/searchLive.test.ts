@@ -1,8 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { Search } from '#engine/sources/history/search';
-import { searchLive } from '#engine/sources/history/searchLive';
+import { PROGRESS_DEADLINE_MS, searchLive } from '#engine/sources/history/searchLive';
+import { waitFor } from '../../../../support/waitFor';
 import { openEtcd } from '../../../../support/followedList';
 import { overriding } from '../../../../support/readerOverride';
 import { batch, modified, progress, scriptedWatches } from '../../../../support/scriptedWatch';
@@ -37,6 +38,30 @@ it('counts what etcd rereads after a full batch that arrives in fragments', asyn
   await searchLive(overriding(await readerAt(2001), { watch }), search);
   const [firstWatch, secondWatch, reread] = [500, 2000, 1000];
   expect(search.cost.replayedRevisions).toBe(firstWatch + secondWatch + reread);
+});
+
+it.each(['arrives', 'is queued'])('keeps a watch while its reply %s', async (state) => {
+  const scripted = scriptedWatches([{}, { steps: [progress(10n)] }]);
+  let isQueued = state === 'is queued';
+  const reader = overriding(await readerAt(10), {
+    watch: (request, options) => ({
+      ...scripted.watch(request, options),
+      isQueued: () => isQueued,
+    }),
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const searching = searchLive(reader, searchOfApp());
+  const call = await waitFor(() => scripted.calls[0]);
+  for (let received = 1; received < 10; received++) {
+    if (!isQueued) call.options?.onBytes?.({ received, expected: undefined, firstByteMs: 0 });
+    vi.advanceTimersByTime(PROGRESS_DEADLINE_MS / 2);
+  }
+  expect(call.cancelled).toBe(false);
+  isQueued = false;
+  vi.advanceTimersByTime(2 * PROGRESS_DEADLINE_MS);
+  expect(call.cancelled).toBe(true);
+  await searching;
 });
 
 it('refuses kine', async () => {

@@ -1,0 +1,67 @@
+/** Reports each piece of a reply, long before grpc-js has the whole message. */
+import type { EventEmitter } from 'node:events';
+import type { Clock } from '#common/clock';
+import type { Silence } from '#common/silence';
+import type { ReadMethod } from './allowList';
+import type { Lane } from './client';
+import type { CallOptions, ConnectionObserver } from './interfaces';
+import { HEADER_BYTES } from './streamDecoder';
+import { findWire, followTraffic, type Wire } from './traffic';
+
+const KEEPALIVE_CHECK_MS = 1000;
+
+export interface ReplyListeners {
+  readonly lane: Lane;
+  readonly method: ReadMethod;
+  /** While replies fill these lanes, the call's wait is not silence. */
+  readonly queuedBehind: readonly Lane[];
+  /** Shared by all attempts of the call. Undefined if its timeout is a total. */
+  readonly silence: Silence | undefined;
+  readonly observer: ConnectionObserver | undefined;
+  readonly onBytes: CallOptions['onBytes'];
+  readonly clock: Clock;
+}
+
+/** Call the result when the call is over. */
+export function followReply(listeners: ReplyListeners, call: EventEmitter): () => void {
+  const { lane, method, queuedBehind, silence, observer, onBytes, clock } = listeners;
+  const startedAt = clock.monotonic();
+  const isUnary = method !== 'rangeStream' && method !== 'watch';
+  let wire: Wire | undefined;
+  let [received, firstByteMs] = [0, 0];
+  let expected: number | undefined;
+
+  const onData = (data: Buffer): void => {
+    if (wire === undefined) return;
+    lane.traffic.noteAnswer(wire, clock.now());
+    // The answer to a ping queues behind the data, so the data must count in its place.
+    wire.transport.keepaliveTimer?.refresh();
+    silence?.reset();
+    // The error page of a proxy is no sign of etcd.
+    if (wire.httpStatusCode !== 200) return;
+    if (received === 0) {
+      firstByteMs = clock.monotonic() - startedAt;
+      if (isUnary && data.length >= HEADER_BYTES) expected = HEADER_BYTES + data.readUInt32BE(1);
+    }
+    received += data.length;
+    observer?.answered(lane.endpoint, undefined);
+    onBytes?.({ received, expected, firstByteMs });
+  };
+  call.once('metadata', () => {
+    wire = findWire(call);
+    wire?.http2Stream.on('data', onData);
+  });
+
+  const isQueued = followTraffic([...new Set([lane, ...queuedBehind])]);
+  const timer = setInterval(() => {
+    if (isQueued()) findWire(call)?.transport.keepaliveTimer?.refresh();
+  }, KEEPALIVE_CHECK_MS).unref();
+
+  return () => {
+    clearInterval(timer);
+    wire?.http2Stream.off('data', onData);
+    // A refusal has no data.
+    const ended = received === 0 ? findWire(call) : undefined;
+    if (ended?.httpStatusCode !== undefined) lane.traffic.noteAnswer(ended, clock.now());
+  };
+}

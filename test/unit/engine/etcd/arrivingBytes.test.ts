@@ -1,0 +1,317 @@
+/** Arriving bytes are a sign of life, and an idle connection is tested before it is used. */
+import { once } from 'node:events';
+import { createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { utf8 } from '#common/bytes';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import { errorText } from '#engine/etcd/errors';
+import type { ArrivingBytes, CallOptions, ConnectionObserver } from '#engine/etcd/interfaces';
+import { methods } from '#engine/etcd/rpc/methods';
+import { startFaultProxy } from '../../../support/faultProxy';
+import { waitFor } from '../../../support/waitFor';
+
+const key = utf8('/a');
+const PIECE_BYTES = 8192;
+const PIECES = 100;
+const HOUR_MS = 3_600_000;
+
+/** A message with one field that etcd does not have, so it is valid as any reply. */
+const LARGE = Buffer.alloc(PIECES * PIECE_BYTES);
+LARGE.writeUInt32BE(LARGE.length - 5, 1);
+const FIELD_BYTES = LARGE.length - 9;
+LARGE.set([0x7a, FIELD_BYTES | 0x80, (FIELD_BYTES >> 7) | 0x80, FIELD_BYTES >> 14], 5);
+const EMPTY = Buffer.alloc(5);
+
+function begin(stream: ServerHttp2Stream, status = 200): void {
+  stream.respond(
+    { ':status': status, 'content-type': 'application/grpc' },
+    { waitForTrailers: true },
+  );
+  stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+}
+
+function answer(stream: ServerHttp2Stream): void {
+  begin(stream);
+  stream.end(EMPTY);
+}
+
+function refuse(stream: ServerHttp2Stream): void {
+  const headers = { 'content-type': 'application/grpc', 'grpc-status': '12' };
+  stream.respond(headers, { endStream: true });
+}
+
+/** What a call has come to so far. */
+function track(call: Promise<unknown> | undefined): { outcome: string } {
+  const state = { outcome: 'waiting' };
+  void call?.then(
+    () => (state.outcome = 'answered'),
+    (error: unknown) => (state.outcome = errorText(error)),
+  );
+  return state;
+}
+
+/** A server whose replies the test writes piece by piece. */
+async function start(config: Partial<ConnectionConfig> = {}) {
+  const calls: { path: string | undefined; stream: ServerHttp2Stream }[] = [];
+  const sessions: ServerHttp2Session[] = [];
+  let pings = 0;
+  const server = createServer();
+  server.on('stream', (stream, headers) => {
+    stream.on('error', () => undefined).resume();
+    calls.push({ path: headers[':path'], stream });
+  });
+  server.on('session', (session) => {
+    sessions.push(session.on('ping', () => pings++));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const proxy = await startFaultProxy(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const reader = connect({ endpoints: [proxy.endpoint], deadlineMs: 10_000, ...config });
+  const observer = {
+    closed: vi.fn(),
+    answered: vi.fn(),
+    failed: vi.fn(),
+    waiting: vi.fn(() => () => undefined),
+    beforeCall: vi.fn(() => undefined),
+  } satisfies ConnectionObserver;
+  reader.observe?.(observer);
+  onTestFinished(async () => {
+    reader.close();
+    await proxy.close();
+    for (const session of sessions) session.destroy();
+    server.close();
+  });
+  let taken = 0;
+  const nextCall = async (): Promise<ServerHttp2Stream> => {
+    const { stream } = await waitFor(() => calls[taken], { intervalMs: 1 });
+    taken++;
+    return stream;
+  };
+  const open = {
+    range: (options?: CallOptions) => reader.range({ key }, options),
+    rangeStream: (options?: CallOptions) =>
+      reader.rangeStream({ key }, options)[Symbol.asyncIterator]().next(),
+    watch: (options?: CallOptions) => reader.watch({ key, startRevision: 1n }, options).opened,
+  };
+
+  /** Starts a call whose large reply arrives at one piece a second. */
+  async function startLarge(method: keyof typeof open) {
+    const seen: ArrivingBytes[] = [];
+    const call = track(open[method]({ onBytes: (bytes) => seen.push(bytes) }));
+    const stream = await nextCall();
+    begin(stream);
+    let sent = 0;
+    const sendFor = async (seconds: number): Promise<void> => {
+      for (let second = 0; second < seconds; second++) {
+        stream.write(LARGE.subarray(sent, (sent += PIECE_BYTES)));
+        const isHere = () => seen.at(-1)?.received === sent || call.outcome !== 'waiting';
+        await waitFor(isHere, { intervalMs: 1 });
+        vi.advanceTimersByTime(1000);
+      }
+    };
+    const finish = (): Promise<string> => {
+      stream.end(LARGE.subarray(sent));
+      return outcomeOf(call);
+    };
+    return { call, seen, sendFor, finish };
+  }
+
+  async function read(): Promise<void> {
+    const reply = open.range();
+    answer(await nextCall());
+    await reply;
+  }
+  return {
+    reader,
+    observer,
+    proxy,
+    calls,
+    sessions,
+    nextCall,
+    open,
+    startLarge,
+    read,
+    pings: () => pings,
+  };
+}
+
+const outcomeOf = (call: { outcome: string }): Promise<string> =>
+  waitFor(() => (call.outcome === 'waiting' ? '' : call.outcome), { intervalMs: 1 });
+
+beforeEach(() => {
+  vi.useFakeTimers({
+    toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'],
+  });
+});
+afterEach(() => void vi.useRealTimers());
+
+describe('a reply that is arriving', () => {
+  it.each([
+    ['range', LARGE.length],
+    ['rangeStream', undefined],
+  ] as const)('reports its bytes, and does not time out: %s', async (method, expected) => {
+    const { startLarge, observer, proxy } = await start();
+    const { seen, sendFor, finish } = await startLarge(method);
+    await sendFor(20);
+    expect(observer.answered).toHaveBeenCalledWith(proxy.endpoint, undefined);
+    expect(await finish()).toBe('answered');
+    expect(seen.at(-1)).toEqual({
+      received: LARGE.length,
+      expected,
+      firstByteMs: seen[0]?.firstByteMs,
+    });
+    expect(seen[0]?.firstByteMs).toBeGreaterThan(0);
+  });
+
+  it('survives the timeout and the keepalive at a few bytes a second', async () => {
+    const { open, nextCall, proxy } = await start();
+    const onBytes = vi.fn();
+    const call = track(open.range({ onBytes }));
+    const stream = await nextCall();
+    begin(stream);
+    // The server gets no ping, so it answers none.
+    proxy.stall('toServer');
+    for (let sent = 0; sent < 12; sent++) {
+      stream.write(LARGE.subarray(sent, sent + 1));
+      await waitFor(() => onBytes.mock.calls.length > sent || call.outcome !== 'waiting', {
+        intervalMs: 1,
+      });
+      vi.advanceTimersByTime(5000);
+    }
+    stream.end(LARGE.subarray(12));
+    expect(await outcomeOf(call)).toBe('answered');
+  });
+
+  it.each(['range', 'rangeStream'] as const)('times out once it stops: %s', async (method) => {
+    const { call, sendFor } = await (await start()).startLarge(method);
+    await sendFor(3);
+    vi.advanceTimersByTime(10_000);
+    expect(await outcomeOf(call)).toBe('the answer stopped for 10000 ms');
+  });
+
+  it.each(['range', 'rangeStream'] as const)('ends at a total timeout: %s', async (method) => {
+    const { call, sendFor } = await (await start({ isDeadlineTotal: true })).startLarge(method);
+    await sendFor(10);
+    expect(await outcomeOf(call)).toBe('the answer took longer than 10000 ms');
+  });
+
+  it("is no sign of etcd if it is a proxy's error page", async () => {
+    const { open, nextCall, observer } = await start();
+    const call = track(open.range());
+    const stream = await nextCall();
+    stream.respond({ ':status': 502 });
+    stream.end('Bad gateway');
+    expect(await outcomeOf(call)).toContain('502');
+    expect(observer.answered).not.toHaveBeenCalled();
+  });
+});
+
+describe('behind another reply', () => {
+  it('a call, a ping and the keepalive wait', async () => {
+    const { reader, proxy, open, nextCall, startLarge, read } = await start();
+    await read();
+    const { sendFor } = await startLarge('rangeStream');
+    const watch = reader.watch({ key, startRevision: 1n });
+    await nextCall();
+    const queued = [
+      track(open.range()),
+      track(reader.ping?.(proxy.endpoint, { deadlineMs: 5000 })),
+    ];
+    const streams = [await nextCall(), await nextCall()];
+    proxy.stall('toServer');
+    await sendFor(45);
+    expect([watch.isQueued?.(), watch.isQueued?.()]).toEqual([true, false]);
+    for (const stream of streams) answer(stream);
+    expect(await Promise.all(queued.map(outcomeOf))).toEqual(['answered', 'answered']);
+  });
+
+  it('a new connection waits', async () => {
+    const { proxy, open, nextCall, startLarge } = await start();
+    const { sendFor } = await startLarge('watch');
+    proxy.stall('toServer');
+    const call = track(open.range());
+    await waitFor(() => proxy.accepted === 2);
+    await sendFor(8);
+    expect(call.outcome).toBe('waiting');
+    await proxy.heal();
+    answer(await nextCall());
+    expect(await outcomeOf(call)).toBe('answered');
+  });
+
+  it('a call times out beside a busy watch, but a ping does not', async () => {
+    const { reader, proxy, open, nextCall, startLarge } = await start();
+    const { sendFor } = await startLarge('watch');
+    const call = track(open.range());
+    await nextCall();
+    const ping = track(reader.ping?.(proxy.endpoint, { deadlineMs: 5000 }));
+    await nextCall();
+    await sendFor(10);
+    expect(await outcomeOf(call)).toBe('no answer within 10000 ms');
+    expect(ping.outcome).toBe('waiting');
+  });
+});
+
+describe('an idle connection', () => {
+  const sleep = (ms: number): void => void vi.setSystemTime(Date.now() + ms);
+
+  it('gets one ping for all waiting calls, and none between calls in a row', async () => {
+    const { read, open, nextCall, pings, proxy } = await start();
+    await read();
+    await read();
+    expect(pings()).toBe(0);
+    sleep(1500);
+    track(open.range());
+    await nextCall();
+    // etcd would close the connection after a few pings without an answer between them.
+    sleep(1500);
+    await read();
+    expect([pings(), proxy.accepted]).toEqual([1, 1]);
+  });
+
+  it.each([answer, refuse])('is replaced before a request is sent on it (%#)', async (reply) => {
+    const { read, open, nextCall, calls, observer, proxy } = await start();
+    await read();
+    // On a port without RangeStream, the connection for streams has only seen a refusal.
+    const probe = track(open.rangeStream());
+    refuse(await nextCall());
+    await outcomeOf(probe);
+    proxy.forget();
+    sleep(HOUR_MS);
+    observer.beforeCall.mockClear();
+    const reads = [track(open.range()), track(open.range())];
+    await vi.advanceTimersByTimeAsync(1000);
+    reply(await nextCall());
+    answer(await nextCall());
+    answer(await nextCall());
+    expect(await Promise.all(reads.map(outcomeOf))).toEqual(['answered', 'answered']);
+    const paths = calls.slice(2).map(({ path }) => path);
+    expect(paths).toEqual([methods.memberList, methods.range, methods.range]);
+    // The observer learns of both connections before it is asked whether the call may start.
+    const closings = observer.closed.mock.invocationCallOrder;
+    expect(closings).toHaveLength(2);
+    expect(closings[1]).toBeLessThan(observer.beforeCall.mock.invocationCallOrder[0]!);
+  });
+
+  it('is kept if a new connection gets no answer either', async () => {
+    const { read, open, nextCall, proxy, observer } = await start();
+    await read();
+    proxy.stall();
+    sleep(HOUR_MS);
+    const call = track(open.range());
+    await vi.advanceTimersByTimeAsync(7000);
+    await proxy.heal();
+    answer(await nextCall());
+    expect(await outcomeOf(call)).toBe('answered');
+    expect(observer.closed).not.toHaveBeenCalled();
+  });
+
+  it('is not pinged once it has closed', async () => {
+    const { read, proxy, observer } = await start();
+    await read();
+    proxy.cut();
+    await waitFor(() => observer.closed.mock.calls.length > 0);
+    sleep(HOUR_MS);
+    await read();
+    expect(proxy.accepted).toBe(2);
+  });
+});
