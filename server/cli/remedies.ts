@@ -28,7 +28,8 @@ export const FLAG_REMEDIES: Remedies = {
   setKubeconfig: 'name a file with --kubeconfig or KUBECONFIG, or try "etcd-list demo -- overview"',
   tls: {
     untrustedServer: 'use --cacert with the CA that signed the server certificate',
-    wrongServerName: 'use a host name or address that is in the server certificate',
+    wrongServerName:
+      'use a host name or address that is in the server certificate, or set ETCD_LIST_SERVER_NAME to one. "etcd-list doctor" shows them',
     clientCertificate: 'the server may require a client certificate. Use --cert and --key',
     plainPort:
       'if the port does not use TLS, write http:// instead of https:// and leave out the TLS flags',

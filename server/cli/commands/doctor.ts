@@ -12,6 +12,7 @@ import { ExitCode } from '../exit';
 const WORDS: ConnectionWords = {
   ca: '--cacert',
   clientCertificate: '--cert and --key',
+  serverName: 'ETCD_LIST_SERVER_NAME',
   tls: 'the TLS flags',
   user: '--user',
   password: 'the password',

@@ -9,6 +9,7 @@ import { describeError } from '#cli/describeError';
 import { utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
 import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import { runCommand } from '../../cli/inProcess';
 import { makeCertificates, type Certificates } from '../../support/certificates';
 import { startFakeEtcd } from '../engine/etcd/fakeEtcd';
 
@@ -107,5 +108,12 @@ describe('a TLS failure', () => {
     const tls = { rootCertificate: read(files.ca), serverName: 'etcd.example' };
     const said = await sentence({ endpoints: [await secure(false)], tls });
     expect(said).toContain('a host name or address that is in the server certificate');
+    expect(said).toContain('or set ETCD_LIST_SERVER_NAME');
+  });
+
+  it('lets doctor show the names in the certificate, and where to set one', async () => {
+    const args = ['doctor', `--endpoints=${await secure(false)}`, `--cacert=${files.ca}`];
+    const { stdout } = await runCommand(args, { env: { ETCD_LIST_SERVER_NAME: 'etcd.example' } });
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/localhost.*or set one in ETCD_LIST_SERVER_NAME/);
   });
 });

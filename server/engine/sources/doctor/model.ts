@@ -46,8 +46,7 @@ export interface ConnectionWords {
   /** Such as `--cacert`. */
   readonly ca: string;
   readonly clientCertificate: string;
-  /** Absent where the name cannot be set. */
-  readonly serverName?: string;
+  readonly serverName: string;
   readonly tls: string;
   readonly user: string;
   readonly password: string;

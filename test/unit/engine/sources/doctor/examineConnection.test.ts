@@ -55,6 +55,7 @@ async function diagnosed(
     words: {
       ca: '--cacert',
       clientCertificate: '--cert and --key',
+      serverName: 'ETCD_LIST_SERVER_NAME',
       tls: 'the TLS flags',
       user: '--user',
       password: 'the password',
