@@ -12,7 +12,7 @@ import {
  * Starts the language server on a folder. It is ended after five minutes, if nobody has called `stop`.
  * This process lives until the server has ended, so GNU time counts the server too.
  */
-export async function startServer(program, folder) {
+export async function startServer(program, folder, initializationOptions) {
   const server = spawn(process.execPath, [program, '--stdio'], {
     stdio: ['pipe', 'pipe', 'inherit'],
     timeout: 300_000,
@@ -29,7 +29,12 @@ export async function startServer(program, folder) {
     workspace: { workspaceFolders: true },
     window: { workDoneProgress: true },
   };
-  await rpc.sendRequest('initialize', { processId: null, rootUri: null, capabilities });
+  await rpc.sendRequest('initialize', {
+    processId: null,
+    rootUri: null,
+    capabilities,
+    initializationOptions,
+  });
   await rpc.sendNotification('initialized', {});
   const open = (file) =>
     rpc.sendNotification('textDocument/didOpen', {

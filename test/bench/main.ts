@@ -1,12 +1,13 @@
-/** Measures the chosen groups of cases, and prints one table. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/** Measures the chosen groups of cases, and prints their table. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir, totalmem, type } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { table, type Row } from '../../generate/docs/markdown';
 import { dist } from '../support/programs';
+import { far, FAR_HEAD } from './farCases';
 import { audit, charts, editor, lint, start } from './fileCases';
-import { measure, TIME, type Case, type Figures } from './measure';
+import { isOlder, measure, TIME, type Case, type Figures } from './measure';
 import { panel } from './panelCases';
 import { serve } from './serveCases';
 import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
@@ -30,6 +31,9 @@ const GROUPS: Readonly<Record<string, Group>> = {
   panel,
   watch,
 };
+
+/** `far` has other columns, and so a table of its own. */
+const NAMES = [...Object.keys(GROUPS), 'far'];
 
 const HEAD = [
   'case',
@@ -68,12 +72,6 @@ export function resultRow({ name, floor, peers }: Case, figures: readonly Figure
       : ofPeers.map((peer) => ratio(peer, 'cpuSeconds')).join(', '),
     ofPeers.map(megabytes).join(', '),
   ];
-}
-
-function isOlder(checkout: string, release: string): boolean {
-  const text = readFileSync(join(checkout, 'package.json'), 'utf8');
-  const { version } = JSON.parse(text) as { version: string };
-  return version.localeCompare(release, 'en', { numeric: true }) < 0;
 }
 
 /** Adds our command, as another checkout has built it, as the last peer. Its answer may differ. */
@@ -135,9 +133,23 @@ export async function measureGroups(
   return { rows, failed };
 }
 
+async function farRows(scale: number, baseline: string | undefined): Promise<Row[]> {
+  const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
+  const rows: Row[] = [];
+  try {
+    for await (const row of far(scale, dir, baseline)) {
+      console.error(row.join(' | '));
+      rows.push(row);
+    }
+    return rows;
+  } finally {
+    rmSync(dir, { recursive: true });
+  }
+}
+
 export async function runBench(argv: readonly string[]): Promise<void> {
   const command = new Command('npm run bench --')
-    .addArgument(new Argument('[groups...]', 'Default: all').choices(Object.keys(GROUPS)))
+    .addArgument(new Argument('[groups...]', 'Default: all').choices(NAMES))
     .option('--scale <n>', 'Make all inputs n times as large, such as 0.1', positive, 1)
     .option('--rounds <n>', 'Measured runs of each side', whole, 3)
     .option('--baseline <folder>', 'Also measure this built checkout, such as the last release')
@@ -146,9 +158,13 @@ export async function runBench(argv: readonly string[]): Promise<void> {
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);
   if (baseline !== undefined && !existsSync(join(baseline, 'dist')))
     throw new Error(`${baseline} has no dist folder: run npm run build there`);
-  const names = command.args.length > 0 ? command.args : Object.keys(GROUPS);
-  const groups = names.map((name) => [name, GROUPS[name]!] as const);
+  const names = command.args.length > 0 ? command.args : NAMES;
+  const groups = names
+    .filter((name) => name !== 'far')
+    .map((name) => [name, GROUPS[name]!] as const);
   const { rows, failed } = await measureGroups(groups, { scale, rounds, baseline });
-  console.log(`${machine()}\n\n${table(HEAD, rows, 3)}`);
+  console.log(machine());
+  if (groups.length > 0) console.log(`\n${table(HEAD, rows, 3)}`);
+  if (names.includes('far')) console.log(`\n${table(FAR_HEAD, await farRows(scale, baseline), 1)}`);
   if (failed.length > 0) throw new Error(`these groups failed: ${failed.join(' ')}`);
 }

@@ -125,3 +125,9 @@ export async function measure(subject: Case, rounds: number, dir: string): Promi
     peakBytes: median(all.map(({ peakBytes }) => peakBytes)),
   }));
 }
+
+export function isOlder(checkout: string, release: string): boolean {
+  const text = readFileSync(join(checkout, 'package.json'), 'utf8');
+  const { version } = JSON.parse(text) as { version: string };
+  return version.localeCompare(release, 'en', { numeric: true }) < 0;
+}
