@@ -7,7 +7,7 @@ import type { KubeContexts } from '../connections/kubeContexts';
 import { failureOfRequest } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
-import { connectionNodes, resourceNodes, keyNodes } from './nodes';
+import { connectionNodes, resourceNodes, keyNodes, partialNodes } from './nodes';
 import type { ConnectionNode, ExplorerNode, StoredNode } from './nodes';
 import {
   connectionItem,
@@ -19,12 +19,21 @@ import {
 } from './treeItems';
 
 export interface ConnectionTreeSetup {
-  readonly lsp: Pick<LspClient, 'request'>;
+  readonly lsp: Pick<LspClient, 'request' | 'storedSoFar'>;
   readonly status: StatusStore;
   readonly connections: Pick<Connections, 'all' | 'requested' | 'changed'> & {
     readonly contexts: Pick<KubeContexts, 'find' | 'isPinned'>;
   };
 }
+
+/** What a connection stores. While the read runs, `rows` is replaced as more is found. */
+interface StoredRead {
+  readonly connectionNumber: number | undefined;
+  rows: Promise<ExplorerNode[]>;
+}
+
+/** More samples at once would leave a list too little of a slow link. */
+const SIZED_AT_ONCE = 13;
 
 export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   private readonly changed = new EventEmitter<ExplorerNode | undefined>();
@@ -33,8 +42,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   /** The source whose resources are shown as soon as it is open. */
   private expanded: SourceId | undefined;
   /** What the open connection stores, as it was read last. */
-  private stored: Promise<ExplorerNode[]> | undefined;
-  private storedOf: number | undefined;
+  private stored: StoredRead | undefined;
+  /** The rows whose size has been asked for. */
+  private readonly measured = new WeakSet<StoredNode>();
   private roots = '';
 
   constructor(private readonly setup: ConnectionTreeSetup) {
@@ -145,32 +155,52 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       return text === undefined ? [connect] : [{ kind: 'message', text, failed: source }, connect];
     }
     this.expanded = source;
+    const read = this.readStored(status.cannot.keys === undefined);
     try {
-      return await this.readStored(status.cannot.keys === undefined);
+      const rows = await read.rows;
+      const isPartial = rows.some((row) => row.kind === 'message' && row.isBusy);
+      if (!isPartial)
+        this.measure(rows.filter((row): row is StoredNode => row.kind === 'resource'));
+      return rows;
     } catch (error) {
+      // Read again the next time the node is expanded.
+      if (this.stored === read) this.stored = undefined;
       return [{ kind: 'message', text: failureOfRequest(error).sentence, failed: source }];
     }
   }
 
   /** Reads the stored resources once for each connection, until the view is refreshed. */
-  private readStored(hasKeys: boolean): Promise<ExplorerNode[]> {
-    const number = this.connectionNumber;
-    if (this.stored !== undefined && this.storedOf === number) return this.stored;
-    const stored = this.requestStored(hasKeys);
-    this.stored = stored;
-    this.storedOf = number;
-    // After a failure, read again the next time the node is expanded.
-    stored.catch(() => {
-      if (this.stored === stored) this.stored = undefined;
-    });
-    return stored;
+  private readStored(hasKeys: boolean): StoredRead {
+    const { connectionNumber, stored } = this;
+    if (stored && stored.connectionNumber === connectionNumber) return stored;
+    // VS Code draws nothing new until it has its first answer.
+    let answer: ((rows: Promise<ExplorerNode[]>) => void) | undefined;
+    const read: StoredRead = { connectionNumber, rows: new Promise((done) => (answer = done)) };
+    const show = (rows: Promise<ExplorerNode[]>): void => {
+      if (answer) answer(rows);
+      else {
+        read.rows = rows;
+        if (this.stored === read) this.changed.fire(undefined);
+      }
+      answer = undefined;
+    };
+    const partials = this.setup.lsp.storedSoFar.on((soFar) =>
+      show(Promise.resolve(partialNodes(soFar))),
+    );
+    const whole = this.requestStored(hasKeys);
+    const end = (): void => {
+      partials.dispose();
+      show(whole);
+    };
+    whole.then(end, end);
+    this.stored = read;
+    return read;
   }
 
   private async requestStored(hasKeys: boolean): Promise<ExplorerNode[]> {
     const stored = await this.setup.lsp.request('etcdList/storedResources', null);
     if (hasKeys && stored.length === 0) return this.keysBelow('');
     const nodes = resourceNodes(stored, hasKeys);
-    this.measure(nodes.filter((each): each is StoredNode => each.kind === 'resource'));
     return hasKeys ? [...nodes, { kind: 'otherKeys' }] : nodes;
   }
 
@@ -183,21 +213,23 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     );
   }
 
-  /** Estimates sizes one after the other, and shows each. Stops at the first that fails. */
+  /** Estimates the sizes of these rows from the top, and shows each. Ends with a refresh. */
   private measure(nodes: readonly StoredNode[]): void {
-    const next = async (): Promise<void> => {
-      const number = this.storedOf;
-      for (const node of nodes) {
-        if (node.bytes !== undefined || node.prefix === '') continue;
+    const { stored } = this;
+    const unsized = nodes.filter((node) => node.prefix !== '' && !this.measured.has(node));
+    for (const node of unsized) this.measured.add(node);
+    const waiting = unsized.values();
+    const measureNext = async (): Promise<void> => {
+      for (const node of waiting) {
         const { prefix } = node;
         const { bytes } = await this.setup.lsp.request('etcdList/storedSize', { prefix });
-        if (this.connectionNumber !== number) return;
+        if (this.stored !== stored || this.connectionNumber !== stored?.connectionNumber) return;
         node.bytes = bytes;
         this.changed.fire(node);
       }
     };
-    // The counts stay. Refreshing the view reads the sizes again.
-    next().catch(() => undefined);
+    // After a failure the counts stay. Refreshing the view reads the sizes again.
+    for (let i = 0; i < SIZED_AT_ONCE; i++) measureNext().catch(() => undefined);
   }
 
   private async namespacesOf({ resource, prefix }: StoredNode): Promise<ExplorerNode[]> {

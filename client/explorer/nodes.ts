@@ -53,6 +53,8 @@ export interface MessageNode {
   readonly text: string;
   /** The source that failed. */
   readonly failed?: SourceId;
+  /** The rows beside it are only a part, and more are being read. */
+  readonly isBusy?: true;
 }
 
 export type ExplorerNode =
@@ -129,6 +131,13 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
       ? ranked
       : [...ranked.slice(0, MAX_SHOWN), { kind: 'more', nodes: ranked.slice(MAX_SHOWN) }];
   return isCounted ? rows : [note, ...rows];
+}
+
+/** The largest resources of a read that is still running, below a row that says so. */
+export function partialNodes(soFar: readonly StoredResource[]): ExplorerNode[] {
+  const text = `Reading… ${counted(soFar.length, 'resource')} so far`;
+  const rows = resourceNodes(soFar, true).filter(({ kind }) => kind === 'resource');
+  return [{ kind: 'message', text, isBusy: true }, ...rows];
 }
 
 export function keyNodes({ entries, keysLeft }: KeyLevel, isDamaged: boolean): ExplorerNode[] {

@@ -81,11 +81,12 @@ export function storedItem(node: StoredNode): TreeItem {
   return item;
 }
 
-export function messageItem({ text: sentence, failed }: MessageNode): TreeItem {
+export function messageItem({ text: sentence, failed, isBusy }: MessageNode): TreeItem {
   const text = sentence.replace(/\s+/g, ' ');
   const item = new TreeItem(text, None);
   item.tooltip = text;
-  item.iconPath = new ThemeIcon(failed === undefined ? 'info' : 'warning');
+  const icon = failed === undefined ? 'info' : 'warning';
+  item.iconPath = new ThemeIcon(isBusy ? 'loading~spin' : icon);
   const setting = settingIn(text);
   if (failed?.kind === 'etcd') {
     const title = 'Diagnose connection';

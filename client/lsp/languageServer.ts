@@ -34,6 +34,8 @@ const notifications: Record<LspNotification, true> = {
   'etcdList/statusChanged': true,
   'etcdList/listEvents': true,
   'etcdList/watchCaches': true,
+  'etcdList/resourcesSoFar': true,
+  'etcdList/storedSoFar': true,
   'etcdList/usageProgress': true,
   'etcdList/overviewProgress': true,
   'etcdList/compareProgress': true,

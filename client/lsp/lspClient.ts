@@ -66,6 +66,8 @@ export class LspClient implements LspCaller {
   readonly answered = new Emitter<LspRequest>();
   readonly statusChanged = new Emitter<LspNotifications['etcdList/statusChanged']>();
   readonly listEvents = new Emitter<LspNotifications['etcdList/listEvents']>();
+  readonly resourcesSoFar = new Emitter<LspNotifications['etcdList/resourcesSoFar']>();
+  readonly storedSoFar = new Emitter<LspNotifications['etcdList/storedSoFar']>();
   readonly usageProgress = new Emitter<LspNotifications['etcdList/usageProgress']>();
   readonly overviewProgress = new Emitter<LspNotifications['etcdList/overviewProgress']>();
   readonly auditProgress = new Emitter<LspNotifications['etcdList/auditProgress']>();
@@ -80,6 +82,8 @@ export class LspClient implements LspCaller {
   private readonly emitters: { [N in LspNotification]: Emitter<LspNotifications[N]> } = {
     'etcdList/statusChanged': this.statusChanged,
     'etcdList/listEvents': this.listEvents,
+    'etcdList/resourcesSoFar': this.resourcesSoFar,
+    'etcdList/storedSoFar': this.storedSoFar,
     'etcdList/usageProgress': this.usageProgress,
     'etcdList/overviewProgress': this.overviewProgress,
     'etcdList/auditProgress': this.auditProgress,

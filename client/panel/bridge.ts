@@ -108,6 +108,7 @@ export class Bridge {
         const own = events.filter((event) => this.runs.take(event));
         if (own.length > 0) this.page?.notify('listEvents', own);
       }),
+      lsp.resourcesSoFar.on((soFar) => this.page?.notify('resourcesSoFar', soFar)),
       lsp.watchCachesChanged.on((caches) => this.page?.notify('watchCaches', caches)),
       connections.changed.on((sources) => this.page?.notify('connections', sources)),
       lsp.serverGone.on((gone) => this.page?.notify('serverGone', gone)),

@@ -5,13 +5,19 @@ import { prefixEnd, utf8, nextKey } from '#common/bytes';
 import { cellText } from '#common/text/escape';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
 import { sampleSize } from '#engine/sources/usage/sampleSize';
+import type { StoredResource } from '#protocol/explorer';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import { onConnection } from './connections/onConnection';
+import { withPartialResults } from './partialResults';
 import type { Router } from './router';
+import type { Notify } from './services';
 
-export function registerExplorer(router: Router, holder: ConnectionHolder): void {
+export function registerExplorer(router: Router, holder: ConnectionHolder, notify: Notify): void {
+  const send = (soFar: StoredResource[]): void => notify('etcdList/storedSoFar', soFar);
   router.handle('etcdList/storedResources', (_, call) =>
-    onConnection(holder.required(), call.signal, (signal, { source }) => source.resources(signal)),
+    onConnection(holder.required(), call.signal, (signal, { source }) =>
+      withPartialResults(send, (onPartial) => source.resources(signal, { onPartial })),
+    ),
   );
   router.handle('etcdList/storedNamespaces', ({ prefix }, call) =>
     onConnection(holder.required(), call.signal, async (signal, connection) => {

@@ -1,17 +1,24 @@
 /** Requests for the resources and namespaces that the user can list. */
 import { qualifiedName } from '#common/groupResource';
 import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
+import type { ResourceNames } from '#engine/sources/source';
 import type { ResourceEntry } from '#protocol/model';
 import { MAX_DEFINITIONS } from '#engine/lists/targets/definitions';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import type { OpenConnection } from './connections/openConnection';
+import { withPartialResults } from './partialResults';
 import type { Router } from './router';
+import type { Notify } from './services';
 
-export function registerResources(router: Router, holder: ConnectionHolder): void {
+export function registerResources(router: Router, holder: ConnectionHolder, notify: Notify): void {
   router.handle('etcdList/resources', async (_, { signal }) => {
     const connection = holder.current;
     if (connection === undefined) return BUILT_IN.map((resource) => builtInEntry(resource, false));
-    return storedResources(connection, AbortSignal.any([signal, connection.closed]));
+    const names = await withPartialResults(
+      (soFar: ResourceNames) => notify('etcdList/resourcesSoFar', toEntries(connection, soFar)),
+      (onPartial) => readNames(connection, AbortSignal.any([signal, connection.closed]), onPartial),
+    );
+    return toEntries(connection, names);
   });
   router.handle('etcdList/namespaces', async (_, { signal }) => {
     const connection = holder.required();
@@ -20,22 +27,32 @@ export function registerResources(router: Router, holder: ConnectionHolder): voi
 }
 
 /** Keys only: definitions are large, and one is read when its resource is listed. */
-async function storedResources(
+async function readNames(
   connection: OpenConnection,
   signal: AbortSignal,
-): Promise<ResourceEntry[]> {
-  const { stored, others } = await connection.source.resourceNames(signal);
-  const builtIn = BUILT_IN.map((resource) =>
-    builtInEntry(resource, stored.has(qualifiedName(resource))),
-  );
+  onPartial: (soFar: ResourceNames) => void,
+): Promise<ResourceNames> {
+  // The built-in names need no read.
+  onPartial({ stored: new Set(), others: new Map() });
+  const names = await connection.source.resourceNames(signal, onPartial);
   await readDefinitionNames(connection, signal);
   const defined = connection.definitionNames;
   connection.discoveredResources = new Map(
     defined &&
-      [...others].flatMap(([name, found]) => (found && !defined.has(name) ? [[name, found]] : [])),
+      [...names.others].flatMap(([name, found]) =>
+        found && !defined.has(name) ? [[name, found]] : [],
+      ),
   );
-  return [...builtIn, ...[...others.keys()].map((name) => customEntry(connection, name))];
+  return names;
 }
+
+const toEntries = (
+  connection: OpenConnection,
+  { stored, others }: ResourceNames,
+): ResourceEntry[] => [
+  ...BUILT_IN.map((resource) => builtInEntry(resource, stored.has(qualifiedName(resource)))),
+  ...[...others.keys()].map((name) => customEntry(connection, name)),
+];
 
 /** Reads at most 2,000 names, keys only, and keeps them in the connection. Returns their number. */
 export async function readDefinitionNames(

@@ -117,8 +117,8 @@ export function startServer(parts: ServerParts): void {
   });
   registerWatch(router, shared);
   registerServe(router, shared, notify);
-  registerResources(router, holder);
-  registerExplorer(router, holder);
+  registerResources(router, holder, notify);
+  registerExplorer(router, holder, notify);
   registerUsage(router, holder, notify);
   registerOverview(router, shared, (progress) => send('etcdList/overviewProgress', progress));
   registerContexts(router, shared, logins);

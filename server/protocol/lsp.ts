@@ -152,16 +152,12 @@ interface Results {
   'etcdList/accessVariables': AccessVariables | null;
   'etcdList/probe': ConnectionStatus;
   'etcdList/setRangeStreamGate': ConnectionStatus;
-  /**
-   * Built-in resources and what is stored. When connected: one keys-only read of one key for each
-   * prefix found and one more, and one of the names of definitions; no values.
-   */
+  /** Built-in resources and what is stored. Reads no values. */
   'etcdList/resources': readonly ResourceEntry[];
   /** Namespaces stored, at most 2,000; one keys-only read. */
   'etcdList/namespaces': readonly string[];
-  /** Largest first: two keys-only or count-only reads for each. */
+  /** Largest first. Reads no values. */
   'etcdList/storedResources': readonly StoredResource[];
-  /** Keys-only reads of one key for each namespace. */
   'etcdList/keyLevel': KeyLevel;
   'etcdList/storedNamespaces': StoredNamespaces;
   'etcdList/storedSize': StoredSize;
@@ -240,6 +236,10 @@ export interface LspNotifications {
   'etcdList/listEvents': readonly ListEvent[];
   /** All watch caches of the open connection, after each change. */
   'etcdList/watchCaches': readonly WatchCacheInfo[];
+  /** All that a slow `etcdList/resources` has found so far. */
+  'etcdList/resourcesSoFar': readonly ResourceEntry[];
+  /** All that a slow `etcdList/storedResources` has found so far, with final counts. */
+  'etcdList/storedSoFar': readonly StoredResource[];
   'etcdList/usageProgress': UsageProgress;
   'etcdList/overviewProgress': OverviewProgress;
   'etcdList/compareProgress': CompareProgress;

@@ -161,6 +161,8 @@ export interface PanelRequests {
 export interface PanelNotifications {
   status: ConnectionStatus;
   listEvents: readonly ListEvent[];
+  /** All that a slow `resources` request has found so far. */
+  resourcesSoFar: readonly ResourceEntry[];
   /** All watch caches of the open connection. */
   watchCaches: readonly WatchCacheInfo[];
   history: readonly HistoryEntry[];

@@ -1,5 +1,6 @@
 /** Names to offer while typing: of resources, namespaces and keys. */
 import type { KeyEntry } from '#protocol/explorer';
+import type { ResourceEntry } from '#protocol/model';
 import type { PanelClient } from '#protocol/panelRpc';
 import type { Store } from './store';
 
@@ -9,6 +10,8 @@ export class NameSuggestions {
   /** The number of the connection that each kind was last loaded from. */
   private readonly asked: Record<NameKind, number> = { resources: -1, namespaces: -1 };
   private readonly failed = new Set<NameKind>();
+  /** The number of the connection whose resources are being read. */
+  private reading: number | undefined;
 
   constructor(
     private readonly store: Store,
@@ -37,6 +40,11 @@ export class NameSuggestions {
     }
   }
 
+  showSoFar(soFar: readonly ResourceEntry[]): void {
+    const { store, reading } = this;
+    if (reading === store.state.connectionNumber) store.dispatch({ type: 'resourcesSoFar', soFar });
+  }
+
   /** Empty if the keys cannot be read. */
   async keysBelow(prefix: string): Promise<readonly KeyEntry[]> {
     const level = await this.rpc.call('keyLevel', { prefix }).catch(() => undefined);
@@ -46,7 +54,12 @@ export class NameSuggestions {
   private async ask(what: NameKind, current: () => boolean): Promise<void> {
     const { store, rpc } = this;
     if (what === 'resources') {
-      const resources = await rpc.call('resources', null);
+      this.reading = store.state.connectionNumber;
+      const resources = await rpc.call('resources', null).finally(() => {
+        if (!current()) return;
+        this.reading = undefined;
+        store.dispatch({ type: 'resourcesSoFar', soFar: null });
+      });
       if (current()) store.dispatch({ type: 'resources', resources });
     } else {
       const namespaces = await rpc.call('namespaces', null);

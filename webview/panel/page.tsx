@@ -39,6 +39,7 @@ function listeners(
       store.dispatch({ type: 'events', events });
       controller().taken(events);
     },
+    resourcesSoFar: (soFar) => controller().names.showSoFar(soFar),
     watchCaches: (watchCaches) => store.dispatch({ type: 'watchCaches', watchCaches }),
     history: (history) => store.dispatch({ type: 'history', history }),
     inspectToken: (given) => controller().inspector.inspect(given),

@@ -38,6 +38,8 @@ export interface PanelState {
   readonly intended: IntendedSource | null;
   readonly history: readonly HistoryEntry[];
   readonly resources: readonly ResourceEntry[];
+  /** Offered instead of `resources` while those are being read. */
+  readonly resourcesSoFar: readonly ResourceEntry[] | null;
   readonly namespaces: readonly string[];
   readonly query: ListQuery;
   readonly example: KeptQuery['example'];

@@ -34,6 +34,7 @@ export type Message =
   | { readonly type: 'intended'; readonly intended: IntendedSource | null }
   | { readonly type: 'history'; readonly history: readonly HistoryEntry[] }
   | { readonly type: 'trusted'; readonly trusted: boolean }
+  | { readonly type: 'resourcesSoFar'; readonly soFar: PanelState['resourcesSoFar'] }
   | { readonly type: 'resources'; readonly resources: readonly ResourceEntry[] }
   | { readonly type: 'namespaces'; readonly namespaces: readonly string[] }
   | { readonly type: 'edit'; readonly patch: Partial<ListQuery> }
@@ -81,6 +82,7 @@ export function initialState(saved?: SavedState): PanelState {
     intended: saved?.run ? { ...intendedByEntry(saved.run.entry, []), isShown: true } : null,
     history: [],
     resources: [],
+    resourcesSoFar: null,
     namespaces: [],
     query,
     example: 'due',
@@ -124,6 +126,7 @@ type HostMessage = Extract<
       | 'history'
       | 'trusted'
       | 'resources'
+      | 'resourcesSoFar'
       | 'namespaces';
   }
 >;
@@ -191,6 +194,8 @@ function reduceHost(state: PanelState, message: HostMessage | RunMessage | TabMe
       return { ...state, trusted: message.trusted };
     case 'resources':
       return { ...state, resources: message.resources };
+    case 'resourcesSoFar':
+      return { ...state, resourcesSoFar: message.soFar };
     case 'namespaces':
       return { ...state, namespaces: message.namespaces };
     default:
@@ -338,6 +343,7 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
         unmatched: [],
         namespaces: [],
         resources: state.resources.map((resource) => ({ ...resource, stored: false })),
+        resourcesSoFar: null,
       };
   return {
     // Only a server that runs has a connection.

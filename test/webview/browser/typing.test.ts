@@ -157,6 +157,25 @@ describe.skipIf(noBrowser)('while the user types', () => {
     await panel.page.getByRole('option', { name: /^pods/, selected: true }).waitFor();
   });
 
+  it('offers the names that are found so far, and says that more are being read', async () => {
+    await open();
+    let answer: () => void = () => undefined;
+    panel.host.handlers.resources = () =>
+      new Promise((resolve) => (answer = () => resolve(data.resources)));
+    await box('resource').click();
+    await waitFor(() => panel.host.called('resources').length === 1, { timeoutMs: patienceMs });
+    panel.host.notify('resourcesSoFar', data.resources.slice(0, 1));
+    const note = panel.page.getByText('Reading more names…');
+    await panel.page.getByRole('option', { name: /^configmaps/ }).waitFor();
+    expect(await note.count()).toBe(1);
+    await box('resource').fill('nod');
+    await panel.settled();
+    expect(await note.isVisible()).toBe(true);
+    answer();
+    await panel.page.getByRole('option', { name: /^nodes/ }).waitFor();
+    expect(await note.count()).toBe(0);
+  });
+
   it('accepts typed names, without an error, when reading suggestions is denied', async () => {
     await open();
     panel.host.handlers.resources = () => refuse('permission denied');

@@ -45,6 +45,7 @@ const listeners = {
   serverGone: ignore,
   trusted: ignore,
   watchCaches: ignore,
+  resourcesSoFar: ignore,
 };
 
 let page: FakeWindow;

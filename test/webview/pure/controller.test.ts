@@ -32,6 +32,7 @@ async function started(
     },
     history: nothing,
     watchCaches: nothing,
+    resourcesSoFar: nothing,
     inspectToken: nothing,
     explainAnew: nothing,
     shown: nothing,
@@ -550,6 +551,45 @@ it('retries failed suggestions when the box gets the focus, not on each key', as
   for (let time = 0; time < 3; time++) await controller.names.offer('namespaces', true);
   expect(host.called('namespaces')).toHaveLength(2);
   expect(store.state.namespaces).toEqual(['web']);
+});
+
+describe('resource names that are still being read', () => {
+  const soFar = data.resources.slice(0, 1);
+  /** Each read stays open until its entry in `ends` is called. */
+  async function reading() {
+    const all = await started();
+    const ends: ((names: Promise<typeof data.resources>) => void)[] = [];
+    all.host.handlers.resources = () => new Promise((resolve) => ends.push(resolve));
+    const offered = all.controller.names.offer('resources', true);
+    await waitFor(() => ends.length === 1);
+    all.controller.names.showSoFar(soFar);
+    expect(all.store.state).toMatchObject({ resourcesSoFar: soFar, resources: [] });
+    return { ...all, ends, offered };
+  }
+
+  it.each([
+    ['ended', () => Promise.resolve(data.resources), data.resources],
+    ['failed', () => Promise.reject(new Error('cut')), []],
+  ])('are dropped once the read has %s', async (_, end, resources) => {
+    const { controller, store, ends, offered } = await reading();
+    ends[0]?.(end());
+    await offered;
+    controller.names.showSoFar(soFar);
+    expect(store.state).toMatchObject({ resourcesSoFar: null, resources });
+  });
+
+  it('belong to one connection', async () => {
+    const { controller, store, ends, offered } = await reading();
+    store.dispatch({ type: 'status', status: { state: 'disconnected' } });
+    controller.names.showSoFar(soFar);
+    expect(store.state.resourcesSoFar).toBeNull();
+    store.dispatch({ type: 'status', status: data.connected() });
+    void controller.names.offer('resources', true);
+    controller.names.showSoFar(soFar);
+    ends[0]?.(Promise.resolve([]));
+    await offered;
+    expect(store.state.resourcesSoFar).toEqual(soFar);
+  });
 });
 
 describe('a list that would fill a watch cache', () => {

@@ -49,6 +49,7 @@ async function started(
       controller.explainer.again();
     },
     watchCaches: nothing,
+    resourcesSoFar: nothing,
   };
   const host = new ScriptedHost((message) => {
     rpc.receive(message);

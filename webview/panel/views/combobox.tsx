@@ -32,6 +32,8 @@ interface ComboboxProps {
   readonly problem: FieldProblem;
   /** All values. What is typed filters them. */
   readonly suggestions?: () => readonly Suggestion[];
+  /** More suggestions are being read. The open list says so, also if nothing matches yet. */
+  readonly isPartial?: boolean;
   /** Asks for suggestions that complete the word at the cursor, and fit only that place. */
   readonly complete?: (cursor: number, show: (found: readonly Suggestion[]) => void) => void;
   readonly onInput: (text: string) => void;
@@ -92,6 +94,7 @@ export function Combobox(props: ComboboxProps): VNode {
   );
   const active = wanted ? activeIndex(wanted, shown) : -1;
   const forTab = shown[active] ?? (wanted && bestMatch(wanted, offered));
+  const isReading = wanted !== undefined && props.isPartial === true;
   const close = (): void => setWanted(undefined);
   // Set the value here: as an attribute, each render would put back the last frame's value.
   useLayoutEffect(() => {
@@ -197,7 +200,8 @@ export function Combobox(props: ComboboxProps): VNode {
           class="combobox-list"
           role="listbox"
           aria-label={label}
-          hidden={shown.length === 0}
+          aria-busy={isReading || undefined}
+          hidden={shown.length === 0 && !isReading}
           // The input keeps the focus while an option is pressed.
           onPointerDown={(event) => event.preventDefault()}
         >
@@ -216,6 +220,7 @@ export function Combobox(props: ComboboxProps): VNode {
               {suggestion.detail !== undefined && <span class="quiet">{suggestion.detail}</span>}
             </div>
           ))}
+          {isReading && <div class="combobox-note">Reading more names…</div>}
         </div>
       </div>
     </div>

@@ -71,6 +71,7 @@ export function QueryBar(view: ViewProps): VNode {
       placeholder={placeholder}
       value={state.query[field]}
       problem={problemOf(state, field)}
+      isPartial={field === 'resource' && state.resourcesSoFar !== null}
       suggestions={() =>
         field === 'resource' ? [...keySuggestions(), ...resourcesOf(state)] : namespacesOf(state)
       }
@@ -128,8 +129,8 @@ export function QueryBar(view: ViewProps): VNode {
   );
 }
 
-const resourcesOf = ({ resources }: PanelState): Suggestion[] =>
-  resources
+const resourcesOf = ({ resources, resourcesSoFar }: PanelState): Suggestion[] =>
+  (resourcesSoFar ?? resources)
     .toSorted((a, b) => Number(b.stored) - Number(a.stored))
     .map(({ name, kind, shortNames = [], stored }) => ({
       value: name,

@@ -1,8 +1,10 @@
-import { expect, it, vi } from 'vitest';
+import { setImmediate as settle } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
 import { ConnectionTree } from '#client/explorer/connectionTree';
 import type { ExplorerNode } from '#client/explorer/nodes';
 import { Emitter } from '#client/common/emitter';
 import type { StatusFacts } from '#client/status/statusText';
+import type { StoredResource } from '#protocol/explorer';
 import type { ConnectionStatus } from '#protocol/status';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
@@ -39,7 +41,7 @@ const eks = { kind: 'context', id: 'eks' } as const;
 const off = { state: 'disconnected' } as const;
 
 function setup(now: ConnectionStatus) {
-  const lsp = new FakeServer({
+  const server = new FakeServer({
     'etcdList/storedResources': () => [pods],
     'etcdList/keyLevel': () => ({ entries: [{ resource: '"/app/db/"', keys: 3 }], keysLeft: 2 }),
     'etcdList/storedSize': () => ({ bytes: 2_000_000 }),
@@ -48,6 +50,7 @@ function setup(now: ConnectionStatus) {
       truncated: false,
     }),
   });
+  const lsp = Object.assign(server, { storedSoFar: new Emitter<readonly StoredResource[]>() });
   const changed = new Emitter<StatusFacts>();
   const status = { status: now, current: { trusted: true }, changed };
   const connections = {
@@ -200,4 +203,94 @@ it('shows the keys outside the root after the resources, and says how many did n
     { label: 'db/', description: '3', collapsibleState: 1 },
     { label: '2 more keys: a level shows 500 rows. List the prefix to see all.' },
   ]);
+});
+
+const many = Array.from({ length: 40 }, (_, i) => ({
+  ...pods,
+  resource: `r${i}`,
+  prefix: `/r${i}/`,
+}));
+
+/** The read of the resources stays open until `end` is called, and each size until its `sizes`. */
+async function slowTree() {
+  const all = setup(connected);
+  const { tree, lsp } = all;
+  const ends: ((stored: Promise<typeof many>) => void)[] = [];
+  const sizes: ((size: { bytes: number }) => void)[] = [];
+  lsp.answers['etcdList/storedResources'] = () => new Promise((resolve) => ends.push(resolve));
+  lsp.answers['etcdList/storedSize'] = () => new Promise((resolve) => sizes.push(resolve));
+  const prod = await first(tree);
+  const rows = (): Promise<ExplorerNode[]> => tree.getChildren(prod);
+  const end = (stored = Promise.resolve(many)): Promise<void> => {
+    ends[0]?.(stored);
+    return settle();
+  };
+  const firstRows = rows();
+  lsp.storedSoFar.fire(many.slice(0, 1));
+  return { ...all, rows, firstRows: await firstRows, ends, end, sizes };
+}
+
+describe('while the resources are being read', () => {
+  it('shows those found so far, below a row that says so', async () => {
+    const { tree, lsp, shown, rows, firstRows, end } = await slowTree();
+    expect(firstRows.map((row) => tree.getTreeItem(row))).toMatchObject([
+      { label: 'Reading… 1 resource so far', iconPath: { id: 'loading~spin' } },
+      { label: 'r0', description: '7' },
+    ]);
+    lsp.storedSoFar.fire(many.slice(0, 30));
+    const [note, ...found] = await rows();
+    expect(note).toMatchObject({ text: 'Reading… 30 resources so far' });
+    expect(found).toMatchObject(many.slice(0, 12));
+    await end();
+    lsp.storedSoFar.fire(many.slice(0, 2));
+    expect(shown).toEqual([undefined, undefined]);
+    const rest = [{ kind: 'more' }, { kind: 'otherKeys' }];
+    expect(await rows()).toMatchObject([...many.slice(0, 12), ...rest]);
+  });
+
+  it('replaces them by a failure, and reads again at the next expansion', async () => {
+    const { rows, ends, end } = await slowTree();
+    await end(Promise.reject(new Error('It was cut.')));
+    expect(await rows()).toMatchObject([{ kind: 'message', failed: connected.source }]);
+    expect(ends).toHaveLength(1);
+    void rows();
+    expect(ends).toHaveLength(2);
+  });
+
+  it('does not draw the end of a read from before a refresh', async () => {
+    const { tree, shown, end } = await slowTree();
+    await tree.refresh();
+    await end();
+    expect(shown).toEqual([undefined]);
+  });
+});
+
+describe('sizes', () => {
+  it('are read only for the final rows, when those are shown, side by side and once', async () => {
+    const { rows, end, sizes } = await slowTree();
+    await end();
+    expect(sizes).toHaveLength(0);
+    await rows();
+    expect(sizes).toHaveLength(12);
+    await rows();
+    expect(sizes).toHaveLength(12);
+  });
+
+  it.each(['a refresh', 'a disconnect'])(
+    'are read for More a few at once, until %s',
+    async (how) => {
+      const { tree, status, rows, end, sizes } = await slowTree();
+      await end();
+      await tree.getChildren((await rows()).at(-2));
+      expect(sizes).toHaveLength(12 + 13);
+      sizes[12]?.({ bytes: 1 });
+      await settle();
+      expect(sizes).toHaveLength(12 + 14);
+      if (how === 'a refresh') await tree.refresh();
+      else status.status = off;
+      for (const answer of sizes) answer({ bytes: 1 });
+      await settle();
+      expect(sizes).toHaveLength(12 + 14);
+    },
+  );
 });

@@ -120,6 +120,15 @@ describe('Bridge', () => {
     expect(onEnd).toHaveBeenCalledTimes(3);
   });
 
+  it('passes on the resource names that are found so far', async () => {
+    const { lsp, named } = await setup(new FakeServer({}));
+    const soFar = [{ name: 'pods', kind: 'Pod', namespaced: true, stored: true }];
+    lsp.resourcesSoFar.fire(soFar);
+    await eventually(() => {
+      expect(named('resourcesSoFar')).toEqual([soFar]);
+    });
+  });
+
   it('forwards requests to the server, and returns failures unchanged', async () => {
     const failure = { code: 'notConnected', sentence: 'Connect first.' };
     const server = new FakeServer({

@@ -71,6 +71,7 @@ const notifications: readonly (keyof PanelNotifications)[] = [
   'status',
   'listEvents',
   'watchCaches',
+  'resourcesSoFar',
   'history',
   'explainAnew',
   'shown',
