@@ -13,7 +13,7 @@ import type { Source } from '#engine/sources/source';
 import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import type { FoundObject, FoundObjects, OtherRoot, RecoveryQuery } from './found';
 import { whyLeftOut } from './manifests/whyLeftOut';
-import { CLAIMS, findClaims, findVolume, keyOf, VOLUMES } from './states/claims';
+import { CLAIMS, findClaims, findVolume, keyOf, preloadVolumes, VOLUMES } from './states/claims';
 import { findEarlierDeletions } from './states/earlierDeletions';
 import {
   findDeletedNamespace,
@@ -88,6 +88,7 @@ export async function findObjects(
   const claimsPath = keyOf(finder, CLAIMS, scope.namespace && `${scope.namespace}/`);
   const namespaces = new Map<string, number>();
   const printedClaims: FoundObject[] = [];
+  await preloadVolumes(finder, [...found.values()]);
   // The loop also visits what it adds, so a workload's claims bring their volumes.
   for (const object of found.values()) {
     if (whyLeftOut(object)) continue;
@@ -191,11 +192,9 @@ async function selectNamespace(
   if (own === undefined) finder.noteGap('notFound', keyOf(finder, 'namespaces', name));
   const revision = own?.revision ?? latest;
   const states = own ? [own] : [];
-  const readStates = async (): Promise<void> => {
-    for await (const kv of readNamespace(finder, name, revision))
-      states.push(await finder.beforeDeletion(kv, revision));
-  };
-  const [otherRoots] = await Promise.all([findOtherRoots(finder, name, revision), readStates()]);
+  for (const kv of await readNamespace(finder, name, revision))
+    states.push(await finder.beforeDeletion(kv, revision));
+  const otherRoots = await findOtherRoots(finder, name, revision);
   return { states, reason: 'namespace', revision, own, earlierPath: finder.root, otherRoots };
 }
 

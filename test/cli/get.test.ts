@@ -230,14 +230,10 @@ describe('other commands', () => {
     expect(code).toBe(0);
     expectGolden('resources.txt', stdout);
     const requests = small.calls.slice(before).map(({ request }) => request);
-    expect(requests.filter((request) => 'countOnly' in request && request.countOnly)).toHaveLength(
-      4,
-    );
-    expect(requests.filter((request) => 'keysOnly' in request && request.keysOnly)).toHaveLength(5);
-    expect(requests).toHaveLength(9);
+    expect(requests).toMatchObject([{ keysOnly: true }]);
   });
 
-  it('resources reads the definition of a custom resource, and no other value', async () => {
+  it('resources finds the scope of a custom resource without reading a value', async () => {
     const before = etcd.calls.length;
     const { stdout } = await runCommand(['resources', ...at(etcd)]);
     expect(stdout).toMatch(/widgets\.example\.com +20 +namespaced +example\.com\/widgets/);
@@ -245,7 +241,7 @@ describe('other commands', () => {
       .slice(before)
       .map(({ request }) => request as Record<string, unknown>)
       .filter(({ keysOnly, countOnly }) => keysOnly !== true && countOnly !== true);
-    expect(values).toHaveLength(1);
+    expect(values).toEqual([]);
   });
 
   it('probe reports whether etcd supports RangeStream', async () => {

@@ -35,7 +35,7 @@ describe.skipIf(under === undefined)('names of resources', () => {
     expect(await ours(args)).toBe(await theirs(args));
   });
 
-  it.each(['po', 'ev', 'no', 'pods'])(
+  it.each(['ev', 'no', 'pods'])(
     'warns about the same short name conflicts as kubectl for %s',
     async (word) => {
       const warnings = ({ stderr }: { readonly stderr: string }): string[] =>

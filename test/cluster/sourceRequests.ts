@@ -60,7 +60,13 @@ export const REQUESTS: readonly SourceRequest[] = [
   lists('nodes -n press -o wide', 'nodes are not namespaced'),
   lists('deploy.app -o name', 'deployment.apps/web'),
   lists('events.events.k8s.io -n press -o name', 'event.events.k8s.io/web.2'),
-  lists('po -n default -o name', 'could also match lower priority resource presses'),
+  {
+    ...lists('po -n press -o name', 'pod/web-0'),
+    context: {
+      why: 'in etcd, a built-in short name reads only the definitions that begin with it',
+      text: 'could also match lower priority resource presses',
+    },
+  },
   lists('horizontalpodautoscalers.v1.autoscaling -o wide', 'cpu: '),
   lists('books -o wide', 'PAGES GENRE'),
   lists('bk -o name', '"bk" is books.press.example.com'),

@@ -7,7 +7,7 @@ import { connectTo, list, query, rowsOf, useServer } from './client';
 
 const server = useServer();
 
-it('finds resource names with keys-only reads: one key per prefix, plus the definitions', async () => {
+it('finds resource names with fewer keys-only reads than there are prefixes', async () => {
   const etcd = await startDemoEtcd();
   server.after(() => etcd.stop());
   const { counts } = await seedCluster(etcd.store, { pods: 100 });
@@ -23,9 +23,7 @@ it('finds resource names with keys-only reads: one key per prefix, plus the defi
   expect(new Set(proxy.methods())).toEqual(new Set(['Range']));
   const ranges = proxy.calls.map(({ requests }) => decodeRange(requests[0] ?? Buffer.alloc(0)));
   expect(ranges.every(({ keysOnly }) => keysOnly)).toBe(true);
-  const ofOneKey = ranges.filter(({ limit }) => limit === 1n);
-  expect(ofOneKey).toHaveLength(counts.size + 1);
-  expect(ranges).toHaveLength(ofOneKey.length + 1);
+  expect(ranges.length).toBeLessThan(counts.size);
 });
 
 it('finds all resources when a key equals the root', async () => {

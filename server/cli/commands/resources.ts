@@ -21,9 +21,9 @@ export function runResources(plan: ResourcesPlan, context: Context): Promise<voi
     const writeTime = await findWriteTime(source, signal);
     if (source.snapshot) note(context, describeWriteTime(writeTime, context.clock.now(), source));
     if (plan.storage) return printStorage(source, { ...plan, writeTime }, context);
-    const onProgress = (count: number): void =>
-      notes.status(`looking for prefixes, ${count} found …`);
-    const resources = await source.resources(signal, { withDetails: true, onProgress });
+    const onPartial = (soFar: readonly CountedResource[]): void =>
+      notes.status(`looking for prefixes, ${soFar.length} found …`);
+    const resources = await source.resources(signal, { withDetails: true, onPartial });
     notes.clearStatus();
     if (resources.length === 0) return noteEmptyRoot(source, context);
     const hasKeys = source.cannot.keys === undefined;
@@ -47,9 +47,8 @@ function printReads(resources: readonly CountedResource[], context: Context): vo
   if (resources.length >= MAX_PREFIXES) {
     warn(context, `more than ${thousands(MAX_PREFIXES)} prefixes: the rest is not shown`);
   }
-  const definitions = resources.filter(({ details }) => details?.isCustom).length;
   context.notes.line(
-    `${counted(resources.length + 1, 'keys-only read')} of one key, ${counted(resources.length, 'count-only read')}, ${counted(definitions, 'read')} of a custom resource's definition`,
+    `${counted(resources.length, 'prefix', 'prefixes')}, counted with keys-only reads`,
   );
 }
 

@@ -23,7 +23,7 @@ import {
   MAX_DEFINITIONS,
   type StorageRead,
 } from '#engine/lists/targets/definitions';
-import { discoverPrefixes } from '#engine/lists/targets/discover';
+import { discoverPrefixes, type StoredPrefix } from '#engine/lists/targets/discover';
 import { toDiscoveredResource } from '#engine/lists/targets/storedKeys';
 import { checkTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
 import { RecentLists } from './recentLists';
@@ -88,9 +88,11 @@ export function etcdSource(
       return etcd.snapshot?.damage ? { ...usage, isDamaged: true } : usage;
     },
     checkToken: (token, search, signal) => checkTokenOnEtcd(storage(signal), token, search),
-    resources: (signal, options) =>
-      countResources({ ...storage(signal), encryption: etcd.encryption }, options),
-    resourceNames: (signal) => readResourceNames(storage(signal)),
+    resources: (signal, options) => countResources(storage(signal), options),
+    resourceNames: async (signal, onPartial) => {
+      const onFound = onPartial && ((soFar: StoredPrefix[]) => onPartial(toResourceNames(soFar)));
+      return toResourceNames(await discoverPrefixes(reader, rootBytes(root), signal, onFound));
+    },
     definitionNames: (signal) => definitionNames(storage(signal), MAX_DEFINITIONS),
     namespaces: (signal) => readNamespaces(storage(signal)),
     close: () => reader.close(),
@@ -118,9 +120,7 @@ async function readObject(
   }
 }
 
-/** Reads one key of each prefix, without its value. */
-async function readResourceNames({ etcd, root, signal }: StorageRead): Promise<ResourceNames> {
-  const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal);
+function toResourceNames(prefixes: readonly StoredPrefix[]): ResourceNames {
   const storedPrefixes = new Set(prefixes.map(({ prefix }) => utf8Lossy(prefix)));
   const others = prefixes.flatMap((prefix) => toDiscoveredResource(prefix) ?? []);
   return {

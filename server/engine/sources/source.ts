@@ -17,7 +17,7 @@ import type { LiveScrapes } from '#engine/scrape/serverHealth';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import type { EtcdUsage, UsageScope } from '#protocol/etcdUsage';
 import type { StoredResource } from '#protocol/explorer';
-import type { ServedPage } from '#protocol/served';
+import type { OnServedPage } from '#protocol/served';
 import type { SnapshotHealth } from '#protocol/snapshotHealth';
 import type { Cannot } from '#protocol/sources';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
@@ -74,8 +74,11 @@ export interface Source
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** The resources with their counts, largest first. */
   resources(signal: AbortSignal, options?: ResourceOptions): Promise<CountedResource[]>;
-  /** The resources without counts, which is cheaper than `resources`. */
-  resourceNames(signal: AbortSignal): Promise<ResourceNames>;
+  /** The resources without counts, which on an API server is cheaper than `resources`. */
+  resourceNames(
+    signal: AbortSignal,
+    onPartial?: (soFar: ResourceNames) => void,
+  ): Promise<ResourceNames>;
   /** `PLURAL.GROUP` of custom resources, at most `MAX_DEFINITIONS`. */
   definitionNames(signal: AbortSignal, onFailedGroup?: (group: string) => void): Promise<string[]>;
   /** At most `MAX_NAMESPACES`. */
@@ -96,8 +99,7 @@ export interface OpenOptions {
   readonly countsCost?: boolean;
   /** Labels and names are enough. */
   readonly metadataOnly?: boolean;
-  /** Called when a request to an API server starts or ends. */
-  readonly onServedPage?: (page: ServedPage, done: boolean) => void;
+  readonly onServedPage?: OnServedPage;
 }
 
 /** The options for `runList`, and what only one kind of source has. */
@@ -131,9 +133,10 @@ export interface ReadObject {
 }
 
 export interface ResourceOptions {
-  /** Add `details`. That reads the definition of each custom resource. */
+  /** Add `details`. That reads the keys of the definitions. */
   readonly withDetails?: boolean;
-  readonly onProgress?: (prefixesFound: number) => void;
+  /** etcd only: called between round trips with all resources found so far, without `details`. */
+  readonly onPartial?: (soFar: CountedResource[]) => void;
 }
 
 export interface CountedResource extends StoredResource {
@@ -144,9 +147,8 @@ export interface CountedResource extends StoredResource {
 export interface PrefixDetails {
   /** The prefix below the root. */
   readonly path: Uint8Array;
-  /** With `noDefinition`, only the first key tells whether the resource is namespaced. */
+  /** For a custom resource, the first key shows whether it is namespaced. */
   readonly scope: 'namespaced' | 'cluster' | 'noDefinition' | 'notObjects' | 'unknown';
-  readonly isCustom: boolean;
 }
 
 export interface ResourceNames {

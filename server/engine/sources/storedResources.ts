@@ -1,65 +1,67 @@
-/** Counts the keys below each prefix of an etcd. */
+/** Counts the keys below each prefix of an etcd. Reads no values. */
 import { utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
+import { sideBySide } from '#common/sideBySide';
 import { resourceOfOwner, resourceOfPrefix, rootBytes } from '#engine/kube/resources/resources';
-import { readDefinition, type StorageRead } from '#engine/lists/targets/definitions';
-import { discoverPrefixes, rangeOfPrefix, type StoredPrefix } from '#engine/lists/targets/discover';
+import { DEFINITIONS_PREFIX } from '#engine/lists/targets/customDefinition';
+import {
+  definitionNames,
+  hasDefinition,
+  type StorageRead,
+} from '#engine/lists/targets/definitions';
+import {
+  discoverPrefixes,
+  rangeOfPrefix,
+  type CountedPrefix,
+} from '#engine/lists/targets/discover';
+import { toDiscoveredResource } from '#engine/lists/targets/storedKeys';
 import type { CountedResource, PrefixDetails, ResourceOptions } from './source';
 
-const MAX_PARALLEL_COUNTS = 8;
+/** etcd loads each definition whose key it lists. With more than this, single reads cost it less. */
+const MAX_LISTED_PER_WANTED = 4;
 
 export async function countResources(
   from: StorageRead,
-  { withDetails = false, onProgress }: ResourceOptions = {},
+  { withDetails = false, onPartial }: ResourceOptions = {},
 ): Promise<CountedResource[]> {
-  const { etcd, root, signal } = from;
-  const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal, onProgress);
-  const count = async (entry: StoredPrefix): Promise<CountedResource> => ({
-    ...(await countResource(from, entry)),
-    ...(withDetails && { details: await readDetails(from, entry) }),
-  });
-  const stored: CountedResource[] = [];
-  for (let i = 0; i < prefixes.length; i += MAX_PARALLEL_COUNTS) {
-    stored.push(...(await Promise.all(prefixes.slice(i, i + MAX_PARALLEL_COUNTS).map(count))));
-  }
-  return stored.toSorted((a, b) => (b.keys ?? 0) - (a.keys ?? 0));
+  const root = rootBytes(from.root);
+  const describe = (prefixes: CountedPrefix[], defined?: ReadonlySet<string>): CountedResource[] =>
+    prefixes
+      .toSorted((a, b) => b.keys - a.keys)
+      .map((entry) => ({
+        ...toCountedResource(root, entry),
+        ...(defined && { details: { path: entry.prefix, scope: findScope(entry, defined) } }),
+      }));
+  const onFound = onPartial && ((soFar: CountedPrefix[]) => onPartial(describe(soFar)));
+  const prefixes = await discoverPrefixes(from.etcd, root, from.signal, onFound);
+  return describe(prefixes, withDetails ? await findDefined(from, prefixes) : undefined);
 }
 
-async function countResource(
-  { etcd, root, signal }: StorageRead,
-  entry: StoredPrefix,
-): Promise<CountedResource> {
-  const range = rangeOfPrefix(rootBytes(root), entry);
-  const { count } = await etcd.range({ ...range, countOnly: true }, { signal });
-  const prefix = utf8Lossy(range.key);
+function toCountedResource(root: Uint8Array, entry: CountedPrefix): CountedResource {
+  const prefix = utf8Lossy(rangeOfPrefix(root, entry).key);
   const resource = resourceOfOwner(resourceOfPrefix(utf8Lossy(entry.prefix)));
   return {
     resource: resource === undefined || entry.isKey ? prefix : qualifiedName(resource),
     prefix,
-    keys: Number(count),
+    keys: entry.keys,
     namespaced: resource !== undefined && (resource.namespaced ?? entry.namespaced),
   };
 }
 
-async function readDetails(from: StorageRead, entry: StoredPrefix): Promise<PrefixDetails> {
+/** Has the name of each stored custom resource that has a definition. */
+async function findDefined(from: StorageRead, prefixes: CountedPrefix[]): Promise<Set<string>> {
+  const names = prefixes.flatMap((entry) => toDiscoveredResource(entry) ?? []).map(qualifiedName);
+  const stored = prefixes.find(({ prefix }) => utf8Lossy(prefix) === DEFINITIONS_PREFIX)?.keys ?? 0;
+  if (stored < MAX_LISTED_PER_WANTED * names.length) return new Set(await definitionNames(from));
+  const isDefined = await sideBySide(names, (name) => hasDefinition(from, name));
+  return new Set(names.filter((_, i) => isDefined[i]));
+}
+
+function findScope(entry: CountedPrefix, defined: ReadonlySet<string>): PrefixDetails['scope'] {
   const owner = resourceOfPrefix(utf8Lossy(entry.prefix));
   const resource = resourceOfOwner(owner);
-  const withScope = (scope: PrefixDetails['scope']): PrefixDetails => ({
-    path: entry.prefix,
-    scope,
-    isCustom: owner.type === 'resource' && owner.resource.custom,
-  });
-  const knownScope = (namespaced: boolean): PrefixDetails =>
-    withScope(namespaced ? 'namespaced' : 'cluster');
-  if (owner.type === 'internal') return withScope('notObjects');
-  if (resource === undefined || entry.isKey) return withScope('unknown');
-  if (resource.namespaced !== undefined) return knownScope(resource.namespaced);
-  if (resource.group === '') return withScope('noDefinition');
-  try {
-    const definition = await readDefinition(from, qualifiedName(resource));
-    return definition === undefined ? withScope('noDefinition') : knownScope(definition.namespaced);
-  } catch (error) {
-    if (from.signal.aborted) throw error;
-    return withScope('unknown');
-  }
+  if (owner.type === 'internal') return 'notObjects';
+  if (resource === undefined || entry.isKey) return 'unknown';
+  if (resource.custom && !defined.has(qualifiedName(resource))) return 'noDefinition';
+  return (resource.namespaced ?? entry.namespaced) ? 'namespaced' : 'cluster';
 }

@@ -1,5 +1,6 @@
 /** Finds the claims of a workload, and the volume of a claim. */
 import { utf8 } from '#common/bytes';
+import { sideBySide } from '#common/sideBySide';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import type { RawKey } from '#engine/sources/history/keyPlaces';
@@ -40,6 +41,14 @@ export async function findClaims(
   }
   const { writes, unsearched } = await finder.timeline.deletions(path, latest);
   return { claims, writes: writes.filter(({ key }) => isOwn(key)), unsearched };
+}
+
+/** Reads the volumes of these claims side by side, so that `findVolume` does not wait for each. */
+export async function preloadVolumes(finder: StateFinder, objects: FoundObject[]): Promise<void> {
+  const claims = objects.filter(({ resource }) => resource === CLAIMS);
+  await sideBySide(claims, ({ value, revision }) =>
+    finder.timeline.preload(keyOf(finder, VOLUMES, textAt(value, 'spec', 'volumeName')), revision),
+  );
 }
 
 /** The volume as it was while the claim held it. */

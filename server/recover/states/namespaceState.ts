@@ -1,5 +1,6 @@
 /** Chooses the one revision at which a namespace is recovered, and reads it. */
 import { concatBytes, latin1, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import { sideBySide } from '#common/sideBySide';
 import type { KeyValue } from '#engine/etcd/interfaces';
 import { discoverPrefixes } from '#engine/lists/targets/discover';
 import { keyBytes, type RawKey } from '#engine/sources/history/keyPlaces';
@@ -34,8 +35,7 @@ export async function findNamespace(
     const object = finder.nameOf(each);
     return object.namespace === name && !AUTOMATIC.test(`${object.resource}/${object.name}`);
   };
-  for await (const each of readNamespace(finder, name, state.revision))
-    if (isContent(rawKey(each))) return state;
+  if (await hasKey(finder, name, state.revision, isContent)) return state;
   const { writes } = await finder.timeline.deletions(finder.root, state.revision);
   if (writes.some((write) => write.revision > created && isContent(write.key))) return state;
   const earlier = await finder.findDeleted(key, created, finder.root);
@@ -55,20 +55,40 @@ export async function findDeletedNamespace(
   return { isDeleted: kv !== undefined, state: kv && (await finder.beforeDeletion(kv, revision)) };
 }
 
-export async function* readNamespace(
+export async function readNamespace(
   finder: StateFinder,
   name: string,
   revision: number,
-): AsyncGenerator<KeyValue> {
+): Promise<KeyValue[]> {
+  const paths = await findPaths(finder, name, revision);
+  return (await sideBySide(paths, (path) => finder.timeline.list(path, revision))).flat();
+}
+
+/** Stops reading the namespace once a key passes. */
+async function hasKey(
+  finder: StateFinder,
+  name: string,
+  revision: number,
+  passes: (key: RawKey) => boolean,
+): Promise<boolean> {
+  let isFound = false;
+  const isEnough = (page: KeyValue[]): boolean => (isFound ||= page.map(rawKey).some(passes));
+  await sideBySide(await findPaths(finder, name, revision), async (path) => {
+    if (!isFound) await finder.timeline.list(path, revision, isEnough);
+  });
+  return isFound;
+}
+
+/** Where each stored resource would keep the objects of a namespace. */
+async function findPaths(finder: StateFinder, name: string, revision: number): Promise<RawKey[]> {
   const { timeline } = finder;
   const root = keyBytes(finder.root);
-  const reader = timeline.readerAt(revision);
-  for (const { prefix } of await discoverPrefixes(reader, root, timeline.signal)) {
-    const path = latin1(concatBytes(root, prefix, utf8(`/${name}/`)));
-    const resource = finder.resourceOf(path);
-    if (resource !== undefined && resource.namespaced !== false)
-      yield* await timeline.list(path, revision);
-  }
+  return (await discoverPrefixes(timeline.readerAt(revision), root, timeline.signal))
+    .map(({ prefix }) => latin1(concatBytes(root, prefix, utf8(`/${name}/`))))
+    .filter((path) => {
+      const resource = finder.resourceOf(path);
+      return resource !== undefined && resource.namespaced !== false;
+    });
 }
 
 export async function findOtherRoots(
@@ -81,12 +101,13 @@ export async function findOtherRoots(
   const found: OtherRoot[] = [];
   for (const root of await findKnownRoots(reader, signal)) {
     if (root === ownRoot) continue;
-    const resources: string[] = [];
-    for (const { prefix } of await discoverPrefixes(reader, utf8(root), signal)) {
+    const prefixes = await discoverPrefixes(reader, utf8(root), signal);
+    const stored = await sideBySide(prefixes, async ({ prefix }) => {
       const key = concatBytes(utf8(root), prefix, utf8(`/${name}/`));
       const range = { key, rangeEnd: prefixEnd(key), countOnly: true };
-      if ((await reader.range(range, { signal })).count > 0n) resources.push(utf8Lossy(prefix));
-    }
+      return (await reader.range(range, { signal })).count > 0n ? [utf8Lossy(prefix)] : [];
+    });
+    const resources = stored.flat();
     if (resources.length > 0) found.push({ root: root.slice(0, -1), resources });
   }
   return found;

@@ -17,6 +17,9 @@ import { searchSnapshot } from '#engine/sources/history/searchSnapshot';
 import type { EtcdAccess } from '#engine/sources/source';
 import { readValuePages } from '#engine/store/readPages';
 
+/** A full page of values is then 4 MB, which is what `readValuePages` aims at. */
+const EXPECTED_VALUE_BYTES = 40_000;
+
 export type Deletions = Pick<FoundWrites, 'writes' | 'unsearched'>;
 
 export class Timeline {
@@ -29,6 +32,8 @@ export class Timeline {
   private readonly isLive: boolean;
   private readonly reader: Pick<EtcdReader, 'range'>;
   private readonly searched = new Map<string, Deletions>();
+  private readonly preloaded = new Map<string, KeyValue | undefined>();
+  private oldest: number | undefined;
   /** A snapshot's writes for each key, newest first. */
   private writes: Map<RawKey, Write[]> | undefined;
 
@@ -54,8 +59,10 @@ export class Timeline {
     this.reader = this.isLive ? countingReader(etcd.reader, this.search) : etcd.reader;
   }
 
-  window(): Promise<RevisionWindow> {
-    return new PastReader(this.reader, this.signal).window(this.search.keys.key);
+  async window(): Promise<RevisionWindow> {
+    const window = await new PastReader(this.reader, this.signal).window(this.search.keys.key);
+    this.oldest = window.oldest;
+    return window;
   }
 
   /** Throws `EtcdError` if the revision is compacted, or not reached yet. */
@@ -66,26 +73,43 @@ export class Timeline {
 
   readerAt(revision: number): Pick<EtcdReader, 'range'> {
     return {
-      range: (request, options) =>
-        this.reader.range({ ...request, revision: BigInt(revision) }, options),
+      range: (request, options) => {
+        const expectedBytes = Number(request.limit ?? 1) * EXPECTED_VALUE_BYTES;
+        const pinned = { ...request, revision: BigInt(revision) };
+        return this.reader.range(pinned, { expectedBytes, ...options });
+      },
     };
+  }
+
+  /** Saves a later `get` its round trip. Unlike `get`, it may be called side by side. */
+  async preload(key: RawKey, revision: number): Promise<void> {
+    if (!this.isLive) return;
+    const past = new PastReader(this.readerAt(revision), this.signal);
+    this.preloaded.set(`${revision} ${key}`, await past.get(key, revision));
   }
 
   async get(key: RawKey, revision: number): Promise<KeyValue | undefined> {
     const past = new PastReader(this.reader, this.signal);
-    if (this.isLive) return past.get(key, revision);
+    if (this.isLive) return this.preloaded.get(`${revision} ${key}`) ?? past.get(key, revision);
     if (this.turns.due()) await this.turns.give();
     this.signal.throwIfAborted();
     const next = (await this.storedWrites()).get(key)?.findLast((each) => each.revision > revision);
     return next === undefined ? past.get(key, 0) : next.before();
   }
 
-  async list(prefix: RawKey, revision: number): Promise<KeyValue[]> {
+  async list(
+    prefix: RawKey,
+    revision: number,
+    isEnough?: (page: KeyValue[]) => boolean,
+  ): Promise<KeyValue[]> {
     const start = keyBytes(prefix);
     const { signal } = this;
     const range = { etcd: this.readerAt(revision), start, end: prefixEnd(start), signal };
     const pages: KeyValue[][] = [];
-    for await (const { kvs } of readValuePages(range, Infinity)) pages.push(kvs);
+    for await (const { kvs } of readValuePages(range, Infinity)) {
+      pages.push(kvs);
+      if (isEnough?.(kvs)) break;
+    }
     return pages.flat();
   }
 
@@ -115,7 +139,13 @@ export class Timeline {
     // The search for one key ends at its last deletion.
     const limit = isPrefix ? Infinity : 0;
     try {
-      return await searchLive(this.etcd.reader, { ...this.search, keys, limit, selects });
+      return await searchLive(this.etcd.reader, {
+        ...this.search,
+        keys,
+        limit,
+        selects,
+        oldest: this.oldest,
+      });
     } catch (error) {
       if (!(error instanceof NoHistoryError)) throw error;
       this.noHistory = error;

@@ -1,5 +1,5 @@
 /** Resources by the names people write, and where their objects are stored. */
-import { utf8, utf8Lossy, prefixEnd, concatBytes } from '#common/bytes';
+import { utf8, utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
 import { pathJoin } from '#common/pathClean';
 import { currentVersion } from '../convert/convert';
@@ -187,21 +187,10 @@ export function normalizeRoot(text: string): string {
 /** Roots met in practice: Kubernetes' own, then OpenShift's two. */
 export const KNOWN_ROOTS: readonly string[] = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
 
-export interface Probe {
-  /** The prefix the key lies in, below the root, such as `minions`. */
-  readonly prefix: Uint8Array;
-  /** Where the next keys-only read of one key starts: after all keys of this prefix. */
-  readonly next: Uint8Array;
-}
-
 const SLASH = 0x2f;
 
-/**
- * Plans the discovery of what is stored, one keys-only read of one key at a time: given the key
- * that was found, returns its prefix and where to look next. Undefined when the key is not below
- * the root: then discovery is done.
- */
-export function discoverNextProbe(root: Uint8Array, key: Uint8Array): Probe | undefined {
+/** The prefix that a key lies in, below the root, such as `minions`. Undefined for other keys. */
+export function prefixOfKey(root: Uint8Array, key: Uint8Array): Uint8Array | undefined {
   if (key.length <= root.length || !root.every((byte, i) => key[i] === byte)) return undefined;
   const rest = key.subarray(root.length);
   const first = segmentEnd(rest, 0);
@@ -210,17 +199,10 @@ export function discoverNextProbe(root: Uint8Array, key: Uint8Array): Probe | un
   const second = isDeep && first < rest.length ? segmentEnd(rest, first + 1) : first;
   const isTwice = second < rest.length && name === utf8Lossy(rest.subarray(first + 1, second));
   const end = isTwice ? segmentEnd(rest, second + 1) : second;
-  const prefix = rest.subarray(0, end);
-  return {
-    prefix,
-    next:
-      end < rest.length
-        ? prefixEnd(concatBytes(root, prefix, Uint8Array.of(SLASH)))
-        : concatBytes(root, prefix, Uint8Array.of(0)),
-  };
+  return rest.subarray(0, end);
 }
 
-/** The bytes of a root, for `discoverNextProbe` and range ends. */
+/** The bytes of a root, for `prefixOfKey` and range ends. */
 export function rootBytes(root: string): Uint8Array {
   return utf8(normalizeRoot(root));
 }

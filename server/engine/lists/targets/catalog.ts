@@ -4,7 +4,7 @@ import { isEtcdError } from '#engine/etcd/errors';
 import type { Resource } from '#engine/kube/resources/resources';
 import type { CustomDefinition } from './customDefinition';
 import {
-  definitionNames,
+  definitionNamesFrom,
   readDefinition,
   readDefinitions,
   type DefinitionsRead,
@@ -21,8 +21,8 @@ import { discoveredTarget, type ListTarget } from './target';
 
 /** The definitions stored in etcd, or an API server's discovery. Names are `PLURAL.GROUP`. */
 export interface Catalog {
-  /** Returns the names, sorted. */
-  definitionNames(): Promise<string[]>;
+  /** Returns the names, sorted. To read less, it may omit those that do not begin with `start`. */
+  definitionNames(start?: string): Promise<string[]>;
   /** Undefined if no definition has this name. */
   readDefinition(name: string): Promise<CustomDefinition | undefined>;
   /** `all` is the result of `definitionNames`. */
@@ -48,7 +48,7 @@ export interface Catalog {
 
 export function storedCatalog(from: StorageRead): Catalog {
   return {
-    definitionNames: () => definitionNames(from),
+    definitionNames: (start = '') => definitionNamesFrom(from, start),
     readDefinition: (name) => readDefinition(from, name),
     readDefinitions: (names, all, maxBytes) => readDefinitions(from, names, all, maxBytes),
     isServed: (resource) => isServedResource(from, resource),

@@ -19,6 +19,7 @@ export const MAX_DEFINITIONS = 2000n;
 const MAX_NAMES = 20_000n;
 /** Small, because one definition can exceed 100 kB. */
 const DEFINITIONS_PER_PAGE = 25;
+const EXPECTED_DEFINITION_BYTES = 100_000;
 
 /** Reads one key; undefined when the definition does not exist. Throws `DecodeError` or `EtcdError`. */
 export async function readDefinition(
@@ -28,6 +29,16 @@ export async function readDefinition(
   const { etcd, root, signal } = from;
   const { kvs } = await etcd.range({ key: definitionKey(root, name) }, { signal });
   return kvs[0] && decodeDefinition(kvs[0], from);
+}
+
+/** One keys-only read, which may be sent side by side with others. */
+export async function hasDefinition(
+  { etcd, root, signal }: StorageRead,
+  name: string,
+): Promise<boolean> {
+  const range = { key: definitionKey(root, name), keysOnly: true };
+  const { kvs } = await etcd.range(range, { signal, expectedBytes: EXPECTED_DEFINITION_BYTES });
+  return kvs.length > 0;
 }
 
 function decodeDefinition(
@@ -47,6 +58,12 @@ function decodeDefinition(
 /** Names of the definitions, `PLURAL.GROUP`, in order: one keys-only read. */
 export function definitionNames(from: StorageRead, limit = MAX_NAMES): Promise<string[]> {
   return readNamesBelow(from, `${DEFINITIONS_PREFIX}/`, limit);
+}
+
+/** Like `definitionNames`, for the names that begin with `start`. */
+export async function definitionNamesFrom(from: StorageRead, start: string): Promise<string[]> {
+  const endings = await readNamesBelow(from, `${DEFINITIONS_PREFIX}/${start}`);
+  return endings.map((ending) => start + ending);
 }
 
 /** The keys below a path of the root, without that path: one keys-only read. */

@@ -1,7 +1,8 @@
-/** Discovers the stored prefixes with keys-only reads of one key each. */
-import { concatBytes, nextKey, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+/** Discovers the prefixes below a storage root, and counts their keys. Reads no values. */
+import { concatBytes, prefixEnd, utf8, utf8Lossy } from '#common/bytes';
 import type { EtcdReader } from '#engine/etcd/interfaces';
-import { discoverNextProbe } from '#engine/kube/resources/resources';
+import { prefixOfKey } from '#engine/kube/resources/resources';
+import { walkKeys, type Child } from '#engine/store/walkKeys';
 
 /** Discovery stops here. A real cluster has a few hundred prefixes. */
 export const MAX_PREFIXES = 5000;
@@ -14,37 +15,39 @@ export interface StoredPrefix {
   readonly namespaced: boolean;
 }
 
-/**
- * Makes one read per prefix, plus one. Calls `onFound` with the count so far before each read. Stops
- * at `limit` prefixes.
- */
+export interface CountedPrefix extends StoredPrefix {
+  readonly keys: number;
+}
+
+/** The first `limit` prefixes in key order. Calls `onFound` with those known between round trips. */
 export async function discoverPrefixes(
   etcd: Pick<EtcdReader, 'range'>,
   root: Uint8Array,
   signal: AbortSignal,
-  onFound: (found: number) => void = () => undefined,
+  onFound?: (soFar: CountedPrefix[]) => void,
   limit = MAX_PREFIXES,
-): Promise<StoredPrefix[]> {
-  const prefixes: StoredPrefix[] = [];
-  let key = root;
-  while (prefixes.length < limit) {
-    onFound(prefixes.length);
-    const range = { key, rangeEnd: prefixEnd(root), limit: 1n, keysOnly: true };
-    const { kvs } = await etcd.range(range, { signal });
-    const first = kvs[0];
-    if (first?.key.length === root.length && key === root) {
-      // The root itself may be a key: start after it.
-      key = nextKey(root);
-      continue;
-    }
-    const probe = first && discoverNextProbe(root, first.key);
-    if (first === undefined || probe === undefined) break;
-    const isKey = first.key.length === root.length + probe.prefix.length;
-    const rest = utf8Lossy(first.key.subarray(root.length + probe.prefix.length + 1));
-    prefixes.push({ prefix: probe.prefix, isKey, namespaced: rest.includes('/') });
-    key = probe.next;
-  }
-  return prefixes;
+): Promise<CountedPrefix[]> {
+  const findSlash = (key: Uint8Array): number => {
+    const end = root.length + (prefixOfKey(root, key)?.length ?? 0);
+    return end < key.length ? end : -1;
+  };
+  const toPrefixes = (children: readonly Child[]): CountedPrefix[] =>
+    children
+      .filter(({ prefix }) => prefix.length > root.length)
+      .slice(0, limit)
+      .map(({ prefix, isKey, firstKey, keys }) => ({
+        prefix: prefix.subarray(root.length, isKey ? undefined : -1),
+        isKey,
+        namespaced: utf8Lossy(firstKey.subarray(prefix.length)).includes('/'),
+        keys,
+      }));
+  const { children } = await walkKeys({ etcd, signal }, root, {
+    findSlash,
+    // The root itself may be a key.
+    limit: limit + 1,
+    onFound: onFound && ((soFar) => onFound(toPrefixes(soFar))),
+  });
+  return toPrefixes(children);
 }
 
 /** The etcd range of a discovered prefix, or its single key. */

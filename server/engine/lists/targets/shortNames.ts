@@ -24,7 +24,7 @@ export async function checkShortName(
 ): Promise<DefinitionMatch | undefined> {
   const name = word.trim().toLowerCase();
   if (!resource.shortNames.includes(name)) return undefined;
-  const definitions = await readAllDefinitions(name, lookup);
+  const definitions = await readRivals(name, lookup);
   const named = definitions.filter(({ plural, singular }) => plural === name || singular === name);
   if (named.length > 0) return matchDefinitions(name, named);
   const others = [
@@ -42,11 +42,15 @@ export async function checkShortName(
 const hasName = ({ shortNames }: Resource | CustomDefinition, name: string): boolean =>
   shortNames.includes(name);
 
-/** Sorted by group. Empty if the read fails: the resource itself may still be readable. */
-async function readAllDefinitions(name: string, lookup: Lookup): Promise<CustomDefinition[]> {
+/**
+ * In etcd, only the definitions whose name begins with the word: all of them are megabytes. Sorted by
+ * group. Empty if the read fails: the resource itself may still be readable.
+ */
+async function readRivals(name: string, lookup: Lookup): Promise<CustomDefinition[]> {
   const known = new Map([...(lookup.known ?? [])].map((each) => [definitionName(each), each]));
   try {
-    const stored = await lookup.catalog.definitionNames();
+    // The plural of `deploy` may be `deploies`.
+    const stored = await lookup.catalog.definitionNames(name.replace(/y$/, ''));
     const unread = stored.filter((each) => !known.has(each));
     if (unread.length > 0) {
       lookup.notice({ kind: 'checkingShortName', word: name, definitions: unread.length });

@@ -3,7 +3,7 @@ import { latin1, nextKey, utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
 import type { RangeRequest } from '#engine/etcd/interfaces';
 import {
-  discoverNextProbe,
+  prefixOfKey,
   resourceOfOwner,
   resourceOfPrefix,
   rootBytes,
@@ -72,7 +72,7 @@ export class KeyPlaces {
   }
 
   private prefixOf(key: RawKey): KnownPrefix | undefined {
-    const path = discoverNextProbe(this.root, keyBytes(key))?.prefix;
+    const path = prefixOfKey(this.root, keyBytes(key));
     if (path === undefined) return undefined;
     const length = this.root.length + path.length;
     const raw = key.slice(0, length + 1);

@@ -28,6 +28,8 @@ export interface Search extends HistoryOptions {
   readonly selects: (write: Write) => boolean;
   /** The search looks for one more write, to tell whether any were left out. */
   readonly limit: number;
+  /** The oldest revision, if it was found before. That saves a binary search. */
+  readonly oldest?: number | undefined;
   /** The search adds to it. */
   readonly cost: HistoryCost;
 }

@@ -1,11 +1,10 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareBytes, utf8, utf8Lossy } from '#common/bytes';
+import { utf8, utf8Lossy } from '#common/bytes';
 import {
   BUILT_IN,
-  discoverNextProbe,
   findResource,
   normalizeRoot,
+  prefixOfKey,
   resourceOfPrefix,
 } from '#engine/kube/resources/resources';
 import { suggestResources } from '#engine/kube/resources/suggest';
@@ -108,57 +107,17 @@ describe('prefixes', () => {
   });
 });
 
-describe('discovery', () => {
-  const root = utf8('/registry/');
-
-  function discover(keys: readonly Uint8Array[]): { prefixes: string[]; reads: number } {
-    const sorted = [...keys].sort(compareBytes);
-    const prefixes: string[] = [];
-    let start: Uint8Array = root;
-    for (let reads = 1; ; reads++) {
-      const from = start;
-      const key = sorted.find((candidate) => compareBytes(candidate, from) >= 0);
-      const probe = key === undefined ? undefined : discoverNextProbe(root, key);
-      if (probe === undefined) return { prefixes, reads };
-      prefixes.push(utf8Lossy(probe.prefix));
-      start = probe.next;
-    }
-  }
-
-  it('takes one read per prefix, plus a final one', () => {
-    const names = ['a', 'b', 'c'].flatMap((name) =>
-      [
-        'pods/x',
-        'minions',
-        'services/specs/x',
-        'services/endpoints/x',
-        'example.com/widgets/x',
-        'example.com/gears',
-      ].map((prefix) => utf8(`/registry/${prefix}/${name}`)),
-    );
-    const keys = [...names, utf8('/registry/ranges/serviceips'), utf8('/registry/x'), utf8('/zzz')];
-    const { prefixes, reads } = discover(keys);
-    expect(prefixes).toEqual([
-      'example.com/gears',
-      'example.com/widgets',
-      'minions',
-      'pods',
-      'ranges/serviceips',
-      'services/endpoints',
-      'services/specs',
-      'x',
-    ]);
-    expect(reads).toBe(prefixes.length + 1);
-  });
-
-  it('always advances, whatever the keys', () => {
-    const key = fc.uint8Array({ maxLength: 12 }).map((tail) => Uint8Array.from([...root, ...tail]));
-    fc.assert(
-      fc.property(key, (bytes) => {
-        const probe = discoverNextProbe(root, bytes);
-        if (probe === undefined) expect(bytes).toHaveLength(root.length);
-        else expect(compareBytes(probe.next, bytes)).toBeGreaterThan(0);
-      }),
-    );
-  });
+it.each([
+  ['/registry/pods/x/a', 'pods'],
+  ['/registry/minions/a', 'minions'],
+  ['/registry/services/specs/x/a', 'services/specs'],
+  ['/registry/example.com/widgets/x/a', 'example.com/widgets'],
+  ['/registry/example.com/example.com/gears/a', 'example.com/example.com/gears'],
+  ['/registry/ranges/serviceips', 'ranges/serviceips'],
+  ['/registry/x', 'x'],
+  ['/registry/', undefined],
+  ['/other/pods/x/a', undefined],
+])('the prefix of the key %s is %s', (key, expected) => {
+  const prefix = prefixOfKey(utf8('/registry/'), utf8(key));
+  expect(prefix && utf8Lossy(prefix)).toBe(expected);
 });

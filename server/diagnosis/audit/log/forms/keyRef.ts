@@ -2,7 +2,7 @@
 import { utf8, utf8Lossy } from '#common/bytes';
 import {
   BUILT_IN,
-  discoverNextProbe,
+  prefixOfKey,
   resourceOfPrefix,
   type Resource,
 } from '#engine/kube/resources/resources';
@@ -13,8 +13,8 @@ export const findBuiltIn = ({ group, resource }: ObjectRef): Resource | undefine
 
 /** `key` is below the storage root, such as `/pods/web/`. */
 export function objectRefOfKey(key: string, isPrefix: boolean): ObjectRef | undefined {
-  const probe = discoverNextProbe(utf8('/'), utf8(key));
-  const prefix = probe === undefined ? '' : utf8Lossy(probe.prefix);
+  const path = prefixOfKey(utf8('/'), utf8(key));
+  const prefix = path === undefined ? '' : utf8Lossy(path);
   const owner = resourceOfPrefix(prefix);
   if (owner.type !== 'resource') return undefined;
   const { group, resource } = owner.resource;

@@ -117,14 +117,15 @@ describe('resolving a resource name as kubectl does', () => {
     );
   });
 
-  it('says which custom resources share a short name with a built-in one', async () => {
-    const { name, notices } = await resolved('po', customResources({ shops: 'po', stores: 'po' }));
+  it('reads only definitions that begin with a built-in short name, and says which share it', async () => {
+    const stored = customResources({ pools: 'po', ports: 'po', shops: 'po' });
+    const { name, notices } = await resolved('po', stored);
     expect(name).toBe('pods');
     expect(notices).toEqual([
       'reading 2 definitions of custom resources to check the short name "po"',
       '"po" is pods',
-      'short name "po" could also match lower priority resource shops.shop.example.com',
-      'short name "po" could also match lower priority resource stores.shop.example.com',
+      'short name "po" could also match lower priority resource pools.shop.example.com',
+      'short name "po" could also match lower priority resource ports.shop.example.com',
     ]);
     expect((await resolved('deploy', customResources({}))).notices).toEqual([]);
     expect((await resolved('ev', customResources({}))).notices).toEqual([
@@ -147,6 +148,19 @@ describe('resolving a resource name as kubectl does', () => {
   it("prefers a custom resource's plural to a built-in short name", async () => {
     expect((await resolved('po', customResources({ po: '' }))).name).toBe('po.shop.example.com');
   });
+
+  it.each(['deploys', 'deploies'])(
+    'prefers the singular of %s to a built-in short name',
+    async (plural) => {
+      const stored = [...customResources({ deploys: '' })].map(
+        ([key, value]): [string, Uint8Array] => [
+          key.replace('deploys', plural),
+          utf8(Buffer.from(value).toString().replaceAll('deploys', plural)),
+        ],
+      );
+      expect((await resolved('deploy', new Map(stored))).name).toBe(`${plural}.shop.example.com`);
+    },
+  );
 
   it('finds a name among hundreds of definitions, and a singular with few reads', async () => {
     const names = Array.from({ length: 800 }, (_, i) => [`thing${i}xs`, `th${i}`] as const);

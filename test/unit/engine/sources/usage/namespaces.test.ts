@@ -1,20 +1,21 @@
 import { expect, it } from 'vitest';
-import { compareBytes, concatBytes, utf8 } from '#common/bytes';
-import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { concatBytes, utf8 } from '#common/bytes';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
+import { memoryEtcd } from '../../../../support/countTrips';
 
-/** Answers from these keys as etcd does: the first key, and how many there are. */
-function readerOf(keys: readonly Uint8Array[]): EtcdReader {
-  const range = ({ key, rangeEnd }: RangeRequest): Promise<unknown> => {
-    const found = keys.filter(
-      (each) =>
-        compareBytes(each, key) >= 0 && compareBytes(each, rangeEnd ?? new Uint8Array()) < 0,
-    );
-    const kvs = found.slice(0, 1).map((first) => ({ key: first }));
-    return Promise.resolve({ kvs, count: BigInt(found.length), revision: 1n });
-  };
-  return { range } as Partial<EtcdReader> as EtcdReader;
-}
+const readerOf = (keys: readonly Uint8Array[]) => memoryEtcd(keys.map((key) => [key]));
+
+it('counts 500 namespaces, and says that there are more', async () => {
+  const keys = Array.from({ length: 500 }, (_, i) => utf8(`/pods/n${i}/a`));
+  const { signal } = new AbortController();
+  const found = await countNamespaces(
+    readerOf([utf8('/pods/key'), ...keys]),
+    utf8('/pods/'),
+    signal,
+  );
+  expect(found.namespaces).toHaveLength(500);
+  expect([found.namespaces[0], found.truncated]).toEqual([{ namespace: 'key', keys: 1 }, true]);
+});
 
 it('a namespace that is not UTF-8 is counted once', async () => {
   const odd = concatBytes(utf8('/registry/pods/'), Uint8Array.of(0xff));
