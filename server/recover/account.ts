@@ -66,12 +66,18 @@ function warnings({ plan }: Recovery, list: ListObjects): string[] {
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => volumeNamed(name));
   const lines = [
-    labelled('The data may already be gone, since the policy was not Retain', list(erased)),
+    labelled(
+      'The policy was not Retain, so the data may be gone if the volume is no longer Bound',
+      list(erased),
+    ),
   ];
   if (volumes.length > 0)
     lines.push(
       'etcd does not hold the files of a volume. Two clusters must never use the same disk.',
+      'An object that still exists answers AlreadyExists, and gets none of the edits in the file.',
     );
+  if (plan.hasHelmRelease)
+    lines.push('The next upgrade with Helm 4 needs --server-side=false (see docs/backups.md).');
   lines.push(
     labelled("An ephemeral volume's claim blocks a new Pod of the same name", list(podClaims)),
     labelled('Workloads start at once', list(workloads)),
@@ -101,7 +107,7 @@ function checks({ search }: Recovery, list: ListObjects): string[] {
     );
   if (missed)
     lines.push(
-      `Objects are missing, since they were deleted earlier: ${missed}. Check whether you need them, and if so, use a --revision from above. Without its old claim, a workload gets an empty disk.`,
+      `Objects are missing, since they were deleted earlier: ${missed}. Check whether you need them, and if so, add the --revision that includes them. Without its old claim, a workload gets an empty disk.`,
     );
   if (otherRoots.length > 0)
     lines.push('Check what the second root holds: give it to "etcd-list resources" as --root.');

@@ -91,6 +91,7 @@ export function planRecovery(
     })),
     podClaims: claims.filter(({ value = {} }) => isEphemeralClaim(value)).map(nameOf),
     helmJobs: objects.filter(isFinishedHelmJob).map(nameOf),
+    hasHelmRelease: originals.some(isOfHelmRelease),
     isWholeNamespace: builtIn.some(
       ({ kind, reason }) => kind === 'Namespace' && reason === 'namespace',
     ),
@@ -126,9 +127,12 @@ function distinct(names: readonly string[]): string[] {
   return [...new Set(names)].filter((name) => name !== '').toSorted();
 }
 
+function isOfHelmRelease({ value = {} }: FoundObject): boolean {
+  return 'meta.helm.sh/release-name' in annotationsOf(value);
+}
+
 function isFinishedHelmJob(found: FoundObject): boolean {
-  const isOfRelease = 'meta.helm.sh/release-name' in annotationsOf(found.value ?? {});
-  return isOfRelease && found.kind === 'Job' && whyLeftOut(found) === 'finished';
+  return isOfHelmRelease(found) && found.kind === 'Job' && whyLeftOut(found) === 'finished';
 }
 
 /** The classes of a claim, or of a workload's templates for claims. */

@@ -1,7 +1,6 @@
 /** Decides whether a recovery is complete, and whether the user should create it. */
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import type { EarlierDeletion, FoundObjects, ObjectName } from './found';
-
 import type { RecoveryPlan } from './manifests/model';
 import { WORKLOADS } from './planRecovery';
 
@@ -24,6 +23,14 @@ export function isMissed(deletion: EarlierDeletion): boolean {
   const kind = builtInKindOf(deletion) ?? '';
   if (kind === 'PersistentVolumeClaim') return true;
   return !deletion.isOfEarlierNamespace && [...WORKLOADS, 'CronJob'].includes(kind);
+}
+
+/** Whether the source is a snapshot in which the namespace still exists. It may have grown since. */
+export function isBackupFromBefore(recovery: {
+  readonly backupTime?: string | undefined;
+  readonly search: Pick<FoundObjects, 'deletedNamespaces'>;
+}): boolean {
+  return recovery.backupTime !== undefined && recovery.search.deletedNamespaces.length === 0;
 }
 
 /** Undefined for a custom resource. */

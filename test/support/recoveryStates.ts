@@ -183,6 +183,14 @@ export function testRecoveryStates(startEtcd: () => Promise<WritableEtcd>, skip 
     ]);
   });
 
+  test('misses no earlier claim if the new one has the same volume', async (c) => {
+    await c.put(NAMESPACE);
+    await c.putStorage();
+    await c.remove(CLAIM);
+    await c.putStorage();
+    expect((await c.find()).deletedEarlier).toEqual([]);
+  });
+
   test('names what Helm uninstalled, with a revision that includes the release', async (c) => {
     const labels = { owner: 'helm', status: 'uninstalling' };
     const paths = ['events/shop/e', 'pods/shop/p', 'deployments/shop/web', 'secrets/shop/release'];

@@ -7,7 +7,7 @@ import { mayReplay, unsearchedText, type Unsearched } from '#protocol/history';
 import type { EarlierDeletion, Gap } from '../found';
 import type { Reason } from '../manifests/model';
 import type { Recovery } from '../recover';
-import { isMissed } from '../verdict';
+import { isBackupFromBefore, isMissed } from '../verdict';
 import { labelled, MAX_NAMED, type AccountOptions, type Item, type ListObjects } from './wording';
 
 const REASONS: Readonly<Record<Exclude<Reason, 'finished' | 'madeAgain'>, string>> = {
@@ -66,13 +66,17 @@ function extraFiles({ plan, search: { revision } }: Recovery, { command }: Accou
   ];
 }
 
-function outsideScope({ plan, search }: Recovery): string[] {
+function outsideScope(recovery: Recovery): string[] {
+  const { plan, search } = recovery;
   const lines = search.otherRoots.map(
     ({ root, resources }) =>
       `The keys of this namespace under a second root, ${root}: ${resources.join(', ')}`,
   );
-  if (plan.isWholeNamespace)
+  if (plan.isWholeNamespace) {
+    if (isBackupFromBefore(recovery))
+      lines.push('Objects and changes that are newer than the snapshot');
     return [...lines, 'Cluster-wide objects, such as ClusterRoles, their bindings and webhooks'];
+  }
   for (const name of search.deletedNamespaces.filter((each) => plan.podNamespaces.includes(each)))
     lines.push(
       `The Secrets, ConfigMaps and NetworkPolicies of the deleted namespace. They need "recover -n ${untrustedShellWord(name)}".`,

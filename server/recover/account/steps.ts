@@ -2,7 +2,7 @@
 import { keepSlashes, programWord } from '#common/shellWord';
 import type { ObjectName } from '../found';
 import type { Recovery } from '../recover';
-import { builtInKindOf } from '../verdict';
+import { builtInKindOf, isBackupFromBefore } from '../verdict';
 import { section, type Item } from './wording';
 
 // The patches are YAML, since Windows shells cannot pass on the double quotes of JSON.
@@ -26,7 +26,7 @@ export function retainStep(recovery: Recovery): string[] {
   if (volumes.length > 0)
     items.push(
       kubectl('patch', ...volumes, '-p', RETAIN),
-      'NotFound means another cluster, or that the volume is gone. The others are still patched.',
+      'NotFound means another cluster, or that the volume is gone. The others are still patched, so go on.',
     );
   if (mayLackClaims(recovery))
     items.push(
@@ -39,7 +39,10 @@ export function retainStep(recovery: Recovery): string[] {
 }
 
 /** Only a claim that was found and read names its volume. */
-function mayLackClaims({ plan, search }: Recovery): boolean {
+function mayLackClaims(recovery: Recovery): boolean {
+  const { plan, search } = recovery;
+  if (isBackupFromBefore(recovery) && (plan.isWholeNamespace || plan.claims.length > 0))
+    return true;
   const lost = [...plan.missing, ...search.gaps.filter((gap) => 'name' in gap)];
   // The claims of a terminating Namespace go first.
   const kinds = ['PersistentVolumeClaim', 'Namespace'];
@@ -49,11 +52,12 @@ function mayLackClaims({ plan, search }: Recovery): boolean {
 /** The last line is the command that creates the objects. */
 export function createSteps(recovery: Recovery): string[] {
   const hasAccount = recovery.plan.entries.some((each) => !each.why && isDefaultAccount(each));
-  const verb = hasAccount ? 'apply' : 'create';
+  // A plain apply fails if Kubernetes makes the account between kubectl's read and its write.
+  const words = hasAccount ? ['apply', '--server-side'] : ['create'];
   return [
     ...waitStep(recovery),
     ...freeStep(recovery),
-    ...section(`To ${verb} them:`, [kubectl(verb, '-f', 'FILE')]),
+    ...section(`To ${words[0]} them:`, [kubectl(...words, '-f', 'FILE')]),
   ];
 }
 
@@ -83,7 +87,7 @@ function freeStep({ plan }: Recovery): string[] {
   if (names.length === 0) return [];
   return section('Then free the Released volumes:', [
     kubectl('patch', ...operands('pv', names), '--type=json', '-p', FREE),
-    'Other volumes answer "The request is invalid": a Bound one must keep its claim. For a Failed volume, write Failed in place of Released. If a new claim stays Pending, run this again.',
+    'The server rejects this for other volumes: a Bound one must keep its claim. For a Failed volume, write Failed in place of Released. If a new claim stays Pending, run this again.',
   ]);
 }
 

@@ -55,6 +55,8 @@ export interface RecoveryPlan {
   readonly podClaims: readonly ObjectName[];
   /** The finished Jobs of Helm releases, which are left out. */
   readonly helmJobs: readonly ObjectName[];
+  /** Whether a printed object belongs to a Helm release. */
+  readonly hasHelmRelease: boolean;
   readonly isWholeNamespace: boolean;
   /** The printed volumes, each with its former reclaim policy. `Delete` and `Recycle` erase a disk. */
   readonly volumes: readonly {

@@ -30,6 +30,9 @@ export async function findEarlierDeletions(
     if (kv === undefined) continue;
     if (whyLeftOut({ ...name, ...finder.read(kv), reason: 'resource', revision: write.revision }))
       continue;
+    const volume = name.resource === CLAIMS ? textAt(finder.peek(kv), 'spec', 'volumeName') : '';
+    // A claim that was recovered before has its old disk again.
+    if (volume !== '' && textAt(namesake?.value, 'spec', 'volumeName') === volume) continue;
     const { revision } = await finder.beforeDeletion(kv, write.revision - 1);
     earlier.set(key, {
       ...name,
@@ -37,7 +40,7 @@ export async function findEarlierDeletions(
       createRevision: Number(kv.createRevision),
       isReplaced: namesake !== undefined,
       isOfEarlierNamespace: write.revision < (namespace?.kv.createRevision ?? 0),
-      volume: name.resource === CLAIMS ? textAt(finder.peek(kv), 'spec', 'volumeName') : '',
+      volume,
     });
   }
   const deletedEarlier = [...earlier.values()].sort((a, b) => b.revision - a.revision);

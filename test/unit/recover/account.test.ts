@@ -91,8 +91,9 @@ it('keeps the disks first, accounts for every object, waits, frees and creates',
     'Not needed:',
     '  Made again by Kubernetes, or no longer used: event/e',
     'Before you create them:',
-    '  The data may already be gone, since the policy was not Retain: persistentvolume/a',
+    '  The policy was not Retain, so the data may be gone if the volume is no longer Bound: persistentvolume/a',
     '  etcd does not hold the files of a volume. Two clusters must never use the same disk.',
+    expect.stringContaining('answers AlreadyExists'),
     '  Workloads start at once: deployment/web',
     'If the old namespace or a claim is Terminating, wait until it is gone:',
     `${KUBECTL} get namespace/shop`,
@@ -170,6 +171,31 @@ it('says that it went back to an earlier namespace', () => {
   );
 });
 
+it('names the flag for the next upgrade only if an object belongs to a Helm release', () => {
+  const metadata = { annotations: { 'meta.helm.sh/release-name': 'till' } };
+  expect(text([found('ConfigMap', 'till', { metadata })])).toContain('--server-side=false');
+  expect(text([web])).not.toContain('--server-side');
+});
+
+it('says that a backup from before the deletion may lack newer claims', () => {
+  const namespace = found('Namespace', 'shop', {}, { reason: 'namespace', namespace: '' });
+  const ofBackup = (objects: FoundObject[], more: Search = {}): string =>
+    accountLines(
+      { ...recoveryOf(objects, more), backupTime: 'it is from noon' },
+      { ...ADVICE, verbose: false },
+    ).join('\n');
+  expect(ofBackup([namespace])).toMatch(
+    /^First, keep the disks.*Some claims may be missing.*newer than the snapshot/s,
+  );
+  expect(ofBackup([boundClaim('a')])).toContain('Some claims may be missing');
+  const whole = [
+    ofBackup([namespace], { deletedNamespaces: ['shop'] }),
+    ofBackup([web]),
+    text([namespace]),
+  ];
+  for (const account of whole) expect(account).not.toMatch(/may be missing|newer than/);
+});
+
 it('warns that Helm runs the finished Jobs of a release again', () => {
   const metadata = { annotations: { 'meta.helm.sh/release-name': 'till' } };
   const status = { conditions: [{ type: 'Complete', status: 'True' }] };
@@ -229,7 +255,7 @@ it.each<[string, FoundObject[], Gap[]]>([
 });
 
 it('warns that a recycled volume may have lost its data', () => {
-  expect(text([volume('a', 'Recycle')])).toContain('The data may already be gone');
+  expect(text([volume('a', 'Recycle')])).toContain('the data may be gone');
 });
 
 it('says that a whole namespace lacks cluster-wide objects', () => {
@@ -251,7 +277,7 @@ it('warns of a claim that a Pod owned', () => {
 });
 
 it.each([
-  ['ServiceAccount', 'default', 'apply'],
+  ['ServiceAccount', 'default', 'apply --server-side'],
   ['ServiceAccount', 'clerk', 'create'],
   ['ConfigMap', 'default', 'create'],
 ])('ends the account of the %s %s with kubectl %s', (kind, name, verb) => {
