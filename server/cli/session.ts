@@ -144,6 +144,7 @@ export function contextAddress(plan: ContextPlan, context: Context): ContextAddr
         value: commandTimeoutMs,
         text: `${commandTimeoutMs / 1000} s`,
         advice: 'Set the timeout with --command-timeout',
+        isTotal: plan.isTimeoutGiven,
       },
       byteBudget: {
         value: byteBudget,

@@ -41,7 +41,7 @@ const FLAGS = {
   ...contextFlags('Read the metrics of this context instead of files'),
   commandTimeout: text(
     '--command-timeout <duration>',
-    `Timeout of each scrape, 0 for none (default: "${DEFAULT_COMMAND_TIMEOUT}")`,
+    `Timeout of each scrape, 0 for none (default: ${DEFAULT_COMMAND_TIMEOUT} of silence)`,
   ),
   byteBudget: text(
     '--byte-budget <size>',

@@ -4,7 +4,7 @@ import { MeasuredStore } from './apiServerStore';
 import { ContextClient, type ClientOptions } from './client/contextClient';
 import { AllNamespacesError, ClusterError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { startCounting, type UnknownCost } from './serverCost';
+import { onOneServer, startCounting, type UnknownCost } from './serverCost';
 import type { Clock } from '#common/clock';
 import { DEFAULT_ROOT, findResource } from '#engine/kube/resources/resources';
 import {
@@ -209,7 +209,7 @@ export class ApiServerSource implements Source {
   async open(list: PreparedList, options: OpenOptions): Promise<OpenList> {
     const { signal, countsCost = false, onServedPage } = options;
     const { clock } = this;
-    const get = this.getter(signal);
+    const get = countsCost ? onOneServer(this.getter(signal)) : this.getter(signal);
     const readCost = countsCost
       ? await startCounting(get, list.target, { clock, signal })
       : undefined;

@@ -35,6 +35,12 @@ const NOT_COUNTED: UnknownCost = {
 
 const NO_COST: ServerCost = { etcd: undefined, cache: undefined, otherLists: 0 };
 
+/** Each API server has its own counters, so all requests keep the connection of the first. */
+export function onOneServer(get: GetPath): GetPath {
+  let requests = 0;
+  return (path, options) => get(path, requests++ === 0 ? options : { ...options, connection: 0 });
+}
+
 /**
  * Reads the counters now. The result reads them again, and takes the number of lists that were sent.
  * A user who may not read the metrics gets an unknown cost.

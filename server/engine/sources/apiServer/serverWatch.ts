@@ -93,9 +93,9 @@ async function* readLines(
   }
 }
 
-/** A refusal is an answer too. */
+/** A refusal is an answer too. It keeps its old connection, which dies with the watch's in a sleep. */
 const answers = (get: GetPath): Promise<boolean> =>
-  text(get('/version', { signal: AbortSignal.timeout(API_SERVER_PING_MS) })).then(
+  text(get('/version', { silenceMs: API_SERVER_PING_MS, connection: 0 })).then(
     () => true,
     (error: unknown) => error instanceof StatusError && error.status < 500,
   );

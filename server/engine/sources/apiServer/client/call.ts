@@ -50,6 +50,8 @@ export interface Call {
   readonly programs: StartedPrograms;
   /** Stays set if the login did not succeed. */
   isLoggingIn: boolean;
+  /** Restarts a timeout that counts silence. */
+  noteBytes(): void;
 }
 
 interface Run<T> {

@@ -30,10 +30,15 @@ export interface Limit {
   readonly advice: string;
 }
 
+interface Timeout extends Limit {
+  /** It limits the whole request. Otherwise it counts only the time in which nothing arrives. */
+  readonly isTotal?: boolean;
+}
+
 /** Each request reads the two limits when it starts, so they may be getters. */
 export interface ClientOptions extends ServerCallOptions, SharedLoginOptions {
   /** Milliseconds that one request may wait for the server; 0 for no limit. */
-  readonly timeout: Limit;
+  readonly timeout: Timeout;
   /** Bytes of one reply, unpacked. */
   readonly byteBudget: Limit;
 }
@@ -42,28 +47,37 @@ class TimedCall implements Call {
   readonly deadline: Deadline;
   readonly programs: StartedPrograms;
   isLoggingIn = false;
-  private readonly timeout: Limit;
 
   constructor(
     options: ClientOptions,
     private readonly signal: AbortSignal,
+    private readonly timeout: Timeout = options.timeout,
   ) {
-    this.timeout = options.timeout;
     this.deadline = new Deadline(this.timeout.value, signal, options.clock);
     this.programs = new StartedPrograms(options, this.deadline.signal);
+  }
+
+  noteBytes(): void {
+    if (this.timeout.isTotal !== true) this.deadline.restart();
   }
 
   /** The error to throw in place of this one. */
   explain(error: unknown, what: string): unknown {
     if (this.signal.aborted) return this.signal.reason;
     if (!this.deadline.hasExpired) return this.programs.withDetails(error);
-    const { text, advice } = this.timeout;
-    return new ClusterError(
-      `reading ${what} did not finish in ${text}${this.programs.details}. ${advice}`,
-      { kind: 'timeout', duringLogin: this.isLoggingIn },
-    );
+    const { text, advice, isTotal } = this.timeout;
+    const fault = isTotal ? 'did not finish in' : 'stood still for';
+    return new ClusterError(`reading ${what} ${fault} ${text}${this.programs.details}. ${advice}`, {
+      kind: 'timeout',
+      duringLogin: this.isLoggingIn,
+    });
   }
 }
+
+/** In a tunnel, other replies wait behind a reply of this size. */
+const LARGE_REPLY_BYTES = 64_000;
+
+const silenceOf = (ms: number): Timeout => ({ value: ms, text: `${ms / 1000} s`, advice: '' });
 
 /** A kubectl that only reads its kubeconfig needs far less. */
 const CONTEXT_NAMES_TIMEOUT_MS = 5000;
@@ -101,6 +115,7 @@ export class ContextClient {
   private readonly closing = new AbortController();
   private readonly opening = new SharedWork(({ options }) => this.open(options));
   private readonly targeting = new SharedWork(({ options }) => this.findTarget(options));
+  private readonly calls = new Set<TimedCall>();
   private http: HttpTransport | undefined;
   private target: KubectlTarget | undefined;
   /** Until kubectl has reached the server, each request tries the direct way first. */
@@ -167,7 +182,9 @@ export class ContextClient {
   private async *readWithinLimits(path: string, options: GetOptions): AsyncGenerator<Uint8Array> {
     const { byteBudget, signal } = this.options;
     const signals = [options.signal ?? [], signal, this.closing.signal].flat();
-    const call = new TimedCall(this.options, AbortSignal.any(signals));
+    const timeout = options.silenceMs === undefined ? undefined : silenceOf(options.silenceMs);
+    const call = new TimedCall(this.options, AbortSignal.any(signals), timeout);
+    this.calls.add(call);
     let size = 0;
     try {
       call.deadline.signal.throwIfAborted();
@@ -180,6 +197,8 @@ export class ContextClient {
           );
         }
         call.deadline.pause();
+        const fillsLink = size > LARGE_REPLY_BYTES && options.onStream === undefined;
+        for (const each of fillsLink ? this.calls : [call]) each.noteBytes();
         yield piece;
         call.deadline.resume();
       }
@@ -187,6 +206,7 @@ export class ContextClient {
       const context = this.name === undefined ? 'the current context' : `context ${this.name}`;
       throw call.explain(error, cellText(`${path.replace(/\?.*/s, '')} in ${context}`));
     } finally {
+      this.calls.delete(call);
       call.deadline.pause();
     }
   }

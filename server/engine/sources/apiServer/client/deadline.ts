@@ -7,6 +7,7 @@ export class Deadline {
   readonly signal: AbortSignal;
   private readonly expiry = new AbortController();
   private timer: NodeJS.Timeout | undefined;
+  private limitMs: number;
   private leftMs: number;
   private resumedAt = 0;
 
@@ -16,7 +17,7 @@ export class Deadline {
     outer: AbortSignal,
     private readonly clock: Clock,
   ) {
-    this.leftMs = timeoutMs || Infinity;
+    this.limitMs = this.leftMs = timeoutMs || Infinity;
     this.signal = AbortSignal.any([outer, this.expiry.signal]);
     this.resume();
   }
@@ -32,10 +33,18 @@ export class Deadline {
     this.timer = setTimeout(expire, Math.max(this.leftMs, 0));
   }
 
+  /** Gives the whole time again. A paused deadline stays paused. */
+  restart(): void {
+    const isRunning = this.timer !== undefined;
+    this.pause();
+    this.leftMs = this.limitMs;
+    if (isRunning) this.resume();
+  }
+
   /** Removes the limit for good. */
   lift(): void {
-    this.pause();
-    this.leftMs = Infinity;
+    this.limitMs = Infinity;
+    this.restart();
   }
 
   pause(): void {

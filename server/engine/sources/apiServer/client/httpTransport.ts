@@ -19,8 +19,10 @@ import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
 /** As in client-go, for replies with `Retry-After`. */
 const MAX_RETRIES = 10;
 const MAX_MESSAGE_LENGTH = 1000;
-/** A firewall or a laptop's sleep ends an idle connection without a word. */
-const MAX_IDLE_MS = 90_000;
+/** A laptop's sleep or a new VPN ends an idle connection without a word. */
+const MAX_IDLE_MS = 1000;
+/** A numbered connection is kept longer, since a new one may lead to another server. */
+const MAX_NUMBERED_IDLE_MS = 90_000;
 
 /** Errors of the network. After any other error, kubectl may still connect: it has other TLS rules and CAs. */
 const NETWORK_ERRORS: ReadonlyMap<string, string> = new Map([
@@ -63,7 +65,8 @@ export class HttpTransport {
   private readonly server: URL;
   private readonly login: SharedLogin;
   private hasAnswered = false;
-  private usedAt = 0;
+  /** By the wall clock, which also runs during a sleep. */
+  private answeredAt = 0;
 
   constructor(
     private readonly settings: ContextSettings,
@@ -77,18 +80,21 @@ export class HttpTransport {
   async *get(path: string, options: GetOptions, call: Call): AsyncGenerator<Uint8Array, void> {
     const { signal } = call.deadline;
     const { accept = 'application/json, */*', connection = 0, alsoStatus = 200, onSend } = options;
-    const now = this.options.clock.now();
-    if (now - this.usedAt > MAX_IDLE_MS) this.login.disconnect();
-    this.usedAt = now;
+    const { clock } = this.options;
+    const maxIdleMs = options.connection === undefined ? MAX_IDLE_MS : MAX_NUMBERED_IDLE_MS;
+    if (clock.now() - this.answeredAt > maxIdleMs) this.login.disconnect();
     try {
       const response = await this.sendWithRetries({ path, accept, connection, onSend }, call);
+      call.noteBytes();
       const body = readBody(response, signal);
       if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
       }
       if (options.onStream) call.deadline.lift();
       options.onStream?.();
+      options.onReply?.(unpackedSize(response));
       yield* body;
+      this.answeredAt = clock.now();
     } catch (error) {
       signal.throwIfAborted();
       throw error instanceof ClusterError ? error : this.connectionError(path, error as Error);
@@ -107,6 +113,7 @@ export class HttpTransport {
       request.onSend?.();
       const response = await this.send(request, login, signal);
       this.hasAnswered = true;
+      this.answeredAt = this.options.clock.now();
       if (response.statusCode === 200) this.login.accepted(login);
       const renews: boolean =
         response.statusCode === 401 && !hasRenewed && this.login.refused(login);
@@ -175,6 +182,11 @@ function readBody(response: IncomingMessage, signal: AbortSignal): AsyncIterable
     ? pipeline(response, createGunzip({ chunkSize: 64 * 1024 }), () => undefined)
     : response;
   return addAbortSignal(signal, body);
+}
+
+function unpackedSize({ headers }: IncomingMessage): number | undefined {
+  if (headers['content-encoding'] === 'gzip') return undefined;
+  return Number(headers['content-length']) || undefined;
 }
 
 function retryAfterSeconds({ statusCode = 0, headers }: IncomingMessage): number | undefined {

@@ -10,12 +10,19 @@ export interface GetOptions {
   readonly accept?: string;
   /** Fail with `ClusterError` rather than send the request without `accept`. */
   readonly needsAccept?: boolean;
-  /** Requests with the same number share a connection, and so an API server. kubectl always opens a new one. */
+  /**
+   * Requests with the same number share a connection, and so an API server. Without a number, they
+   * use connection 0, but replace it after a short pause. kubectl always opens a new one.
+   */
   readonly connection?: number;
   /** Read the body of a reply with this status too. With kubectl, the `StatusError` has it. */
   readonly alsoStatus?: number;
   /** Called when the login is done and the wait for the server begins. kubectl does not show that. */
   readonly onSend?: () => void;
+  /** Called when the reply begins, with its size unpacked if that is known. kubectl shows neither. */
+  readonly onReply?: (size: number | undefined) => void;
+  /** Replaces the client's timeout with this much silence. */
+  readonly silenceMs?: number;
   /** For a watch. Called when the reply begins; from then on, its time and size have no limit. */
   readonly onStream?: () => void;
 }

@@ -98,7 +98,11 @@ it('reports a quiet watch as broken if the server fails a ping', async () => {
   onTestFinished(() => void vi.useRealTimers());
   const seen = await follow(source, {}, noPauses);
   await waitFor(() => seen.states.length === 1);
+  const get = vi.spyOn(source.client, 'get');
   vi.advanceTimersByTime(API_SERVER_PING_MS);
+  // A new connection would work after a sleep, and hide that the watch is dead.
+  const ping = { connection: 0, silenceMs: API_SERVER_PING_MS };
+  await expect.poll(() => get.mock.calls[0]).toMatchObject(['/version', ping]);
   await waitFor(() => seen.states.length === 3);
   expect(seen.kinds()).toEqual(['watching', 'broken', 'watching']);
 });

@@ -184,7 +184,7 @@ describe('a direct read', () => {
   ])('times out if the reply stalls %s', async (_, handle) => {
     await serve(handle);
     await expect(open({ timeout: limit(100) })()).rejects.toThrow(
-      'reading /api in context prod did not finish in 100. Raise it',
+      'reading /api in context prod stood still for 100. Raise it',
     );
   });
 
@@ -242,14 +242,44 @@ describe('a long-lived client', () => {
     expect(await get()).toBe('ok');
   });
 
-  it('does not reuse a connection that was idle for long', async () => {
-    const { sockets } = await serve();
+  it.each([
+    [{}, 900, 1],
+    [{}, 1100, 2],
+    [{ connection: 0 }, 60_000, 1],
+    [{ connection: 0 }, 91_000, 2],
+  ])('with %j and after a sleep of %i ms, uses %i connections', async (how, sleepMs, count) => {
+    const { sockets, requests } = await serve();
+    let now = Date.UTC(2020, 0);
+    const get = open({ clock: { now: () => now, monotonic: () => 0 } });
+    await get();
+    now += sleepMs;
+    await get('/api', how);
+    expect([sockets.size, requests.length]).toEqual([count, 2]);
+  });
+
+  it('keeps the connection after a slow reply, and after a refusal', async () => {
+    const { sockets } = await serve(({ url }, response) =>
+      response.writeHead(url === '/refused' ? 403 : 200).end('body'),
+    );
     const clock = manualClock();
     const get = open({ clock });
+    await expect(get('/refused')).rejects.toMatchObject({ status: 403 });
+    await get('/slow', { onReply: () => (clock.ms += 5000) });
     await get();
-    clock.ms += 91_000;
-    await get();
-    expect(sockets.size).toBe(2);
+    expect(sockets.size).toBe(1);
+  });
+
+  it('reports the size of a reply only if it is announced and not packed', async () => {
+    await serve(({ url }, response) => {
+      if (url === '/chunked') response.write('abc');
+      if (url === '/gzip') response.setHeader('Content-Encoding', 'gzip');
+      response.end(url === '/gzip' ? gzipSync('abc') : 'abc');
+    });
+    const get = open();
+    const sizes: unknown[] = [];
+    for (const path of ['/plain', '/chunked', '/gzip'])
+      await get(path, { onReply: (size) => sizes.push(size) });
+    expect(sizes).toEqual([3, undefined, undefined]);
   });
 
   it('ends its requests when it is closed', async () => {
@@ -261,6 +291,100 @@ describe('a long-lived client', () => {
     await expect(reply).rejects.toMatchObject({ name: 'AbortError' });
     await expect(text(client.get('/api'))).rejects.toMatchObject({ name: 'AbortError' });
     expect(requests).toHaveLength(1);
+  });
+});
+
+describe('a timeout of 10 minutes', () => {
+  const MINUTE = 60_000;
+
+  /** The test writes the replies, and moves the time. */
+  async function slowServer(isTotal = false) {
+    const responses = new Map<string | undefined, ServerResponse>();
+    const { requests } = await serve(({ url }, response) => responses.set(url, response));
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const clock = manualClock();
+    const timeout = { ...limit(10 * MINUTE), isTotal };
+    const client = connectTo('prod', options({ clock, timeout }));
+    const start = async (path: string, how: GetOptions = {}) => {
+      const seen = { hasHeaders: false, length: 0 };
+      const onReply = (): void => void (seen.hasHeaders = true);
+      const read = async (): Promise<string> => {
+        for await (const piece of client.get(path, { ...how, onReply }))
+          seen.length += piece.length;
+        return 'complete';
+      };
+      const outcome = read().catch((error: unknown) => (error as Error).message);
+      const response = await waitFor(() => responses.get(path));
+      const send = async (length: number): Promise<void> => {
+        const wanted = seen.length + length;
+        response.write('x'.repeat(length));
+        await Promise.race([outcome, waitFor(() => seen.hasHeaders && seen.length === wanted)]);
+      };
+      return { send, outcome, end: () => (response.end(), outcome) };
+    };
+    const pass = (minutes: number): void => {
+      clock.ms += minutes * MINUTE;
+      vi.advanceTimersByTime(minutes * MINUTE);
+    };
+    return { start, pass, requests };
+  }
+
+  it('does not end a reply whose headers and body keep arriving', async () => {
+    const { start, pass } = await slowServer();
+    const reply = await start('/pods');
+    for (const length of [0, 10, 10, 10]) {
+      pass(6);
+      await reply.send(length);
+    }
+    expect(await reply.end()).toBe('complete');
+  });
+
+  it('ends a reply that stops arriving, and does not send the request again', async () => {
+    const { start, pass, requests } = await slowServer();
+    await (await start('/first')).end();
+    const reply = await start('/pods');
+    await reply.send(10);
+    pass(10);
+    expect(await reply.outcome).toMatch(/^reading \/pods in context prod stood still for/);
+    expect(requests).toHaveLength(2);
+  });
+
+  it('ends a reply that keeps arriving if it limits the whole request', async () => {
+    const { start, pass } = await slowServer(true);
+    const reply = await start('/pods');
+    pass(6);
+    await reply.send(10);
+    pass(6);
+    expect(await reply.end()).toMatch(/did not finish in/);
+  });
+
+  it.each<[string, number, GetOptions, RegExp]>([
+    ['does not count the wait behind a large reply', 100_000, {}, /^complete$/],
+    ['counts the wait beside a small reply', 1000, {}, /stood still/],
+    ['counts the wait beside a busy watch', 100_000, { onStream: () => undefined }, /stood still/],
+  ])('%s', async (_, length, how, outcome) => {
+    const { start, pass } = await slowServer();
+    const [other, waiting] = [await start('/pods', how), await start('/version')];
+    pass(6);
+    await other.send(length);
+    pass(6);
+    expect(await waiting.end()).toMatch(outcome);
+  });
+
+  it('does not return to a watch when an event arrives', async () => {
+    const { start, pass } = await slowServer();
+    const watch = await start('/pods', { onStream: () => undefined });
+    await watch.send(10);
+    pass(60);
+    expect(await watch.end()).toBe('complete');
+  });
+
+  it('gives way to the shorter silence of one request', async () => {
+    const { start, pass } = await slowServer(true);
+    const ping = await start('/version', { silenceMs: 2 * MINUTE });
+    pass(2);
+    expect(await ping.end()).toMatch(/stood still for 120 s/);
   });
 });
 
@@ -723,7 +847,11 @@ describe('over TLS', () => {
     onTestFinished(() => void vi.useRealTimers());
     const lines: string[] = [];
     const onStderr = (line: string) => void lines.push(line);
-    const reply = open({ onStderr, limitsLogin: true, timeout: limit(600_000) })();
+    const reply = open({
+      onStderr,
+      limitsLogin: true,
+      timeout: { ...limit(600_000), isTotal: true },
+    })();
     const failed = expect(reply).rejects.toThrow('did not finish in 600');
     await waitFor(() => lines[0]);
     vi.advanceTimersByTime(600_000);
@@ -733,7 +861,7 @@ describe('over TLS', () => {
   it('times out on a silent plugin, without a terminal', async () => {
     plugin({}, 'exec /bin/sleep 600');
     await serveTls({ exec });
-    await expect(open({ timeout: limit(200) })()).rejects.toThrow('did not finish in 200');
+    await expect(open({ timeout: limit(200) })()).rejects.toThrow('stood still for 200');
   });
 
   it('treats a silent server as an outage, but not a plugin that waits', async () => {
