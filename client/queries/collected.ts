@@ -1,4 +1,5 @@
 /** Collects the events of a list for the results document. */
+import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { counted } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import type {
@@ -31,6 +32,7 @@ export class Collected implements Result {
   damage: string | undefined;
   ending = '';
   isRunning = true;
+  arriving: Arriving | undefined;
 
   /** Keeps at most `room` rows, and counts all. */
   constructor(
@@ -51,9 +53,11 @@ export class Collected implements Result {
         return;
       case 'request':
         this.count(body.request);
+        this.arriving = body.arriving;
         return;
       case 'page':
         this.addBytes(body.page);
+        this.arriving = body.arriving;
         return;
       case 'totals':
         this.total = body.total;
@@ -96,6 +100,7 @@ export class Collected implements Result {
   }
 
   get progress(): string {
-    return joined([counted(this.rowCount, 'row'), counted(this.bytesOf.size, 'request')]);
+    const requests = counted(this.bytesOf.size, 'request');
+    return joined([counted(this.rowCount, 'row'), requests, arrivingText(this.arriving)]);
   }
 }

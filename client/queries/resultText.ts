@@ -1,4 +1,5 @@
 /** Rows and receipt of lists as one plain text. */
+import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { cellText, truncate } from '#common/text/escape';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { labelsText, rowCountText } from '#common/text/rows';
@@ -31,6 +32,7 @@ export interface Result extends ListFacts {
   /** A sentence about what ended it early, or kept it from being run; empty for none. */
   readonly ending: string;
   readonly isRunning: boolean;
+  readonly arriving?: Arriving | undefined;
   readonly damage?: string | undefined;
   /** The list started at a continue token. */
   readonly afterToken: boolean;
@@ -65,9 +67,9 @@ function rowsLine(result: Result): string {
   return joined([countText(result), more]);
 }
 
-function countText({ rowCount, total, isRunning, afterToken, damage }: Result): string {
+function countText({ rowCount, total, isRunning, arriving, afterToken, damage }: Result): string {
   const rows = counted(rowCount, 'row');
-  if (isRunning) return `${rows} · running`;
+  if (isRunning) return joined([rows, 'running', arrivingText(arriving)]);
   if (total === undefined || total.error !== undefined) return rows;
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
   return rowCountText(rowCount, remaining, afterToken, damage !== undefined);

@@ -1,5 +1,6 @@
 /** The receipt as text: a line for each request. */
 import { sum } from '#common/sum';
+import { arrivingText } from '#common/text/arrivingText';
 import { FOLLOWS } from '#common/text/laterPages';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { elideMiddle } from '#common/text/shorten';
@@ -107,8 +108,9 @@ function outcome(record: RequestRecord): Outcome {
 export function runningText(record: RequestRecord): string {
   const page = record.limit > 0n ? `a page of ${thousands(record.limit)}` : 'all keys';
   const what = record.endKey === undefined ? 'one key' : page;
-  const progress = record.chunks === undefined ? '' : `, ${thousands(record.keys)} keys so far`;
-  return `request ${record.n}: ${record.operation}, ${what}${progress} …`;
+  const keys = record.chunks === undefined ? '' : `${thousands(record.keys)} keys so far`;
+  const parts = [record.operation, what, arrivingText(record.arriving), keys];
+  return `request ${record.n}: ${parts.filter((part) => part !== '').join(', ')} …`;
 }
 
 function layOut(cells: readonly string[], columns: number | undefined): string {

@@ -1,6 +1,6 @@
 /** Prints the receipt of a list to standard error while it runs. */
 import { receiptLines } from '#protocol/costText';
-import type { RequestRecord } from '#engine/store/interfaces';
+import type { RequestRecord, RequestState } from '#engine/store/interfaces';
 import { totalToJson } from '#engine/store/receiptForm';
 import type { ReceiptForm } from './args/plan';
 import { closedByReader, throttledStatus, type Context } from './context';
@@ -30,7 +30,7 @@ export class Reporter {
   }
 
   /** Request numbers run on across pages, and lines are printed in their order. */
-  request(record: RequestRecord, state: 'started' | 'progress' | 'done'): void {
+  request(record: RequestRecord, state: RequestState): void {
     if (state === 'done') {
       this.ended.set(record.n, record);
       this.writeEnded();

@@ -1,4 +1,5 @@
 /** Prints the cost of a list through an API server, which has counters instead of a receipt. */
+import { arrivingText } from '#common/text/arrivingText';
 import { servedLines } from '#protocol/costText';
 import {
   toServerCounts,
@@ -7,7 +8,7 @@ import {
 } from '#engine/sources/apiServer/serverCost';
 import type { ListOutcome } from '#engine/lists/run';
 import type { CommandError } from '#engine/lists/totals';
-import type { ServedPage, ServedTotal } from '#protocol/served';
+import type { OnServedPage, ServedTotal } from '#protocol/served';
 import type { ServerCounters } from '#engine/sources/source';
 import type { ReceiptForm } from './args/plan';
 import { warn, type Context } from './context';
@@ -25,7 +26,10 @@ export class ServerReceipt {
     private readonly context: Context,
   ) {}
 
-  readonly onPage = ({ bytes, durationMs }: ServedPage, done: boolean): void => {
+  readonly onPage: OnServedPage = ({ n, bytes, durationMs }, done, arriving) => {
+    const { notes } = this.context;
+    if (arriving) notes.status(`request ${n}: ${arrivingText(arriving)} …`);
+    else notes.clearStatus();
     if (!done) return;
     this.bytes += bytes;
     this.durationMs += durationMs;

@@ -3,6 +3,7 @@
  * that may pass 2^53 are decimal text; keys are printable text, and hex where bytes matter.
  */
 import * as v from 'valibot';
+import type { Arriving } from '#common/text/arrivingText';
 import { Failure } from './failure';
 import type { LinkName } from './links';
 import {
@@ -205,6 +206,7 @@ export const RequestEntry = record({
   matched: number,
   bytes: number,
   durationMs: number,
+  firstByteMs: v.exactOptional(number),
   chunks: v.exactOptional(number),
   refused: v.exactOptional(trueOrAbsent),
   /** Our own count or size sample before a list without a limit. */
@@ -262,9 +264,15 @@ export interface ListEvent {
         readonly done: boolean;
         /** Sent only if `ListParams.cells` is set. */
         readonly details?: RequestDetails;
+        readonly arriving?: Arriving;
       }
-    /** A request to an API server: with zeros when it starts, and again when it ends. */
-    | { readonly kind: 'page'; readonly page: ServedPage; readonly done: boolean }
+    /** A request to an API server. Its `bytes` are 0 until the whole reply is here. */
+    | {
+        readonly kind: 'page';
+        readonly page: ServedPage;
+        readonly done: boolean;
+        readonly arriving?: Arriving;
+      }
     /** Before the first rows, where their cells were asked for. */
     | { readonly kind: 'columns'; readonly columns: ListColumns }
     | { readonly kind: 'rows'; readonly rows: readonly ListRow[] }

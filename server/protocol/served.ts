@@ -1,5 +1,6 @@
 /** What we can measure of a list through an API server, which gives no receipt of its etcd requests. */
 import * as v from 'valibot';
+import type { Arriving } from '#common/text/arrivingText';
 import { listOf, number, oneOf, record, text, type TypeOf } from './schema';
 
 /** One request to the API server. */
@@ -12,8 +13,13 @@ export const ServedPage = record({
   /** The size of the reply's JSON, uncompressed. */
   bytes: number,
   durationMs: number,
+  /** Absent until a byte of the reply is here. */
+  firstByteMs: v.exactOptional(number),
 });
 export type ServedPage = TypeOf<typeof ServedPage>;
+
+/** Called when a request starts, while its reply arrives, and when it ends. */
+export type OnServedPage = (page: ServedPage, done: boolean, arriving?: Arriving) => void;
 
 /** How much the API server's own counters for the resource grew while the list ran. */
 export const ServerCounts = record({

@@ -96,5 +96,5 @@ export function masked(text: string): string {
   return text
     .replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:PORT')
     .replace(/ *\d[\d,.]* m?s\b/g, ' TIME ms')
-    .replace(/"durationMs":[\d.]+/g, '"durationMs":0');
+    .replace(/"(durationMs|firstByteMs)":[\d.]+/g, '"$1":0');
 }

@@ -103,6 +103,7 @@ describe('get', () => {
   it('prints a receipt as JSON lines', async () => {
     const { requests, total } = receiptOf((await firstPage()).stderr);
     for (const request of requests) expectShape(request, contract.receipt.request);
+    for (const request of requests) expectShape(request, contract.receipt.answered);
     expectShape(total, contract.receipt.total);
     expectShape(total, { resourceVersion: 'string' });
     expect(requests.slice(0, 3)).toMatchObject([

@@ -223,6 +223,8 @@ export const receipt = {
     ...each('number', 'n limit keys matched bytes durationMs'),
     serializable: 'boolean',
   },
+  /** Also in a `request` that a running etcd answered. */
+  answered: { firstByteMs: 'number' },
   total: {
     ...each('number', 'requests fetched examined evaluated returned largestReplyBytes durationMs'),
     ...each('number|null', 'remainingItemCount naiveRequests'),

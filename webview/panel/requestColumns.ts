@@ -4,7 +4,7 @@ import { receiptKeyText } from '#common/text/rows';
 import { duration } from '#common/text/time';
 import { retryText } from '#protocol/costText';
 import { isOwnRead } from '#protocol/listCost';
-import type { Run, RunPage, RunRequest } from './run';
+import { bytesSoFar, type Run, type RunPage, type RunRequest } from './run';
 
 export interface RequestColumns<R> {
   readonly label: string;
@@ -57,7 +57,7 @@ function cellTexts(request: RunRequest): readonly string[] {
     request.limit === 0 ? 'all' : thousands(request.limit),
     thousands(request.keys),
     request.sample ? '–' : thousands(request.matched),
-    bytesText(request.bytes),
+    bytesText(bytesSoFar(request)),
     request.ended ? duration(request.durationMs) : '…',
     receiptKeyText(request.startKey),
   ];
@@ -83,12 +83,15 @@ export const etcdColumns: RequestColumns<RunRequest> = {
   hasFailed: ({ error }) => error !== undefined,
 };
 
-function pageTexts({ n, limit, rows, bytes: size, durationMs, ended }: RunPage): readonly string[] {
-  const measured = [thousands(rows), bytesText(size), duration(durationMs)];
+function pageTexts(page: RunPage): readonly string[] {
+  const { n, limit, rows, durationMs, ended } = page;
+  const size = bytesSoFar(page);
   return [
     thousands(n),
     limit === 0 ? 'none' : thousands(limit),
-    ...(ended ? measured : measured.map(() => '…')),
+    ended ? thousands(rows) : '…',
+    ended || size > 0 ? bytesText(size) : '…',
+    ended ? duration(durationMs) : '…',
   ];
 }
 

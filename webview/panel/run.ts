@@ -1,4 +1,5 @@
 /** One run: a list and what was appended to it by Next page. */
+import type { Arriving } from '#common/text/arrivingText';
 import { sampleCost, type OwnReads } from '#common/text/ownReads';
 import type { Failure } from '#protocol/errors';
 import { isOwnRead, ownReadsIn } from '#protocol/listCost';
@@ -25,15 +26,16 @@ export type Phase = 'running' | 'stopping' | 'done' | 'stopped' | 'failed';
 /** Why a list was started. */
 export type RunCause = 'fresh' | 'nextPage' | 'laterSnapshot' | 'resume';
 
-export interface RunRequest extends RequestEntry, RequestDetails {
+interface LiveState {
   /** False while its reply is still coming. */
   readonly ended: boolean;
+  /** Only while a slow reply arrives. For a stream, it counts all messages. */
+  readonly arriving?: Arriving | undefined;
 }
 
-export interface RunPage extends ServedPage {
-  /** False while its reply is still coming. */
-  readonly ended: boolean;
-}
+export interface RunRequest extends RequestEntry, RequestDetails, LiveState {}
+
+export interface RunPage extends ServedPage, LiveState {}
 
 /** Where rows of a later snapshot begin. */
 export interface Snapshot {
@@ -165,6 +167,13 @@ export function freshRun(
 /** The requests that the run sent, to etcd or to an API server. */
 export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
   run.served ? run.pages : run.requests;
+
+/** The reply that is arriving now, if it is slow. */
+export const arrivingIn = (run: Run): Arriving | undefined => requestsOf(run).at(-1)?.arriving;
+
+/** The bytes of a request, with those of a message that is still incomplete. */
+export const bytesSoFar = ({ bytes, arriving }: RunRequest | RunPage): number =>
+  Math.max(bytes, arriving?.received ?? 0);
 
 /** A list that continues a run with the same query. */
 export interface Continuation {
@@ -373,7 +382,7 @@ export function progressOf(run: Run): RunProgress {
   for (const request of requests) {
     if ('operation' in request && !countingOperations.has(request.operation))
       fetched += request.keys;
-    size += request.bytes;
+    size += bytesSoFar(request);
     durationMs += request.durationMs;
   }
   return {

@@ -23,10 +23,17 @@ export function afterEvents(run: Run, events: readonly ListEvent[]): Run {
     draft.lost += seq - draft.nextSeq;
     draft.nextSeq = seq + 1;
     if (body.kind === 'request') {
-      const { request, details, done } = body;
-      requests.push({ ...request, ...details, n: request.n + run.requestOffset, ended: done });
+      const { request, details, done, arriving } = body;
+      requests.push({
+        ...request,
+        ...details,
+        n: request.n + run.requestOffset,
+        ended: done,
+        arriving,
+      });
     } else if (body.kind === 'page') {
-      pages.push({ ...body.page, n: body.page.n + run.requestOffset, ended: body.done });
+      const { page, done, arriving } = body;
+      pages.push({ ...page, n: page.n + run.requestOffset, ended: done, arriving });
     } else take(draft, body);
   }
   if (draft.nextSeq === run.nextSeq) return run;
@@ -119,8 +126,10 @@ function ended(run: Run, failure: Failure | undefined): Run {
     interrupted: failure ? [...run.interrupted, ...afterLastPage(run)] : run.interrupted,
     failure: cancelled ? null : (failure ?? null),
     notices: reason.length > 0 ? [...run.notices, ...reason] : run.notices,
-    requests: run.requests.map((request) =>
-      request.ended ? request : { ...request, ended: true },
-    ),
+    requests: run.requests.map(asEnded),
+    pages: run.pages.map(asEnded),
   };
 }
+
+const asEnded = <R extends RunRequest | RunPage>(request: R): R =>
+  request.ended ? request : { ...request, ended: true, arriving: undefined };

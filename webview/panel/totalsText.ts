@@ -1,4 +1,5 @@
 /** What a list cost, in the texts of the totals. */
+import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { cellText } from '#common/text/escape';
 import { bytesText, counted, thousands } from '#common/text/numbers';
@@ -9,7 +10,7 @@ import { revisionText } from '#protocol/costText';
 import { listCost, notCountedText } from '#protocol/listCost';
 import { isServed } from '#protocol/served';
 import { measuredText } from '#protocol/servedText';
-import { isRunning, ownReadsOf, progressOf, type RunProgress, type Run } from './run';
+import { arrivingIn, isRunning, ownReadsOf, progressOf, type RunProgress, type Run } from './run';
 
 const phases: Readonly<Record<Run['phase'], string>> = {
   running: 'running',
@@ -51,6 +52,12 @@ export function objectsText(count: number, { columns, kind, query }: Run): strin
 const runningText = (seconds: number): string =>
   seconds > 0 ? `running for ${thousands(seconds)} s` : '';
 
+/** `size` includes the bytes of the arriving reply. */
+function sizeText(size: number, arriving: Arriving | undefined): string {
+  if (arriving?.expected === undefined) return bytesText(size);
+  return joined([size > arriving.received ? bytesText(size) : '', arrivingText(arriving)]);
+}
+
 /**
  * `100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms`; it grows while the list runs.
  * The list's own time is known only at its end. Until then, `runningSeconds` are shown.
@@ -64,7 +71,7 @@ export function sentenceOf(run: Run, runningSeconds = 0): string {
   return joined([
     isRunning(run) ? `${what} so far · ${made}` : `${what} ${run.served ? 'in' : 'took'} ${made}`,
     run.served ? '' : read,
-    bytesText(size),
+    sizeText(size, arrivingIn(run)),
     isRunning(run) ? runningText(runningSeconds) : duration(durationMs),
     run.phase === 'running' ? '' : phases[run.phase],
   ]);

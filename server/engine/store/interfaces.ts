@@ -3,6 +3,7 @@
  * bytes, times milliseconds, revisions and counts int64 as bigint.
  */
 import type { GroupResource } from '#common/groupResource';
+import type { Arriving } from '#common/text/arrivingText';
 import type { SampleCost } from '#common/text/ownReads';
 import type { SearchedValue, TextSearch } from '#engine/kube/search/textSearch';
 import type { FieldSelector, LabelSelector, StringSet } from '#engine/kube/selectors/types';
@@ -110,6 +111,10 @@ export interface RequestRecord {
   /** Size of the reply messages as received, without gRPC frames. */
   readonly bytes: number;
   readonly durationMs: number;
+  /** Absent until a byte of the reply is here, and for a snapshot. */
+  readonly firstByteMs?: number;
+  /** Only while a slow reply arrives. For a stream, it counts all messages. */
+  readonly arriving?: Arriving | undefined;
   /** Messages of a stream so far. */
   readonly chunks?: number;
   /** Pages only: etcd's count of the keys from its start to the end of the range. */
@@ -123,6 +128,9 @@ export interface RequestRecord {
   readonly sample?: true;
   readonly error?: { readonly code: string; readonly message: string };
 }
+
+/** `arriving` reports bytes; `progress` reports a whole message, its matches or an error. */
+export type RequestState = 'started' | 'arriving' | 'progress' | 'done';
 
 export interface TotalRecord {
   readonly requests: number;
@@ -213,8 +221,8 @@ export interface RangeMeasure {
 
 export interface ListHooks<T> {
   readonly signal?: AbortSignal;
-  /** Called when a request starts, with each chunk of a stream, and when it ends. */
-  readonly onRequest?: (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
+  /** Called when a request starts, while its reply arrives, and when it ends. */
+  readonly onRequest?: (record: RequestRecord, state: RequestState) => void;
   /**
    * Receives matching rows as they arrive; the result then has no items. Awaited, so a slow
    * consumer slows the reads. Rows are provisional until the list resolves.

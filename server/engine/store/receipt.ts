@@ -3,11 +3,13 @@
  * from it.
  */
 import type { Clock } from '#common/clock';
+import type { Arriving } from '#common/text/arrivingText';
 import { sampleCost } from '#common/text/ownReads';
 import { errorText, isEtcdError, isLearnerRefusal } from '#engine/etcd/errors';
 import type { KeyValue, RangeReply } from '#engine/etcd/interfaces';
 import { isStoreError } from './errors';
-import type { Receipt, RequestRecord, TotalRecord } from './interfaces';
+import { followArrival } from './followArrival';
+import type { Receipt, RequestRecord, RequestState, TotalRecord } from './interfaces';
 
 export type RequestStart = Omit<RequestRecord, 'n' | 'keys' | 'matched' | 'bytes' | 'durationMs'>;
 
@@ -24,10 +26,12 @@ interface Reply extends Pick<RangeReply, 'bytes' | 'endpoint' | 'serializable'> 
 /** Totals that the receipt adds by itself. */
 type MeasuredTotal = 'requests' | 'refusedStreams' | 'samples' | 'largestReplyBytes' | 'durationMs';
 
-type Listener = (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
+type Listener = (record: RequestRecord, state: RequestState) => void;
 
 /** One etcd request while it runs. */
 export interface OpenRequest {
+  /** Pass it to the etcd call. */
+  readonly onBytes: (soFar: Arriving) => void;
   /** A whole reply, or one more message of a stream. */
   reply(reply: Reply): void;
   /** Counts the matching objects in this request's replies. */
@@ -74,7 +78,7 @@ export class ReceiptBuilder {
       durationMs: 0,
       ...(streamed ? { chunks: 0 } : {}),
     };
-    const update = (change: Partial<RequestRecord>, state: 'started' | 'progress' | 'done') => {
+    const update = (change: Partial<RequestRecord>, state: RequestState) => {
       record = { ...record, ...change };
       this.records[index] = record;
       this.listener(record, state);
@@ -82,12 +86,15 @@ export class ReceiptBuilder {
     const elapsed = (): number => this.clock.monotonic() - startedAt;
     update({}, 'started');
     return {
+      onBytes: followArrival(elapsed, (arrival) => {
+        if (open) update(arrival, 'arriving');
+      }),
       reply: ({ kvs, bytes, endpoint, count, serializable = record.serializable }) => {
         this.largestReply = Math.max(this.largestReply, bytes);
         const change = { keys: record.keys + kvs.length, bytes: record.bytes + bytes };
         const size = streamed
           ? { chunks: (record.chunks ?? 0) + 1 }
-          : count !== undefined && { count };
+          : { arriving: undefined, ...(count !== undefined && { count }) };
         update({ ...change, ...size, endpoint, serializable, durationMs: elapsed() }, 'progress');
       },
       matched: (count) => {
@@ -99,7 +106,7 @@ export class ReceiptBuilder {
       },
       failed: (error) => update({ error: recordedError(error), durationMs: elapsed() }, 'progress'),
       done: () => {
-        if (open) update({}, 'done');
+        if (open) update({ arriving: undefined }, 'done');
         open = false;
       },
     };

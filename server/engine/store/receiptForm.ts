@@ -26,6 +26,7 @@ export function requestToJson<N>(record: RequestRecord, int64: WriteInt64<N>) {
     matched: record.matched,
     bytes: record.bytes,
     durationMs: roundMs(record.durationMs),
+    ...(record.firstByteMs === undefined ? {} : { firstByteMs: roundMs(record.firstByteMs) }),
     ...(record.chunks === undefined ? {} : { chunks: record.chunks }),
     ...(record.refused === true ? { refused: true as const } : {}),
     ...(record.sample === true ? { sample: true as const } : {}),

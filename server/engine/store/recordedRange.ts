@@ -44,7 +44,8 @@ export async function recordedRange(
   const startedAt = clock.monotonic();
   let reason: string | undefined;
   try {
-    const reply = await etcd.range(range, { signal: context.signal, serializable });
+    const { onBytes } = request;
+    const reply = await etcd.range(range, { signal: context.signal, serializable, onBytes });
     request.reply(reply);
     return { reply, request };
   } catch (error) {

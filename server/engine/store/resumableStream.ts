@@ -46,6 +46,8 @@ export class StreamRequest implements OpenRequest {
     this.current = this.receipt.begin({ ...this.start, ...change });
   }
 
+  readonly onBytes: OpenRequest['onBytes'] = (soFar) => this.current.onBytes(soFar);
+
   reply(reply: Parameters<OpenRequest['reply']>[0]): void {
     if (this.current !== this.lastReplied) this.lastReplied.done();
     this.lastReplied = this.current;
@@ -77,11 +79,12 @@ export async function* resumableStream(
   request: StreamRequest,
 ): AsyncGenerator<RangeStreamChunk, void, undefined> {
   const received = new ReceivedPart();
+  const call = { signal: context.signal, onBytes: request.onBytes };
   let rest: RemainingRange | undefined;
   for (let attempts = 1; ; attempts++) {
     const before = BigInt(received.keys);
     try {
-      const chunks = context.etcd.rangeStream(rest ?? range, { signal: context.signal });
+      const chunks = context.etcd.rangeStream(rest ?? range, call);
       for await (const chunk of chunks) {
         received.add(chunk.kvs);
         yield rest === undefined ? chunk : adjustResumedChunk(chunk, rest, before);
@@ -204,7 +207,8 @@ async function readPage(
   const { key: startKey, revision } = rest;
   request.restart({ operation: 'list', endpoint, startKey, revision, limit });
   try {
-    const reply = await context.etcd.range({ ...rest, limit }, { signal: context.signal });
+    const call = { signal: context.signal, onBytes: request.onBytes };
+    const reply = await context.etcd.range({ ...rest, limit }, call);
     return { reply, limit };
   } catch (error) {
     const smaller = smallerLimit(error, limit);

@@ -3,7 +3,7 @@
  * exactly once and in revision order. Upstream: `event` in `pkg/storage/etcd3/event.go` and the
  * order of events of `watch.go`.
  */
-import type { RequestRecord } from './interfaces';
+import type { RequestRecord, RequestState } from './interfaces';
 
 /**
  * An object from the initial sync. Here and in `WatchChange`, keys and values are views into etcd's
@@ -77,7 +77,7 @@ export interface FeedOptions {
   /** Aborting ends the call and fails the iteration with `StoreError` `cancelled`. */
   readonly signal?: AbortSignal;
   /** Called for each etcd request except the watch itself, as for a list. */
-  readonly onRequest?: (record: RequestRecord, state: 'started' | 'progress' | 'done') => void;
+  readonly onRequest?: (record: RequestRecord, state: RequestState) => void;
   /** Called each time the watch breaks, and each time an attempt to resume fails. */
   readonly onInterrupted?: (interruption: Interruption) => void;
   readonly onResumed?: () => void;

@@ -1,7 +1,7 @@
 /** Reads one list in several ways at one revision, and checks that their results are equal. */
 import type { PagedList } from '#engine/lists/pages';
 import type { Totals } from '#engine/lists/totals';
-import type { RequestRecord } from '#engine/store/interfaces';
+import type { RequestRecord, RequestState } from '#engine/store/interfaces';
 import { asError, isStoreError } from '#engine/store/errors';
 import { AnswerCheck, FirstAnswer, type AnsweredObject, type Stretch } from './answers';
 import { AnswersDifferError, findDifference } from './difference';
@@ -12,7 +12,7 @@ import {
   type RunPlace,
   type WayName,
 } from './model';
-import { runWay, WayFailedError, type RequestState, type WayEnd } from './runWay';
+import { runWay, WayFailedError, type WayEnd } from './runWay';
 
 export interface CompareRequest<T> {
   readonly list: PagedList<T>;

@@ -6,12 +6,11 @@ import {
   ListFailedError,
   type ListItem,
   type RequestRecord,
+  type RequestState,
   type ListHooks,
   type ListOptions,
 } from '#engine/store/interfaces';
 import type { RunFigures, WayName } from './model';
-
-export type RequestState = 'started' | 'progress' | 'done';
 
 export interface WayHooks<T> {
   readonly signal: AbortSignal;

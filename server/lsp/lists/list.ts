@@ -150,7 +150,7 @@ async function list(
       );
     },
     request: (record, state) => {
-      events.request(requestToJson(record, Number), state, trackDetails?.(record));
+      events.request(requestToJson(record, Number), state, trackDetails?.(record), record.arriving);
       if (state === 'done' && provesRangeStream(record)) connection.noteStream?.('streamed');
     },
     fallback: () => connection.noteStream?.('refused'),
@@ -268,9 +268,9 @@ async function openList(
     signal,
     engine: { clock, log, metrics, gates, guardUnlimitedReads: !params.confirmed },
     countsCost: true,
-    onServedPage: (page, done) => {
+    onServedPage: (page, done, arriving) => {
       if (done) served.addRequest(page);
-      events.page(page, done);
+      events.page(page, done, arriving);
     },
   });
 }

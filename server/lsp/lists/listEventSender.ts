@@ -3,7 +3,9 @@
  * requests would flood the client and delay a stop.
  */
 import type { Clock } from '#common/clock';
+import type { Arriving } from '#common/text/arrivingText';
 import { plainMessage } from '#engine/notices/failureText';
+import type { RequestState } from '#engine/store/interfaces';
 import { FailureError } from '#protocol/errors';
 import type {
   ListColumns,
@@ -68,19 +70,21 @@ export class ListEventSender {
   /** Replaces an earlier update of the same request. */
   request(
     request: RequestEntry,
-    state: 'started' | 'progress' | 'done',
+    state: RequestState,
     details?: RequestDetails,
+    arriving?: Arriving,
   ): void {
     const done = state === 'done';
-    this.replace({ kind: 'request', request, done, ...(details && { details }) }, (body) => {
+    const extras = { ...(details && { details }), ...(arriving && { arriving }) };
+    this.replace({ kind: 'request', request, done, ...extras }, (body) => {
       return body.kind === 'request' && body.request.n === request.n;
     });
   }
 
-  /** Replaces the start of the same request. */
-  page(page: ServedPage, done: boolean): void {
+  /** Replaces an earlier update of the same request. */
+  page(page: ServedPage, done: boolean, arriving?: Arriving): void {
     this.replace(
-      { kind: 'page', page, done },
+      { kind: 'page', page, done, ...(arriving && { arriving }) },
       (body) => body.kind === 'page' && body.page.n === page.n,
     );
   }

@@ -1,9 +1,10 @@
 /** Announces progress and results to screen readers. */
+import { arrivingText } from '#common/text/arrivingText';
 import { counted } from '#common/text/numbers';
 import type { ConnectionStatus } from '#protocol/status';
 import { listCost } from '#protocol/listCost';
 import { isServed } from '#protocol/served';
-import { hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
+import { arrivingIn, hasEnded, isOtherList, isRunning, progressOf, type Run } from '../run';
 import { intendedText } from '../sourceChoices';
 import type { PanelState } from '../panelState';
 
@@ -16,7 +17,9 @@ export function announcement(run: Run): string {
     const { requests, fetched } = progressOf(run);
     const state = run.phase === 'stopped' ? 'Stopped. ' : '';
     const keys = run.served ? '' : `${counted(fetched, 'key')} fetched, `;
-    return `${state}${counted(requests, 'request')}, ${keys}${counted(run.rowCount, 'row')} so far.`;
+    const arriving = arrivingIn(run);
+    const bytes = arriving ? `${arrivingText(arriving)}, ` : '';
+    return `${state}${counted(requests, 'request')}, ${bytes}${keys}${counted(run.rowCount, 'row')} so far.`;
   }
   const what = run.phase === 'stopped' ? 'Stopped. ' : '';
   const later = run.snapshots.length > 0 ? ' Some rows were read at a later revision.' : '';

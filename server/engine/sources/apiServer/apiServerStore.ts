@@ -6,9 +6,10 @@ import type { PreparedList } from '#engine/lists/prepare';
 import { parseFilters, type ListRequest } from '#engine/lists/request';
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import type { StoredValue } from '#engine/lists/targets/target';
-import type { ServedPage } from '#protocol/served';
+import type { OnServedPage } from '#protocol/served';
 import { decodeContinue, encodeContinue, TokenError } from '#engine/store/continueToken';
 import { StoreError, type StoreErrorCode } from '#engine/store/errors';
+import { followArrival } from '#engine/store/followArrival';
 import type { ListHooks, ListOptions } from '#engine/store/interfaces';
 import { getJson, isGet, requestPath } from './apiPath';
 import { ClusterError, StatusError } from './client/errors';
@@ -106,14 +107,13 @@ function requireItems(reply: JsonValue, path: string): JsonObject[] {
 /** Measures the time and bytes of each request. */
 export class MeasuredStore implements PageStore<StoredValue> {
   readonly served: ApiServerStore;
-  private bytes = 0;
-  private durationMs = 0;
+  private page = { n: 0, limit: 0, rows: 0, bytes: 0, durationMs: 0 };
 
   constructor(
     private readonly get: GetPath,
     list: PreparedList,
     private readonly clock: Clock,
-    private readonly onPage?: (page: ServedPage, done: boolean) => void,
+    private readonly onPage?: OnServedPage,
   ) {
     this.served = new ApiServerStore(onPage ? this.measuredGet.bind(this) : get, list);
   }
@@ -126,9 +126,8 @@ export class MeasuredStore implements PageStore<StoredValue> {
     const { onItems } = hooks;
     if (onPage === undefined || onItems === undefined) return served.getList(options, hooks);
     const limit = Math.max(0, Number(options.predicate.limit));
-    const page = { n: served.requests + 1, limit, rows: 0, bytes: 0, durationMs: 0 };
+    const page = (this.page = { n: served.requests + 1, limit, rows: 0, bytes: 0, durationMs: 0 });
     onPage({ ...page }, false);
-    [this.bytes, this.durationMs] = [0, 0];
     try {
       return await served.getList(options, {
         ...hooks,
@@ -138,24 +137,35 @@ export class MeasuredStore implements PageStore<StoredValue> {
         },
       });
     } finally {
-      onPage({ ...page, bytes: this.bytes, durationMs: this.durationMs }, true);
+      onPage({ ...page }, true);
     }
   }
 
   /** Counts only the time spent waiting for the server, not for the consumer of the rows. */
   private async *measuredGet(path: string, options?: GetOptions): AsyncGenerator<string> {
+    const { page, onPage } = this;
+    const onBytes = followArrival(
+      () => page.durationMs,
+      ({ arriving, ...firstByte }) => {
+        onPage?.({ ...Object.assign(page, firstByte), bytes: 0 }, false, arriving);
+      },
+    );
+    let expected: number | undefined;
+    const onReply = (size: number | undefined): void => void (expected = size);
     let since: number | undefined = this.clock.monotonic();
     try {
-      for await (const piece of this.get(path, options)) {
-        this.durationMs += this.clock.monotonic() - since;
-        this.bytes += Buffer.byteLength(piece);
+      for await (const piece of this.get(path, { ...options, onReply })) {
+        page.durationMs += this.clock.monotonic() - since;
+        page.bytes += Buffer.byteLength(piece);
         since = undefined;
+        onBytes({ received: page.bytes, expected });
         yield piece;
         since = this.clock.monotonic();
       }
     } finally {
-      if (since !== undefined) this.durationMs += this.clock.monotonic() - since;
+      if (since !== undefined) page.durationMs += this.clock.monotonic() - since;
     }
+    onPage?.({ ...page }, false);
   }
 }
 

@@ -16,7 +16,7 @@ import { etcdSource } from '#engine/sources/etcdSource';
 import { WatchCacheManager } from '#lsp/watchCaches/watchCacheManager';
 import { createRouter } from '#lsp/router';
 import { ServerSettings } from '#lsp/settings';
-import type { ListDone, ListQuery } from '#protocol/model';
+import type { ListDone, ListEvent, ListQuery } from '#protocol/model';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { query } from '../../client/support';
 
@@ -171,4 +171,22 @@ it('counts the skipped objects that it does not name', async () => {
   const options = { unreadable, over: { skipUnreadable: true } };
   const done = await listing(() => Promise.resolve(), 'leases', {}, options);
   expect([done.unreadable.length, done.moreUnreadable]).toEqual([1000, 200]);
+});
+
+it("sends the time to each reply's first byte, and its bytes while it arrives", async () => {
+  // Each piece of a reply seems to take a second.
+  let ms = 0;
+  const clock = { now: () => ms, monotonic: () => (ms += 1000) };
+  const bodies: ListEvent['body'][] = [];
+  const send: SendEvents = (events) => {
+    bodies.push(...events.map(({ body }) => body));
+    return Promise.resolve();
+  };
+  await listing(send, 'pods', {}, { clock, over: {} });
+  const updates = bodies.filter((body) => body.kind === 'request');
+  expect(updates.some(({ arriving }) => (arriving?.received ?? 0) > 0)).toBe(true);
+  const answered = updates.filter(({ done, request }) => done && request.bytes > 0);
+  expect(answered.map(({ request, arriving }) => [typeof request.firstByteMs, arriving])).toEqual(
+    Array(4).fill(['number', undefined]),
+  );
 });
