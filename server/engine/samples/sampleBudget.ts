@@ -37,13 +37,17 @@ export class SampleBudget {
     return Math.floor(this.maxBytes / this.mean);
   }
 
+  get bytesLeft(): number {
+    return this.maxBytes - this.spent;
+  }
+
   get isUsedUp(): boolean {
     return this.spent + this.mean > this.maxBytes;
   }
 
   /** How many of the `wanted` objects fit into the next page; at least 1. */
   pageSize(wanted: number): number {
-    const fitting = Math.floor(Math.min(PAGE_BYTES, this.maxBytes - this.spent) / this.mean);
+    const fitting = Math.floor(Math.min(PAGE_BYTES, this.bytesLeft) / this.mean);
     return Math.max(1, Math.min(wanted, fitting, MAX_PAGE_SIZE));
   }
 

@@ -5,9 +5,17 @@
  */
 import { copyBytes, nextKey } from '#common/bytes';
 import { seededRandom } from '#common/seededRandom';
+import { MAX_SIDE_BY_SIDE, sideBySide } from '#common/sideBySide';
+import { sum } from '#common/sum';
 import { isEtcdError } from '#engine/etcd/errors';
-import type { EtcdReader, KeyValue, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
-import { readKeyPages } from '#engine/store/readPages';
+import type {
+  CallOptions,
+  EtcdReader,
+  KeyValue,
+  RangeReply,
+  RangeRequest,
+} from '#engine/etcd/interfaces';
+import { readKeyPages, UNSEEN_VALUE_BYTES } from '#engine/store/readPages';
 import { FIRST_PAGE_SIZE, MAX_PLACES, SampleBudget } from './sampleBudget';
 import { findSplitKeys, type RankedKey } from './samplePlaces';
 
@@ -62,7 +70,7 @@ const DEFAULT_SHAPE: SampleShape = {
 };
 /** Larger ranges are not listed: etcd loads the values even if it sends only the keys. */
 const MAX_LISTED_BYTES = 1024 ** 3;
-const PARALLEL_READS = 8;
+const FIRST_READS = 8;
 const DRAWS_PER_PART = 10;
 
 /**
@@ -80,6 +88,7 @@ export function sampleRange<R>(
 interface Run<R> {
   readonly objects: SampledObject<R>[];
   next: Uint8Array;
+  readonly end: Uint8Array;
 }
 
 type Read = Omit<RangeRequest, 'revision'>;
@@ -105,7 +114,7 @@ class Sampler<R> {
 
   async read(): Promise<RangeSample<R>> {
     const { budget, shape, cost } = this;
-    const head: Run<R> = { objects: [], next: this.range.start };
+    const head: Run<R> = { objects: [], next: this.range.start, end: this.range.end };
     const first = await this.readPage(head, Math.min(FIRST_PAGE_SIZE, shape.objects));
     const keys = (this.total = Number(first.count));
     // Later objects may be larger, so check the size again after each page.
@@ -130,19 +139,26 @@ class Sampler<R> {
 
   /** Reads in random order, so the sample stays fair if the budget ends early. */
   private async readRandom(head: Run<R>): Promise<SampledObject<R>[]> {
-    const { budget, total } = this;
+    const { total } = this;
     const ranks = drawRanks(total, Math.min(this.shape.objects, total));
     const keys = await this.listKeys(head, new Set(ranks));
     const drawn: { readonly rank: number; readonly object: SampledObject<R> }[] = [];
-    const readOne = async (rank: number): Promise<void> => {
+    await this.readEach(ranks, async (rank) => {
       const key = keys.get(rank);
       const object = key ? this.objectsIn(await this.send({ key }))[0] : head.objects[rank];
       if (object !== undefined) drawn.push({ rank, object });
-    };
-    while (ranks.length > 0 && !budget.isUsedUp) {
-      await Promise.all(ranks.splice(0, budget.pageSize(PARALLEL_READS)).map(readOne));
-    }
+    });
     return drawn.sort((a, b) => a.rank - b.rank).map(({ object }) => object);
+  }
+
+  /** Reads one object for each item, side by side, until the budget ends. */
+  private async readEach<T>(items: readonly T[], read: (item: T) => Promise<void>): Promise<void> {
+    const { budget } = this;
+    const left = [...items];
+    // The range's first objects may be much smaller than the others, so start with a few.
+    for (let reads = FIRST_READS; left.length > 0 && !budget.isUsedUp; reads = MAX_SIDE_BY_SIDE) {
+      await sideBySide(left.splice(0, budget.pageSize(reads)), read);
+    }
   }
 
   /** Lists the keys after `head`, and keeps those at these positions. */
@@ -150,7 +166,9 @@ class Sampler<R> {
     head: Run<R>,
     ranks: ReadonlySet<number>,
   ): Promise<Map<number, Uint8Array>> {
-    const etcd = { range: (request: Read) => this.send(request) };
+    const etcd = {
+      range: (request: Read, options?: CallOptions) => this.send(request, options?.expectedBytes),
+    };
     const rest = { ...this.range, etcd, start: head.next };
     const keys = new Map<number, Uint8Array>();
     let rank = head.objects.length;
@@ -166,21 +184,31 @@ class Sampler<R> {
   private async readPlaces(head: Run<R>, first: RangeReply): Promise<SampledObject<R>[][]> {
     const { total, shape, budget } = this;
     const { start, end } = this.range;
-    const goal = Math.min(total, shape.objects, budget.capacity);
     const starts = await findSplitKeys(
       { first: first.kvs[0]?.key ?? start, end, total, places: shape.places, reads: shape.probes },
       (key) => this.rank(key),
     );
-    const places: SampledObject<R>[][] = [];
-    for (const [i, { key, rank }] of starts.entries()) {
-      const keys = (starts[i + 1]?.rank ?? total) - rank;
-      const share = Math.min(keys, Math.max(1, Math.round((goal * keys) / total)));
-      const run = i === 0 ? head : { objects: [], next: key };
+    const runs = starts.map(({ key, rank }, i): Run<R> & { readonly keys: number } => ({
+      ...(i === 0 ? head : { objects: [], next: key }),
+      // etcd counts all keys up to the end. kine reads all keys if the end is inside a directory.
+      end: first.isKine ? end : (starts[i + 1]?.key ?? end),
+      keys: (starts[i + 1]?.rank ?? total) - rank,
+    }));
+    // One object of each place tells how many fit into the budget.
+    await this.readEach(runs.slice(1), async (run) => {
+      run.objects.push(...this.objectsIn(await this.send({ key: run.next })));
+      run.next = nextKey(run.next);
+    });
+    const meanBytes = sum(runs.map((run) => run.keys * (run.objects[0]?.bytes ?? 0))) / total;
+    const fitting = runs.length + budget.bytesLeft / meanBytes;
+    const goal = Math.min(total, shape.objects, budget.capacity, fitting);
+    const places = await sideBySide(runs, async (run) => {
+      const share = Math.min(run.keys, Math.max(1, Math.round((goal * run.keys) / total)));
       await this.readRun(run, () => share);
       // More of the first page would outweigh the other places, and may overlap them.
-      if (run.objects.length > 0) places.push(run.objects.slice(0, share));
-    }
-    return places;
+      return run.objects.slice(0, share);
+    });
+    return places.filter((objects) => objects.length > 0);
   }
 
   private async rank(key: Uint8Array): Promise<RankedKey | undefined> {
@@ -198,8 +226,9 @@ class Sampler<R> {
   }
 
   private async readPage(run: Run<R>, limit: number): Promise<RangeReply> {
-    const rangeEnd = this.range.end;
-    const reply = await this.send({ key: run.next, rangeEnd, limit: BigInt(limit) });
+    const expectedBytes = limit * (run.objects.at(-1)?.bytes ?? UNSEEN_VALUE_BYTES);
+    const page = { key: run.next, rangeEnd: run.end, limit: BigInt(limit) };
+    const reply = await this.send(page, expectedBytes);
     for (const object of this.objectsIn(reply)) run.objects.push(object);
     const last = reply.kvs.at(-1);
     if (last !== undefined) run.next = nextKey(last.key);
@@ -216,8 +245,9 @@ class Sampler<R> {
     return kvs.map((kv) => ({ result: this.inspect(kv), bytes: sizeOf(kv) + framing }));
   }
 
-  private async send(request: Read): Promise<RangeReply> {
-    const reply = await this.readAtRevision(request);
+  private async send(request: Read, bytes = this.budget.mean): Promise<RangeReply> {
+    const options = { signal: this.range.signal, expectedBytes: Math.ceil(bytes) };
+    const reply = await this.readAtRevision(request, options);
     this.cost.requests++;
     this.cost.keys += reply.kvs.length;
     this.cost.bytes += reply.bytes;
@@ -226,18 +256,18 @@ class Sampler<R> {
   }
 
   /** Reads at the first reply's revision, or at the latest once that is compacted. */
-  private async readAtRevision(request: Read): Promise<RangeReply> {
-    const { etcd, signal } = this.range;
+  private async readAtRevision(request: Read, options: CallOptions): Promise<RangeReply> {
+    const { etcd } = this.range;
     if (this.revision !== 0n) {
       try {
-        return await etcd.range({ ...request, revision: this.revision }, { signal });
+        return await etcd.range({ ...request, revision: this.revision }, options);
       } catch (error) {
         if (!isEtcdError(error, 'compacted')) throw error;
       }
       this.revisionChanged = true;
       this.cost.requests++;
     }
-    const reply = await etcd.range({ ...request, revision: 0n }, { signal });
+    const reply = await etcd.range({ ...request, revision: 0n }, options);
     this.revision = reply.revision;
     return reply;
   }

@@ -14,28 +14,39 @@ export interface KeyRange {
 /** Target size of a page in bytes: etcd keeps a whole reply in memory. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 const FIRST_PAGE = 4;
+/** What we expect of a value before we have read one of its kind. Most are much smaller. */
+export const UNSEEN_VALUE_BYTES = 50_000;
 /** etcd limits a page only by its keys, so this bounds a page of unexpectedly large objects. */
 const USUAL_PAGE = 100;
+/** Each page is a round trip, so a range that would need more pages gets longer ones. */
+const USUAL_PAGES = 32;
 /** How many of a page's last objects are used to predict the size of the next ones. */
 const TAIL_KEYS = 4;
 /** For each page, etcd counts the whole rest of the range. So a long range gets longer pages. */
 const MAX_COUNTED_KEYS = 5_000_000;
 const MAX_KEY_PAGES = 100;
 const MAX_KEY_PAGE = 100_000;
-const KEY_PAGE = 1000;
+const KEY_PAGE = 10_000;
 /** etcd loads the values of a page even if it sends only the keys. */
 const KEY_PAGE_BYTES = 32 * 1024 * 1024;
+
+interface PagePlan {
+  readonly limit: number;
+  /** The expected size of one value. */
+  readonly objectBytes: number;
+}
 
 /** The next objects may be much larger than the last, so pages start short and double. */
 export function readValuePages(range: KeyRange, maxKeys: number): AsyncGenerator<RangeReply> {
   let keys = 0;
-  return readPages(range, false, FIRST_PAGE, ({ bytes, kvs, count }) => {
+  const first = { limit: FIRST_PAGE, objectBytes: UNSEEN_VALUE_BYTES };
+  return readPages(range, false, first, ({ bytes, kvs, count }) => {
     keys = Math.max(keys, Number(count));
-    const longest = Math.max(USUAL_PAGE, Math.ceil(keys ** 2 / (2 * MAX_COUNTED_KEYS)));
+    const longest = Math.max(USUAL_PAGE, keys / USUAL_PAGES, keys ** 2 / (2 * MAX_COUNTED_KEYS));
     const tailBytes = kvs.slice(-TAIL_KEYS).reduce((sum, { value }) => sum + value.length, 0);
     const objectBytes = Math.max(1, bytes / kvs.length, tailBytes / TAIL_KEYS);
     const fitting = Math.max(1, Math.floor(PAGE_BYTES / objectBytes));
-    return Math.min(maxKeys, longest, 2 * kvs.length, fitting);
+    return { limit: Math.min(maxKeys, Math.ceil(longest), 2 * kvs.length, fitting), objectBytes };
   });
 }
 
@@ -48,22 +59,25 @@ export function readKeyPages(
   const fitting = Math.min(KEY_PAGE, KEY_PAGE_BYTES / meanBytes);
   const pages = Math.min(MAX_KEY_PAGES, (2 * MAX_COUNTED_KEYS) / keys);
   const limit = Math.ceil(Math.min(MAX_KEY_PAGE, Math.max(keys / pages, fitting)));
-  return readPages(range, true, limit, ({ kvs }) => kvs.length);
+  const page = { limit, objectBytes: meanBytes };
+  return readPages(range, true, page, ({ kvs }) => ({ ...page, limit: kvs.length }));
 }
 
 async function* readPages(
   { etcd, start, end: rangeEnd, signal }: KeyRange,
   keysOnly: boolean,
-  firstLimit: number,
-  nextLimit: (reply: RangeReply) => number,
+  first: PagePlan,
+  planNext: (reply: RangeReply) => PagePlan,
 ): AsyncGenerator<RangeReply> {
   let key = start;
-  let limit = firstLimit;
+  let { limit, objectBytes } = first;
+  let keysLeft = Infinity;
   for (;;) {
     let reply: RangeReply;
     try {
       const page = rangeEnd && { rangeEnd, limit: BigInt(limit) };
-      reply = await etcd.range({ key, ...page, keysOnly }, { signal });
+      const expectedBytes = Math.ceil(Math.min(limit, keysLeft) * objectBytes);
+      reply = await etcd.range({ key, ...page, keysOnly }, { signal, expectedBytes });
     } catch (error) {
       if (limit === 1 || !isEtcdError(error, 'replyTooLarge')) throw error;
       limit = Math.ceil(limit / 4);
@@ -73,6 +87,7 @@ async function* readPages(
     const last = reply.kvs.at(-1);
     if (!reply.more || last === undefined) return;
     key = nextKey(last.key);
-    limit = nextLimit(reply);
+    keysLeft = Number(reply.count) - reply.kvs.length;
+    ({ limit, objectBytes } = planNext(reply));
   }
 }

@@ -4,6 +4,7 @@
  */
 import { concatBytes, copyBytes, nextKey, startsWithBytes, utf8, utf8Lossy } from '#common/bytes';
 import { seededRandom } from '#common/seededRandom';
+import { MAX_SIDE_BY_SIDE } from '#common/sideBySide';
 import type { KeyValue } from '#engine/etcd/interfaces';
 import { namespaceBytes } from './tally';
 
@@ -38,7 +39,7 @@ interface Run {
 }
 
 export const MIN_OBJECTS = 32;
-const PARALLEL_READS = 8;
+const MIN_READS = 8;
 /** A group of large objects gets up to this many times its share of the sample. */
 const MAX_BOOST = 8;
 const MIN_DRAWN = 16;
@@ -78,13 +79,15 @@ export class KeySample {
     for (const waiting of run.waiting.splice(0)) this.addTo(run.group, waiting);
   }
 
-  /** `get` returns undefined for a key that was deleted meanwhile. */
-  async read(get: (key: Uint8Array) => Promise<KeyValue | undefined>): Promise<SampledGroup[]> {
+  /** `get` is given the size of a similar object, if one was read. It returns undefined for a deleted key. */
+  async read(
+    get: (key: Uint8Array, bytes?: number) => Promise<KeyValue | undefined>,
+  ): Promise<SampledGroup[]> {
     const { sampleObjects, sampleBytes } = this.budget;
     this.endRun();
     let [requests, bytes] = [0, 0];
     const readOne = async ({ group, key }: Draw): Promise<void> => {
-      const kv = await get(key);
+      const kv = await get(key, group.values[0]?.value.length);
       if (kv === undefined) return;
       group.values.push(kv);
       group.bytes += keySizeOf(kv);
@@ -93,7 +96,15 @@ export class KeySample {
     while (requests < sampleObjects && (bytes < sampleBytes || requests < MIN_OBJECTS)) {
       // Half of the budget is for a first look into each group, however small.
       const explores = requests < sampleObjects / 2 && bytes < sampleBytes / 2;
-      const draws = this.draw(bytes / Math.max(1, requests), explores && requests > 0);
+      const meanBytes = bytes / Math.max(1, requests);
+      // The next objects may be much larger, so a round plans for a quarter of the bytes left.
+      const fitting = (sampleBytes - bytes) / (4 * Math.max(1, meanBytes));
+      const reads = Math.max(MIN_READS, Math.min(MAX_SIDE_BY_SIDE, requests, fitting));
+      const draws = this.draw(
+        Math.min(reads, sampleObjects - requests),
+        meanBytes,
+        explores && requests > 0,
+      );
       if (draws.length === 0) break;
       await Promise.all(draws.map(readOne));
       requests += draws.length;
@@ -102,14 +113,14 @@ export class KeySample {
   }
 
   /** Groups are drawn by their estimated bytes for each read that they had. */
-  private draw(meanBytes: number, explores: boolean): Draw[] {
+  private draw(count: number, meanBytes: number, explores: boolean): Draw[] {
     const priority = ({ keys, requests, bytes, values }: Group): number => {
       const mean = (bytes + meanBytes + 1) / (values.length + 1);
       const due = (keys * (mean + meanBytes)) / (requests + 1);
       return explores && requests === 0 ? due * Number.MAX_SAFE_INTEGER : due;
     };
     const draws: Draw[] = [];
-    while (draws.length < PARALLEL_READS) {
+    while (draws.length < count) {
       let group: Group | undefined;
       let highest = 0;
       for (const candidate of this.groups) {

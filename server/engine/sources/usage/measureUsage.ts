@@ -13,8 +13,16 @@ import {
   type ResourceUsage,
   type Usage,
 } from '#protocol/etcdUsage';
-import { chooseBudget } from './readBudget';
-import { readSizes, type RangeVisitor, type ReadBudget } from './readSizes';
+import { readAhead } from './readAhead';
+import { chooseBudget, SPARING } from './readBudget';
+import {
+  isTooLarge,
+  readMeasuredPages,
+  readSizes,
+  type MeasuredRange,
+  type RangeVisitor,
+  type ReadBudget,
+} from './readSizes';
 import { CountingReader, PinnedReader } from './readers';
 
 export interface UsageOptions {
@@ -41,11 +49,23 @@ export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage
   const counting = new CountingReader(options.etcd);
   const etcd = new PinnedReader(counting);
   const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal);
+  const parts = prefixes.flatMap((stored) => selectPart({ ...options, etcd }, stored) ?? []);
+  const nextBudget = (): ReadBudget | undefined =>
+    isExact ? undefined : chooseBudget(databases, counting.cost.bytes);
+  const first = nextBudget();
+  const pages = readAhead(
+    parts.map(({ range }) => readMeasuredPages(range, first)),
+    // A resource's budget is chosen in its turn, and may then be the smallest.
+    (page, readBytes) => first !== undefined && isTooLarge(page, readBytes, SPARING),
+  );
   const measured: ResourceUsage[] = [];
-  for (const prefix of prefixes) {
-    const budget = isExact ? undefined : chooseBudget(databases, counting.cost.bytes);
-    const usage = await usageOf({ ...options, etcd, cost: counting.cost }, prefix, budget);
-    if (usage !== undefined) measured.push(usage);
+  for (const [i, { range, ...visited }] of parts.entries()) {
+    const visitor = options.visit?.() ?? NO_VISITOR;
+    const onProgress = (keys: number): void =>
+      options.onProgress(visited.resource, keys, counting.cost.bytes);
+    onProgress(0);
+    const sizes = await readSizes({ ...range, visitor, onProgress }, nextBudget(), pages[i]);
+    measured.push({ ...visited, ...sizes });
   }
   const resources = fitIntoSpace(measured, databases).sort((a, b) => b.bytes - a.bytes);
   const total = totalOf(resources);
@@ -62,17 +82,14 @@ export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage
   };
 }
 
-type Measuring = Omit<UsageOptions, 'etcd'> & { readonly etcd: PinnedReader } & Pick<
-    MeasuredUsage,
-    'cost'
-  >;
+interface SelectedPart extends VisitedResource {
+  readonly range: Omit<MeasuredRange, 'visitor' | 'onProgress'>;
+}
 
-async function usageOf(
-  options: Measuring,
+function selectPart(
+  { etcd, root, signal, narrow }: Omit<UsageOptions, 'etcd'> & Pick<MeasuredRange, 'etcd'>,
   stored: StoredPrefix,
-  budget: ReadBudget | undefined,
-): Promise<ResourceUsage | undefined> {
-  const { etcd, root, signal, narrow } = options;
+): SelectedPart | undefined {
   const { key: start, rangeEnd: end } = rangeOfPrefix(rootBytes(root), stored);
   const prefix = utf8Lossy(start);
   const known = resourceOfOwner(resourceOfPrefix(utf8Lossy(stored.prefix)));
@@ -80,12 +97,8 @@ async function usageOf(
   const namespaced = !stored.isKey && (known?.namespaced ?? stored.namespaced);
   const part = narrow ? narrow({ resource, prefix, namespaced }) : prefix;
   if (part === undefined) return undefined;
-  const visitor = options.visit?.() ?? NO_VISITOR;
-  const onProgress = (keys: number): void => options.onProgress(resource, keys, options.cost.bytes);
-  onProgress(0);
   const keys = part === prefix ? { start, end, namespaced } : keysBelow(utf8(part));
-  const range = { ...keys, etcd, signal, visitor, onProgress };
-  return { resource, prefix, namespaced, ...(await readSizes(range, budget)) };
+  return { resource, prefix, namespaced, range: { ...keys, etcd, signal } };
 }
 
 const keysBelow = (start: Uint8Array) => ({ start, end: prefixEnd(start), namespaced: false });

@@ -36,11 +36,22 @@ const MAX_BUDGET_PAGE = 500;
 /** A shorter page says little about the rest: a few large objects may just come first. */
 const TELLING_PAGE = 64;
 
+export function readMeasuredPages(
+  range: KeyRange,
+  budget?: ReadBudget,
+): AsyncGenerator<RangeReply> {
+  return readValuePages(range, budget ? MAX_BUDGET_PAGE : MAX_PAGE);
+}
+
 /** Without a budget, reads every value. */
-export async function readSizes(range: MeasuredRange, budget?: ReadBudget): Promise<SampledSize> {
+export async function readSizes(
+  range: MeasuredRange,
+  budget?: ReadBudget,
+  pages = readMeasuredPages(range, budget),
+): Promise<SampledSize> {
   const { start, namespaced, visitor } = range;
   const tally = new UsageTally(namespaced ? start.length : undefined);
-  for await (const page of readValuePages(range, budget ? MAX_BUDGET_PAGE : MAX_PAGE)) {
+  for await (const page of pages) {
     for (const kv of page.kvs) {
       tally.add(kv);
       visitor.onKey(kv);
@@ -54,7 +65,7 @@ export async function readSizes(range: MeasuredRange, budget?: ReadBudget): Prom
   return { ...tally.usage, namespaces: tally.namespaces };
 }
 
-function isTooLarge(page: RangeReply, readBytes: number, budget: ReadBudget): boolean {
+export function isTooLarge(page: RangeReply, readBytes: number, budget: ReadBudget): boolean {
   const { kvs, more, count, bytes } = page;
   if (!more || kvs.length === 0) return false;
   const restBytes = ((Number(count) - kvs.length) * bytes) / kvs.length;
@@ -82,7 +93,9 @@ async function sampleRest(
     }
     range.onProgress((keys += kvs.length));
   }
-  const groups = await sample.read(async (key) => (await etcd.range({ key }, { signal })).kvs[0]);
+  const groups = await sample.read(async (key, expectedBytes = meanBytes) => {
+    return (await etcd.range({ key }, { signal, expectedBytes })).kvs[0];
+  });
   for (const group of groups) {
     for (const kv of group.values) visitor.onValue(kv, group.keys / group.values.length);
   }

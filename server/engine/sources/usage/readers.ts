@@ -1,8 +1,12 @@
 /** Wrappers around the etcd reader of a measurement. */
 import { isEtcdError } from '#engine/etcd/errors';
 import type { CallOptions, EtcdReader, RangeReply, RangeRequest } from '#engine/etcd/interfaces';
+import { UNSEEN_VALUE_BYTES } from '#engine/store/readPages';
 
-/** Counts the requests, keys and bytes that a reader reads. */
+/** A page of keys is usually much shorter than its limit. */
+const BYTES_PER_LIMIT = 2000;
+
+/** Counts the requests, keys and bytes that a reader reads. All reads wait in the connection's queue. */
 export class CountingReader {
   readonly cost = { requests: 0, keys: 0, bytes: 0 };
 
@@ -14,7 +18,8 @@ export class CountingReader {
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeReply> {
     this.cost.requests++;
-    const reply = await this.etcd.range(request, options);
+    const guess = Math.max(UNSEEN_VALUE_BYTES, Number(request.limit ?? 0) * BYTES_PER_LIMIT);
+    const reply = await this.etcd.range(request, { expectedBytes: guess, ...options });
     this.cost.keys += reply.kvs.length;
     this.cost.bytes += reply.bytes;
     return reply;

@@ -76,9 +76,9 @@ describe('a sample of many objects', () => {
     expect(places.length).toBeGreaterThanOrEqual(7);
     const objects = places.reduce((sum, place) => sum + place.objects, 0);
     expect(Math.abs(objects - 500)).toBeLessThan(10);
-    expect(cost.requests).toBeLessThanOrEqual(35);
+    expect(cost.requests).toBeLessThanOrEqual(43);
     expect(cost.keys).toBeLessThanOrEqual(objects + 24);
-    expect(etcd.requests.every(({ limit = 0n }) => limit > 0n)).toBe(true);
+    expect(etcd.requests.every(({ rangeEnd, limit = 0n }) => !rangeEnd || limit > 0n)).toBe(true);
   });
 
   it('stays within its byte limit when objects are large', async () => {

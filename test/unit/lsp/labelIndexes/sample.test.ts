@@ -51,8 +51,8 @@ describe('a sample', () => {
     expect(index?.coverage).toMatchObject({ objects: 500, total: 5010, unreadable: 0 });
     expect(index?.labelValues('app')?.all).toEqual(TEN);
     expect(sum(valuesRead(made))).toBeLessThanOrEqual(508);
-    expect(made.etcd.requests.filter(({ keysOnly }) => keysOnly)).toHaveLength(6);
-    expect(made.etcd.most).toBeLessThanOrEqual(8);
+    expect(made.etcd.requests.filter(({ keysOnly }) => keysOnly)).toHaveLength(1);
+    expect(made.etcd.most).toBeLessThanOrEqual(64);
     expect(made.store.keysRead).toBe(5002 + sum(valuesRead(made)));
   });
 

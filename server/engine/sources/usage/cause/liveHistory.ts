@@ -4,6 +4,7 @@
  */
 import { latin1 } from '#common/bytes';
 import { groupBy } from '#common/groupBy';
+import { sideBySide } from '#common/sideBySide';
 import type { KeyValue } from '#engine/etcd/interfaces';
 import type { FamilyOrigin } from '#protocol/etcdUsage';
 import { Heaviest } from '../../history/heaviest';
@@ -86,24 +87,24 @@ export class LiveHistory {
     const all = this.rewritten.sorted().filter(({ modified }) => modified > oldest);
     await this.countWrites(all, oldest);
     all.sort((a, b) => b.oldWrites - a.oldWrites);
-    const histories: KeyHistory[][] = [];
-    for (const keys of groupBy(all, ({ key }) => this.places.find(key).resource).values()) {
+    const byResource = groupBy(all, ({ key }) => this.places.find(key).resource);
+    const histories = await sideBySide([...byResource.values()], async (keys) => {
       await this.readSizes(keys, oldest);
-      histories.push(this.withSizes(keys, oldest));
-    }
+      return this.withSizes(keys, oldest);
+    });
     return histories.flat().sort((a, b) => b.bytes - a.bytes);
   }
 
   private async countWrites(all: readonly Rewritten[], oldest: number): Promise<void> {
     const older = all.filter(({ created }) => created <= oldest);
-    for (const batch of batchesOf(older).slice(0, MAX_BATCHES)) {
+    await sideBySide(batchesOf(older).slice(0, MAX_BATCHES), async (batch) => {
       const [start = '', last = ''] = [batch[0]?.key, batch.at(-1)?.key];
       for (const kv of await this.past.keys(start, `${last}\0`, oldest, 2 * MAX_BATCH)) {
         const found = this.rewritten.get(latin1(kv.key));
         if (found?.created !== Number(kv.createRevision)) continue;
         found.oldWrites = found.version - Number(kv.version);
       }
-    }
+    });
   }
 
   /** `keys` are those of one resource, most written first. */

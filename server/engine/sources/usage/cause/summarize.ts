@@ -1,4 +1,5 @@
 /** Turns the totals into plain data, and reads the writers of their large parts. */
+import { sideBySide } from '#common/sideBySide';
 import {
   MIN_EXAMPLES,
   type Breakdown,
@@ -25,6 +26,8 @@ export const MAX_REWRITTEN = 20;
 const MAX_LISTED = 100;
 /** Look up the writer of only this many families: each takes a few reads. */
 const MAX_WRITERS = 5;
+/** Objects up to this size are inspected side by side: together they take at most 8 MB. */
+const MAX_SMALL_BYTES = 50_000;
 
 /** A report blames nothing with less than a tenth of the data. */
 export const isWorthReading = (bytes: number, { total }: UsageTotals): boolean =>
@@ -116,6 +119,8 @@ export async function summarizeUsage(
   for (const history of mostRewritten) {
     if (isWorthReading(history.bytes, totals)) await inspector.describeWrites(history);
   }
+  const small = mostRewritten.filter((each) => each.bytes <= each.oldWrites * MAX_SMALL_BYTES);
+  await sideBySide(small, (history) => inspector.describeWrites(history));
   return {
     groups,
     families: await mapInTurn(distinctFamilies(totals), familyOf),
