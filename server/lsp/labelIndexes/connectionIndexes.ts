@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterReader } from '#selectors/checks/cluster/clusterReader';
 import { namespaceNameErrors } from '#engine/kube/selectors/index';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
-import type { DocumentVersion } from '#selectors/language/stored/storedLabels';
+import type { DocumentSelector } from '#selectors/language/stored/storedLabels';
 import type { KnownCustomResource } from '#selectors/language/query/options';
 import type { ListPage } from '#engine/lists/pages';
 import type { PreparedList } from '#engine/lists/prepare';
@@ -44,9 +44,18 @@ class RequestedIndexes {
     string,
     { readonly version: number; readonly ids: Set<string> }
   >();
+  private readonly selectors = new Map<string, Set<string>>();
+
+  /** Whether the document asks for the index with this selector for the first time. */
+  isNewSelector({ uri, selector }: DocumentSelector, id: string): boolean {
+    const known = this.selectors.get(uri) ?? new Set<string>();
+    const isNew = !known.has(id + selector);
+    this.selectors.set(uri, known.add(id + selector));
+    return isNew;
+  }
 
   /** Whether this version of the document asks for the index for the first time. */
-  isNew({ uri, version }: DocumentVersion, id: string): boolean {
+  isNew({ uri, version }: DocumentSelector, id: string): boolean {
     const known = this.asked.get(uri);
     if (known !== undefined && version < known.version) return false;
     const ids = known?.version === version ? known.ids : new Set<string>();
@@ -57,6 +66,7 @@ class RequestedIndexes {
 
   forget(uri: string): void {
     this.asked.delete(uri);
+    this.selectors.delete(uri);
   }
 }
 
@@ -67,6 +77,8 @@ export class ConnectionIndexes {
   private custom: readonly KnownCustomResource[] = [];
   private names: { readonly all: readonly string[]; readonly readAt: number } | undefined;
   private keys = 0;
+  /** The ids of the jobs that have succeeded. */
+  private readonly done = new Set<string>();
   /** A reader serves several jobs, and ends if one of them is stopped. */
   private stopReader = new AbortController();
 
@@ -108,14 +120,24 @@ export class ConnectionIndexes {
   }
 
   /**
-   * As `indexJob`, once per document version. Never reads Secrets. An index dropped for lack of
+   * As `indexJob`, if the document calls for it. Never reads Secrets. An index dropped for lack of
    * room is not read again at once, or two that do not fit together would replace each other.
    */
-  backgroundJob(wanted: IndexTarget, document: DocumentVersion): Job | undefined {
+  backgroundJob(wanted: IndexTarget, document: DocumentSelector): Job | undefined {
     const { id, name } = wanted;
-    if (name === SECRETS || this.isYoung(id)) return undefined;
-    const job = this.job(id, (signal) => this.readIndex(wanted, signal));
-    return job !== undefined && this.requested.isNew(document, id) ? job : undefined;
+    const isWanted = name !== SECRETS && !this.isYoung(id);
+    const job = isWanted ? this.job(id, (signal) => this.readIndex(wanted, signal)) : undefined;
+    return this.forDocument(id, job, document);
+  }
+
+  /** Once per document version. After a success, only for a selector that is new or was edited. */
+  private forDocument(
+    id: string,
+    job: Job | undefined,
+    document: DocumentSelector,
+  ): Job | undefined {
+    const isDue = this.requested.isNewSelector(document, id) || !this.done.has(id);
+    return job !== undefined && isDue && this.requested.isNew(document, id) ? job : undefined;
   }
 
   /** Drops what is more than the setting allows now; answers whether that was anything. */
@@ -140,10 +162,9 @@ export class ConnectionIndexes {
     return this.job(DEFINITIONS, (signal) => this.readDefinitions(signal));
   }
 
-  /** Like `definitionsJob`, but only once for each version of a document. */
-  backgroundDefinitionsJob(document: DocumentVersion): Job | undefined {
-    const job = this.definitionsJob();
-    return job !== undefined && this.requested.isNew(document, DEFINITIONS) ? job : undefined;
+  /** Like `definitionsJob`, if the document calls for it. */
+  backgroundDefinitionsJob(document: DocumentSelector): Job | undefined {
+    return this.forDocument(DEFINITIONS, this.definitionsJob(), document);
   }
 
   /** Reads more stored objects, and starts over if they are stale. Undefined after a recent failure. */
@@ -209,6 +230,7 @@ export class ConnectionIndexes {
     try {
       await read(signal);
       this.failures.forget(id);
+      this.done.add(id);
     } catch (error) {
       if (isStopped()) return;
       this.failures.note(id, error);

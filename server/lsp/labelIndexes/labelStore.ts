@@ -4,7 +4,7 @@
  */
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import type {
-  DocumentVersion,
+  DocumentSelector,
   StoredLabels,
   StoredLabelsState,
 } from '#selectors/language/stored/storedLabels';
@@ -54,7 +54,7 @@ export class LabelStore implements StoredLabels {
   requestIndex(
     resource: string,
     namespace: string | undefined,
-    document: DocumentVersion,
+    document: DocumentSelector,
   ): LabelIndex | undefined {
     const { held, target, unsure } = this.find(resource, namespace);
     const job =

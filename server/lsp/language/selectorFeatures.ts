@@ -270,8 +270,11 @@ function requestIndexes(
   { uri, version }: TextDocument,
   stored: StoredLabels,
 ): void {
-  for (const { target } of selectors) {
+  for (const { target, requirements } of selectors) {
     const resource = storedResource(target, stored);
-    if (resource !== undefined) stored.requestIndex(resource, target.namespace, { uri, version });
+    if (resource === undefined) continue;
+    const parts = requirements.map(({ key, operator, values }) => [key, operator, values]);
+    const selector = JSON.stringify([resource, parts]);
+    stored.requestIndex(resource, target.namespace, { uri, version, selector });
   }
 }

@@ -13,10 +13,12 @@ export type StoredLabelsState =
   /** The index is never read: not allowed, not connected, or no such resource. */
   | { readonly state: 'off'; readonly sentence: string };
 
-/** A document as somebody sees it now. */
-export interface DocumentVersion {
+/** A selector in a document, as somebody sees it now. */
+export interface DocumentSelector {
   readonly uri: string;
   readonly version: number;
+  /** A text that changes only with the selector's resource and requirements. */
+  readonly selector: string;
 }
 
 export interface StoredLabels {
@@ -29,13 +31,14 @@ export interface StoredLabels {
   index(resource: string, namespace: string | undefined): LabelIndex | undefined;
   /**
    * As `index`, and has it read in the background where that is due: once for each version of a
-   * document, so that what became known never leads to more reads. Secrets are left to `whenReady`. Of
-   * what may be a custom resource the names of definitions are read first.
+   * document, so that what became known never leads to more reads, and again only for a new selector.
+   * Secrets are left to `whenReady`. Of what may be a custom resource the names of definitions are
+   * read first.
    */
   requestIndex(
     resource: string,
     namespace: string | undefined,
-    document: DocumentVersion,
+    document: DocumentSelector,
   ): LabelIndex | undefined;
   /**
    * Returns the cached index, and refreshes it in the background if it is stale. Without one, waits

@@ -8,7 +8,7 @@ import { never, ready, rig, type FakeEtcd } from './support';
 
 const DEFINITIONS = '/registry/apiextensions.k8s.io/customresourcedefinitions/';
 const WIDGETS = 'widgets.example.com';
-const document = { uri: 'file:///q.etcdlist', version: 1 };
+const document = { uri: 'file:///q.etcdlist', version: 1, selector: 'gadgets' };
 const settle = () => new Promise((resolve) => setTimeout(resolve, 20));
 
 function define(etcd: FakeEtcd, name: string): void {
@@ -144,17 +144,17 @@ describe('a word that may be a custom resource', () => {
     expect((await ready(made, 'widgets'))?.coverage.objects).toBe(1);
   });
 
-  it('is looked up once for each document version, and notifies listeners', async () => {
+  it('is looked up again only for an edited selector, and notifies listeners', async () => {
     const { store, etcd, clock } = await rigOf([WIDGETS]);
     const changed = vi.fn();
     store.onChanged(changed);
     expect(store.requestIndex('gadgets', undefined, document)).toBeUndefined();
     await waitFor(() => changed.mock.calls.length === 1);
     clock.pass(60_000);
-    store.requestIndex('gadgets', undefined, document);
+    store.requestIndex('gadgets', undefined, { ...document, version: 2 });
     await settle();
     expect(etcd.requests).toHaveLength(1);
-    store.requestIndex('gadgets', undefined, { ...document, version: 2 });
+    store.requestIndex('gadgets', undefined, { ...document, version: 3, selector: 'gadgets a=b' });
     await waitFor(() => changed.mock.calls.length === 2);
     expect(etcd.requests).toHaveLength(2);
   });

@@ -7,9 +7,9 @@ import { waitFor } from '../../../support/waitFor';
 import { never, putPods, ready, rig } from './support';
 
 const settle = () => new Promise((resolve) => setTimeout(resolve, 20));
-const document = { uri: 'file:///web.yaml', version: 1 };
+const document = { uri: 'file:///web.yaml', version: 1, selector: 'app=web' };
 let edits = 1;
-const edited = () => ({ ...document, version: ++edits });
+const edited = () => ({ ...document, version: ++edits, selector: `app=${edits}` });
 const matches = (index: LabelIndex | undefined, text: string) =>
   index?.countMatches([{ label: parseLabelSelector(text), field: undefined }]);
 
