@@ -5,6 +5,8 @@ import type { OpenedObject } from '#protocol/model';
 
 const MAX_TITLE_LENGTH = 120;
 const EXTENSION = /\.(?:yaml|json|txt)$/;
+/** Fits an editor beside the panel, and ends with its sentence. */
+const SHORT_LINE = /\S[^.]{0,36}\.?(?= |$)/g;
 
 export const SHOW_RECOVERY = 'Show manifests for recovery';
 
@@ -23,7 +25,7 @@ export function objectText(
     ...(revealed ? ['Values of this Secret are revealed.'] : []),
   ];
   if (findKind(text) === 'PersistentVolume')
-    lines.push(...asSentence(volumeWarning(SHOW_RECOVERY)).split(/(?<=\.) /));
+    lines.push(...(asSentence(volumeWarning(SHOW_RECOVERY)).match(SHORT_LINE) ?? []));
   if (lines.length === 0) return text;
   return `${lines.map((line) => `# ${line}`).join('\n')}\n${text}`;
 }

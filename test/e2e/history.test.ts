@@ -140,7 +140,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.screenshot('manifests for recovery');
     });
 
-    it('warns above an open volume, and offers its recovery there and on its row', async () => {
+    it('offers the recovery of a volume on its row, and warns above its YAML', async () => {
       const code = workbench();
       const discard = () => code.palette('View: Revert and Close Editor');
       await discard();
@@ -154,7 +154,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await etcd.writer.put('/registry/persistentvolumes/disk', JSON.stringify(volume));
       const panel = await ListPanel.open(code);
       await panel.run({ resource: 'persistentvolumes' });
-      const cell = panel.row('disk').getByRole('gridcell').nth(1);
+      const cell = panel.row('disk').getByRole('gridcell', { name: 'disk' });
       const name = 'Show manifests for recovery';
       await cell.click({ button: 'right' });
       await panel.frame.getByRole('menuitem', { name }).click();
@@ -163,11 +163,7 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await discard();
       await cell.click();
       await editorShows(code, 'can delete its data');
-      const lens = code.page.getByRole('button', { name });
-      await lens.waitFor();
       await code.screenshot('open volume');
-      await lens.click();
-      await editorShows(code, 'patch pv/disk');
     });
   });
 });

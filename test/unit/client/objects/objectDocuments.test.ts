@@ -247,8 +247,8 @@ describe('ObjectDocuments', () => {
     const { documents, open } = setup(() => ({ ...object, text }));
     await open();
     const warning =
-      '# Creating a PersistentVolume from this output can delete its data.\n' +
-      '# Use "Show manifests for recovery" on an etcd or a snapshot.\n';
+      '# Creating a PersistentVolume from this\n# output can delete its data.\n' +
+      '# Use "Show manifests for recovery" on\n# an etcd or a snapshot.\n';
     expect(documents.provideTextDocumentContent(opened()[0]!)).toBe(warns ? warning + text : text);
   });
 
