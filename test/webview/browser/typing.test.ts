@@ -166,10 +166,11 @@ describe.skipIf(noBrowser)('while the user types', () => {
     await waitFor(() => panel.host.called('resources').length === 1, { timeoutMs: patienceMs });
     panel.host.notify('resourcesSoFar', data.resources.slice(0, 1));
     const note = panel.page.getByText('Reading more names…');
-    await panel.page.getByRole('option', { name: /^configmaps/ }).waitFor();
+    const configMaps = panel.page.getByRole('option', { name: /^configmaps/ });
+    await configMaps.waitFor();
     expect(await note.count()).toBe(1);
     await box('resource').fill('nod');
-    await panel.settled();
+    await configMaps.waitFor({ state: 'detached' });
     expect(await note.isVisible()).toBe(true);
     answer();
     await panel.page.getByRole('option', { name: /^nodes/ }).waitFor();
