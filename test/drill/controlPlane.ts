@@ -115,6 +115,8 @@ async function startParts(
     const managerFlags = [
       // The Nodes have no kubelets to send heartbeats.
       '--node-monitor-grace-period=24h',
+      // A claim that the controller saw before its volume waits for the next round, by default 15 s.
+      '--pvclaimbinder-sync-period=1s',
       `--flex-volume-plugin-dir=${join(dir, 'flex')}`,
     ];
     stops.push(await startController(programs, 'kube-controller-manager', server, managerFlags));

@@ -30,21 +30,18 @@ const claimSpec = (storageClassName: string): object => ({
 const claim = (name: string, storageClass: string): object =>
   object('v1', 'PersistentVolumeClaim', name, { spec: claimSpec(storageClass) });
 
-const volume = (disks: string, name: string, spec: object, annotations: object = {}): object =>
+/** When its claim is gone, the controller manager deletes it with its folder, if that is below /tmp. */
+const volume = (disks: string, name: string, storageClassName: string, spec: object = {}): object =>
   object('v1', 'PersistentVolume', name, {
-    metadata: { name, annotations },
     spec: {
       capacity: { storage: '1Gi' },
       accessModes: ['ReadWriteOnce'],
       hostPath: { path: join(disks, name) },
+      persistentVolumeReclaimPolicy: 'Delete',
+      storageClassName,
       ...spec,
     },
   });
-
-const policy = (persistentVolumeReclaimPolicy: string, storageClassName: string): object => ({
-  persistentVolumeReclaimPolicy,
-  storageClassName,
-});
 
 const pods = (app: string, spec: object = {}): object => ({
   metadata: { labels: { app } },
@@ -71,22 +68,28 @@ const service = (name: string, spec: object): object =>
 
 const list = (items: object[]): string => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 
-export const DEPOT_VOLUMES = ['disk-a', 'disk-b', 'disk-c'];
+const cronJob = (name: string, spec: object = {}): object =>
+  object('batch/v1', 'CronJob', name, {
+    spec: { schedule: '0 0 29 2 *', jobTemplate: { spec: jobSpec(name) }, ...spec },
+  });
+
+const reservedFor = (name: string): object => ({ claimRef: { namespace: 'depot', name } });
+
+/** The volume of each claim. */
+export const DEPOT_VOLUMES = {
+  files: 'disk-a',
+  'data-ledger-0': 'disk-b',
+  'data-ledger-1': 'disk-c',
+};
 
 export const depot = (disks: string): string =>
   list([
     object('v1', 'Namespace', 'depot', {
       metadata: { name: 'depot', labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } },
     }),
-    volume(disks, 'disk-a', policy('Retain', 'kept')),
-    // The controller manager deletes this one with its folder, but only if that is below /tmp.
-    volume(disks, 'disk-b', policy('Delete', 'local')),
-    // This one outlasts its claim, since its provisioner does not run.
-    volume(disks, 'disk-c', policy('Delete', 'remote'), {
-      'pv.kubernetes.io/provisioned-by': 'example.com/disks',
-    }),
-    claim('files', 'kept'),
-    claim('reports', 'remote'),
+    volume(disks, 'disk-b', 'local', reservedFor('data-ledger-0')),
+    volume(disks, 'disk-c', 'local', reservedFor('data-ledger-1')),
+    claim('files', 'charted'),
     object('v1', 'Secret', 'login', { stringData: { word: 'invented' } }),
     object('v1', 'ServiceAccount', 'clerk'),
     object('rbac.authorization.k8s.io/v1', 'RoleBinding', 'clerk', {
@@ -95,31 +98,38 @@ export const depot = (disks: string): string =>
     }),
     service('front', { type: 'NodePort' }),
     service('ledger', { clusterIP: 'None' }),
-    workload('Deployment', 'front', ['files', 'reports']),
+    workload('Deployment', 'front', ['files']),
     workload('StatefulSet', 'ledger', [], {
+      replicas: 2,
       serviceName: 'ledger',
       volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec('local') }],
     }),
     object('batch/v1', 'Job', 'seed', { spec: jobSpec('seed') }),
-    object('batch/v1', 'CronJob', 'sweep', {
-      spec: { schedule: '0 0 29 2 *', jobTemplate: { spec: jobSpec('sweep') } },
-    }),
+    cronJob('sweep'),
   ]);
 
 export const shop = (disks: string): string =>
   list([
     object('v1', 'Namespace', 'shop'),
-    volume(disks, 'disk-d', policy('Delete', 'shared')),
+    volume(disks, 'disk-d', 'shared'),
     claim('uploads', 'shared'),
     object('v1', 'ConfigMap', 'settings', { data: { mode: 'safe' } }),
     workload('Deployment', 'cart', []),
     workload('Deployment', 'web', ['uploads']),
   ]);
 
-/** An upgrade to another version changes the ConfigMap and the Deployment's image. */
-export function writeChart(folder: string, version: string): void {
+/** What a GitOps tool and a provisioner make after the claim of `shop` was deleted. */
+export const newUploads = (disks: string): string =>
+  list([volume(disks, 'disk-e', 'shared'), claim('uploads', 'shared')]);
+
+/** Writes the chart `till`. Each version has another image, and only 1.0.0 has the setting `debug`. */
+export function writeChart(disks: string, version: string): void {
+  const folder = join(disks, 'till');
+  const data = version === '1.0.0' ? { version, debug: 'all' } : { version };
   const objects = [
-    object('v1', 'ConfigMap', 'till', { data: { version } }),
+    volume(disks, 'disk-a', 'charted'),
+    object('v1', 'ConfigMap', 'till', { data }),
+    cronJob('report', { suspend: false }),
     object('batch/v1', 'Job', 'migrate', { spec: jobSpec('migrate') }),
     workload('Deployment', 'till', [], {
       template: pods('till', { containers: [{ name: 'main', image: `till:${version}` }] }),

@@ -1,26 +1,40 @@
 /**
- * Deletes objects on a real control plane, and recovers them with the commands of docs/backups.md: into
- * the same cluster, and into an empty one. Each test goes on where the one before it ended.
+ * Deletes objects on a real control plane, and recovers them with the commands of docs/backups.md and
+ * of the printed summary, in their order. Each test goes on where the one before it ended.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { compactAndSave } from '../cluster/snapshot';
 import { findHelm, newestHelm } from '../helm/helm.mjs';
+import { findProgram } from '../support/findProgram';
+import { longDialTimeout } from '../support/longDialTimeout';
 import { dist } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
-import { depot, DEPOT_VOLUMES, fileOf, fillDisk, shop, writeChart } from './depot';
+import { depot, DEPOT_VOLUMES, fileOf, fillDisk, newUploads, shop, writeChart } from './depot';
 import { soon } from './installedApp';
 import { liveClusterMissing, startLiveCluster, type LiveCluster } from './liveCluster';
 
 const helm = findHelm(newestHelm);
 const isMissing =
-  liveClusterMissing() || requireOrSkip('Helm', helm, 'see node test/programs/get.mjs');
+  liveClusterMissing() ||
+  requireOrSkip('etcdctl', findProgram('etcdctl'), 'put it on the PATH') ||
+  requireOrSkip('Helm', helm, 'see node test/programs/get.mjs');
 
 const guide = readFileSync(join(import.meta.dirname, '../../docs/backups.md'), 'utf8');
-const commands: string[] = guide.match(/(?<=^\$ ).*/gm) ?? [];
+const commandsIn = (text: string): string[] => text.match(/(?<=^\$ ).*/gm) ?? [];
+const commands = commandsIn(guide);
+
+/** Only for a claim that a Pod keeps terminating. */
+const STOP_LEDGER = 'patch statefulset ledger';
+
+/** From the first command to the check after `create`, without the sections that only read a backup. */
+const guideSteps = commandsIn(
+  guide.replace(/^## Open a backup[^]*(?=^## Get back a namespace)|^### 5[^]*/gm, ''),
+).filter((line) => !line.includes(STOP_LEDGER));
+
+const SHOP_VOLUMES = { uploads: 'disk-d' };
 
 /** What must come back as it was, apart from a Service's addresses. */
 const UNCHANGED = 'deploy,sts,svc,cm,secret,pvc,sa,rolebinding';
@@ -29,8 +43,14 @@ interface Stored {
   readonly kind: string;
   readonly metadata: { name: string; uid: string; labels?: Record<string, string> };
   readonly data?: object;
-  readonly spec?: Readonly<Record<string, unknown>>;
+  readonly spec?: Readonly<Record<string, unknown>> & { claimRef?: { uid: string } };
   readonly status: { phase?: string; conditions?: { type: string; status: string }[] };
+}
+
+interface Result {
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly code: number;
 }
 
 let cluster: LiveCluster;
@@ -49,39 +69,88 @@ const byName = <T>(objects: Stored[], pick: (object: Stored) => T): Record<strin
 
 const phases = async (what: string) => byName(await read(what), ({ status }) => status.phase);
 
-const save = (file: string): Promise<void> => compactAndSave(cluster, 1, join(dir, file));
+const etcdctlEnv = (): Record<string, string> => ({
+  ...longDialTimeout,
+  ETCDCTL_ENDPOINTS: cluster.etcdUrl,
+  ETCDCTL_CACERT: cluster.certificates.ca,
+  ETCDCTL_CERT: cluster.certificates.clientCert,
+  ETCDCTL_KEY: cluster.certificates.clientKey,
+});
 
-function shell(line: string): Promise<{ stdout: string; stderr: string }> {
+async function shell(line: string): Promise<Result> {
+  followed.add(line);
   const script = line
     .replace(/^etcd-list/, '"$NODE" "$CLI"')
-    .replace('context prod', 'context test');
+    .replaceAll(/context (prod|CONTEXT)/g, 'context test');
   const PATH = [dirname(helm!), cluster.env.PATH].join(delimiter);
-  const env = { ...cluster.env, PATH, NODE: process.execPath, CLI: join(dist, 'cli/main.js') };
-  return promisify(execFile)('sh', ['-c', script], { cwd: dir, env });
-}
-
-/** Runs the guide's commands that contain the text, in the guide's order. Returns all their output. */
-async function follow(text: string, edit = (line: string) => line): Promise<string> {
-  const lines = commands.filter((line) => line.includes(text));
-  if (lines.length === 0) throw new Error(`The guide has no command with "${text}"`);
-  let output = '';
-  for (const line of lines) {
-    followed.add(line);
-    const { stdout, stderr } = await shell(edit(line));
-    output += stdout + stderr;
-  }
-  return output;
-}
-
-/** The error lines of a `kubectl create` of the guide. */
-const create = (file: string): Promise<string[]> =>
-  follow(`create -f ${file}`).then(
-    () => [],
-    (error: unknown) => (error as { stderr: string }).stderr.trim().split('\n'),
+  const programs = { PATH, NODE: process.execPath, CLI: join(dist, 'cli/main.js') };
+  const env = { ...cluster.env, ...programs, ...(line.startsWith('etcdctl') && etcdctlEnv()) };
+  return promisify(execFile)('sh', ['-c', script], { cwd: dir, env }).then(
+    (output) => ({ ...output, code: 0 }),
+    (error: unknown) => error as Result,
   );
+}
+
+function guideCommand(text: string): string {
+  const line = commands.find((each) => each.includes(text));
+  if (line === undefined) throw new Error(`The guide has no command with "${text}"`);
+  return line;
+}
+
+/** Runs the guide's first command that contains the text, and returns all its output. */
+async function follow(text: string, edit = (line: string) => line): Promise<string> {
+  const { stdout, stderr, code } = await shell(edit(guideCommand(text)));
+  if (code !== 0) throw new Error(stderr);
+  return stdout + stderr;
+}
+
+const save = (file: string): Promise<string> =>
+  follow('snapshot save', (line) => line.replace('depot.db', file));
+
+/** Runs `recover`, and returns its summary with the commands in it. */
+async function summarize(args: string, exitCode = 0): Promise<{ text: string; steps: string[] }> {
+  const { stderr, code } = await shell(`etcd-list recover ${args} --show-secrets > FILE`);
+  expect(code, stderr).toBe(exitCode);
+  return { text: stderr, steps: stderr.match(/(?<=^ {2})kubectl --context CONTEXT .*/gm) ?? [] };
+}
+
+/** A person is slower than the controller that releases a volume. */
+const volumesSettle = (): Promise<unknown> =>
+  soon(async () => {
+    const claims = new Set((await read('pvc -A')).map(({ metadata }) => metadata.uid));
+    const bound = (await read('pv')).filter(({ status }) => status.phase === 'Bound');
+    expect(bound.filter(({ spec }) => !claims.has(spec!.claimRef!.uid))).toEqual([]);
+  });
+
+/**
+ * Runs the commands in order, whether or not they fail, and returns the lines of their errors.
+ * A deletion goes on only once a command has shown `Terminating`, through `letDeletionEnd`.
+ */
+async function runSteps(
+  steps: readonly string[],
+  letDeletionEnd?: () => Promise<unknown>,
+): Promise<string[]> {
+  const errors: string[] = [];
+  let hasWaited = false;
+  for (const line of steps) {
+    const { stdout, stderr } = await shell(line);
+    if (/^kubectl \S+ \S+ (patch|create) /.test(line)) errors.push(...(stderr.match(/.+/g) ?? []));
+    if (!stdout.includes('Terminating')) continue;
+    hasWaited = true;
+    await letDeletionEnd?.();
+    await soon(async () => expect((await shell(line)).stdout).not.toContain('Terminating'));
+    await volumesSettle();
+  }
+  expect(hasWaited).toBe(letDeletionEnd !== undefined);
+  return errors;
+}
 
 const alreadyExists = (name: string): unknown =>
   expect.stringMatching(new RegExp(`AlreadyExists.*"${name}" already exists$`));
+
+const notFound = (name: string): unknown => expect.stringMatching(`NotFound.*"${name}"`);
+
+const refused: unknown = expect.stringContaining('the server rejected our request');
 
 async function contents(namespace: string): Promise<object[]> {
   return (await read(`${UNCHANGED} -n ${namespace}`))
@@ -93,39 +162,62 @@ async function contents(namespace: string): Promise<object[]> {
     });
 }
 
+const policies = async () =>
+  byName(await read('pv'), ({ spec }) => spec?.['persistentVolumeReclaimPolicy']);
+
+const suspensions = async () =>
+  byName(await read('jobs,cronjobs -n depot'), ({ spec }) => spec?.['suspend']);
+
 /** Once a volume is bound and has Retain, nothing deletes it any more. */
-async function expectDataKept(namespace: string, volumes: readonly string[]): Promise<void> {
+async function expectDataKept(namespace: string, volumes: Record<string, string>): Promise<void> {
   await soon(async () => {
-    const claims = Object.values(await phases(`pvc -n ${namespace}`));
-    expect(claims).toEqual(volumes.map(() => 'Bound'));
+    const claims = await read(`pvc -n ${namespace}`);
+    const bound = claims.filter(({ status }) => status.phase === 'Bound');
+    expect(byName(bound, ({ spec }) => spec?.['volumeName'])).toEqual(volumes);
   });
-  const states = byName(await read('pv'), ({ spec, status }) => [
-    status.phase,
-    spec?.['persistentVolumeReclaimPolicy'],
-  ]);
-  for (const name of volumes) {
-    expect(states[name]).toEqual(['Bound', 'Retain']);
+  const policy = await policies();
+  for (const name of Object.values(volumes)) {
+    expect(policy[name]).toBe('Retain');
     expect(readFileSync(fileOf(dir, name), 'utf8')).toBe(name);
   }
   await kubectl(`rollout status deploy,sts -n ${namespace}`);
 }
 
 async function expectNoJobRuns(): Promise<void> {
-  const suspended = byName(await read('jobs,cronjobs -n depot'), ({ spec }) => spec?.['suspend']);
-  expect(suspended).toEqual({ seed: true, sweep: true });
+  expect(await suspensions()).toEqual({ seed: true, sweep: true, report: true });
   await kubectl('wait job/seed -n depot --for=condition=Suspended --timeout=300s');
   expect(await read('pods -n depot -l job-name')).toEqual([]);
 }
 
-async function expectHelmUpgrades(): Promise<void> {
-  writeChart(join(dir, 'till'), '2.0.0');
-  await expect(follow('upgrade till', (line) => line.replace(/ --force\S+/, ''))).rejects.toThrow(
-    'conflict with "kubectl-create"',
-  );
-  expect(await follow('upgrade till')).toContain('STATUS: deployed');
-  expect(await kubectl('get deploy till -n depot -o jsonpath={..image}')).toBe('till:2.0.0');
-  // The guide warns that the chart's finished Job runs again.
-  expect(await kubectl('get job migrate -n depot -o jsonpath={.spec.suspend}')).toBe('false');
+/** Upgrades with the guide's command, or with another flag in it. Returns the chart's settings. */
+async function upgrade(version: string, flag?: string): Promise<object | undefined> {
+  writeChart(dir, version);
+  await follow('upgrade till', (line) => line.replace(/--server-side\S+/, (own) => flag ?? own));
+  expect(await kubectl('get deploy till -n depot -o jsonpath={..image}')).toBe(`till:${version}`);
+  return byName(await read('cm -n depot'), ({ data }) => data)['till'];
+}
+
+/** An earlier recovery set Retain, which would hide a missing step. */
+const endangerDisks = (): Promise<string> =>
+  kubectl('patch pv disk-a disk-b disk-c -p {"spec":{"persistentVolumeReclaimPolicy":"Delete"}}');
+
+/** Leaves a claim that a Pod still uses, in a StatefulSet that deletes the claims of removed Pods. */
+async function startDeletingClaim(): Promise<void> {
+  await endangerDisks();
+  const spec = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
+  await kubectl(`patch sts ledger -n depot -p ${JSON.stringify({ spec })}`);
+  await kubectl('delete pvc data-ledger-0 -n depot --wait=false');
+}
+
+/** The namespace terminates until the returned function is called, as with Pods that are slow to stop. */
+async function startDeletingNamespace(): Promise<() => Promise<string>> {
+  const setFinalizers = (finalizers: string[] | null): Promise<string> =>
+    kubectl(
+      `patch pod ledger-0 ledger-1 -n depot -p ${JSON.stringify({ metadata: { finalizers } })}`,
+    );
+  await setFinalizers(['example.com/slow']);
+  await kubectl('delete namespace depot --wait=false');
+  return () => setFinalizers(null);
 }
 
 /** Also shows that a volume's files really can be lost here. They come back from the storage's backup. */
@@ -150,11 +242,13 @@ describe.skipIf(isMissing)('the guide to backups', () => {
   });
 
   beforeAll(async () => {
-    for (const volume of [...DEPOT_VOLUMES, 'disk-d']) fillDisk(dir, volume);
+    for (const volume of Object.values({ ...DEPOT_VOLUMES, ...SHOP_VOLUMES }))
+      fillDisk(dir, volume);
     await kubectl('create -n shop -f -', shop(dir));
     await kubectl('create -n depot -f -', depot(dir));
-    writeChart(join(dir, 'till'), '1.0.0');
-    await shell('helm install till ./till -n depot');
+    writeChart(dir, '1.0.0');
+    const { code, stderr } = await shell('helm install till ./till -n depot');
+    expect(code, stderr).toBe(0);
 
     // As if an operator had made the Secret. The recovered owner has another uid.
     const uid = await kubectl('get sts ledger -n depot -o jsonpath={.metadata.uid}');
@@ -164,7 +258,7 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     );
 
     await soon(async () => {
-      expect(Object.values(await phases('pods -A'))).toEqual(Array(7).fill('Running'));
+      expect(Object.values(await phases('pods -A'))).toEqual(Array(8).fill('Running'));
     });
     const [pod] = Object.keys(await phases('pods -n depot -l job-name=migrate'));
     await kubectl(
@@ -180,16 +274,10 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     await kubectl('delete deploy/web pvc/uploads -n shop');
     await loseAndRestoreDisk('disk-d');
     await save('shop.db');
-    expect(await follow('recover deployment web')).toMatch(/already be gone[^]*disk-d/);
-    expect(await create('web.yaml')).toEqual([]);
-    await expectDataKept('shop', ['disk-d']);
+    expect(await follow('recover deployment web')).toMatch(/not Retain[^]*disk-d/);
+    await follow('create -f web.yaml');
+    await expectDataKept('shop', SHOP_VOLUMES);
     expect(await contents('shop')).toEqual(shopBefore);
-  });
-
-  it('leaves a claim and a volume that still exist as they are', async () => {
-    await kubectl('delete deploy/web -n shop');
-    expect(await create('web.yaml')).toEqual(['disk-d', 'uploads'].map(alreadyExists));
-    await expectDataKept('shop', ['disk-d']);
   });
 
   it('reads the backup with resources, serve and history', async () => {
@@ -198,37 +286,93 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     expect(await follow('etcd-list history')).toMatch(/changed +shop\/settings .* data\.mode/);
   });
 
-  it('recovers a deleted namespace into the cluster that still has two of its volumes', async () => {
-    await kubectl('delete namespace depot');
-    await loseAndRestoreDisk('disk-b');
-    const left = ['disk-a', 'disk-c'];
+  it('names both volumes of a claim that was made again, and loses neither', async () => {
+    await kubectl('delete deploy/web pvc/uploads -n shop');
+    fillDisk(dir, 'disk-e');
+    await kubectl('create -n shop -f -', newUploads(dir));
     await soon(async () => {
-      expect(await phases('pv')).toMatchObject({ 'disk-a': 'Released', 'disk-c': 'Released' });
+      expect(await phases('pv')).toMatchObject({ 'disk-d': 'Released', 'disk-e': 'Bound' });
     });
-    await save('depot.db');
-    expect(await follow('recover -n depot')).toContain('kubectl --context CONTEXT create');
-    for (const name of left) await follow('patch pv', (line) => line.replace('disk-a', name));
-    expect(await create('depot.yaml')).toEqual(left.map(alreadyExists));
-    await expectDataKept('depot', DEPOT_VOLUMES);
-    expect(await follow('get pvc')).toMatch(/^data-ledger-0 +Bound +disk-b/m);
-    await expectNoJobRuns();
-    expect(await contents('depot')).toEqual(depotBefore);
-    await expectHelmUpgrades();
+    await save('again.db');
+    const { steps } = await summarize('deployment web -n shop --snapshot again.db', 1);
+    expect(steps[0]).toMatch(/(disk-[de].*){2}Retain/);
+    expect(await runSteps(steps)).toContainEqual(alreadyExists('uploads'));
+    await expectDataKept('shop', { uploads: 'disk-e' });
+    expect(existsSync(fileOf(dir, 'disk-d'))).toBe(true);
   });
 
-  it('recovers both from an older backup into an empty cluster', async () => {
-    await cluster.stop();
-    cluster = await startLiveCluster();
-    const older = (line: string) => line.replace(/\w+\.db/, 'nightly.db');
-    await follow('recover -n depot', older);
-    await follow('recover deployment web', older);
-    await kubectl('create namespace shop');
-    expect([await create('depot.yaml'), await create('web.yaml')]).toEqual([[], []]);
+  it('changes no volume if the namespace has none', async () => {
+    const elsewhere = commands[0]!.replace('depot', 'default');
+    expect((await shell(elsewhere)).stderr).toContain('no name was specified');
+    expect(await policies()).toMatchObject({ 'disk-a': 'Delete', 'disk-b': 'Delete' });
+  });
+
+  it.each([
+    ['guide', () => Promise.resolve(guideSteps)],
+    ['summary', async () => (await summarize('-n depot --snapshot nightly.db')).steps],
+  ])('recovers a claim that is still terminating, by the %s', async (_, findSteps) => {
+    const otherUids = (): Promise<string> =>
+      kubectl('get pv disk-a disk-c -o jsonpath={..claimRef.uid}');
+    const before = await otherUids();
+    await startDeletingClaim();
+    const errors = await runSteps(await findSteps(), () => follow(STOP_LEDGER));
+    const exists = /AlreadyExists|"front".*port is already allocated/;
+    expect(errors.filter((line) => !exists.test(line))).toEqual([refused, refused]);
+    await follow('scale statefulset ledger');
     await expectDataKept('depot', DEPOT_VOLUMES);
-    await expectDataKept('shop', ['disk-d']);
+    expect(await otherUids()).toBe(before);
+    expect(await contents('depot')).toEqual(depotBefore);
+  });
+
+  it('recovers a namespace that is still terminating, by the guide', async () => {
+    await endangerDisks();
+    const errors = await runSteps(guideSteps, await startDeletingNamespace());
+    expect(errors.toSorted()).toEqual(Object.values(DEPOT_VOLUMES).map(alreadyExists));
+    await expectDataKept('depot', DEPOT_VOLUMES);
     await expectNoJobRuns();
     expect(await contents('depot')).toEqual(depotBefore);
-    await expectHelmUpgrades();
+  });
+
+  it('upgrades the recovered release, and later upgrades need no flag', async () => {
+    await expect(upgrade('2.0.0', '')).rejects.toThrow('conflict with "kubectl-create"');
+    expect(await upgrade('2.0.0')).toEqual({ version: '2.0.0' });
+    expect(await upgrade('3.0.0', '')).toEqual({ version: '3.0.0' });
+  });
+
+  it("loses Retain and suspend only where the upgrade's chart sets them", async () => {
+    expect(await policies()).toMatchObject({ 'disk-a': 'Delete', 'disk-b': 'Retain' });
+    expect(await suspensions()).toEqual({ seed: true, sweep: true, report: false, migrate: false });
+  });
+
+  it('recovers a terminating namespace by the summary, although one volume is gone', async () => {
+    await endangerDisks();
+    await kubectl('delete deploy/front pvc/files -n depot');
+    await loseAndRestoreDisk('disk-a');
+    const letDeletionEnd = await startDeletingNamespace();
+    const { text, steps } = await summarize('-n depot --snapshot nightly.db');
+    expect(text.split('\n')[1]).toMatch(/ patch (pv\/disk-[abc] ){3}.*Retain/);
+    expect((await runSteps(steps, letDeletionEnd)).toSorted()).toEqual([
+      alreadyExists('disk-b'),
+      alreadyExists('disk-c'),
+      notFound('disk-a'),
+      notFound('disk-a'),
+    ]);
+    await expectDataKept('depot', DEPOT_VOLUMES);
+    expect(await contents('depot')).toEqual(depotBefore);
+  });
+
+  it('recovers an older backup into an empty cluster', async () => {
+    await cluster.stop();
+    cluster = await startLiveCluster();
+    await follow('recover -n depot', (line) => line.replace('depot.db', 'nightly.db'));
+    await follow('create -f depot.yaml');
+    await expectDataKept('depot', DEPOT_VOLUMES);
+    await expectNoJobRuns();
+    expect(await contents('depot')).toEqual(depotBefore);
+  });
+
+  it('keeps a removed setting with --force-conflicts, as the guide warns', async () => {
+    expect(await upgrade('2.0.0', '--force-conflicts')).toEqual({ version: '2.0.0', debug: 'all' });
   });
 
   it('runs a Job once it is resumed', async () => {
