@@ -230,7 +230,7 @@ describe('other commands', () => {
     expect(code).toBe(0);
     expectGolden('resources.txt', stdout);
     const requests = small.calls.slice(before).map(({ request }) => request);
-    expect(requests).toMatchObject([{ keysOnly: true }]);
+    expect(requests).toMatchObject([{ keysOnly: true }, { keysOnly: true }]);
   });
 
   it('resources finds the scope of a custom resource without reading a value', async () => {
