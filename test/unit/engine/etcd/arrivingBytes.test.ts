@@ -254,7 +254,7 @@ describe('behind another reply', () => {
 describe('an idle connection', () => {
   const sleep = (ms: number): void => void vi.setSystemTime(Date.now() + ms);
 
-  it('gets one ping for all waiting calls, and none between calls in a row', async () => {
+  it('gets one ping for each answer, and none between calls in a row', async () => {
     const { read, open, nextCall, pings, proxy } = await start();
     await read();
     await read();
@@ -303,6 +303,24 @@ describe('an idle connection', () => {
     answer(await nextCall());
     expect(await outcomeOf(call)).toBe('answered');
     expect(observer.closed).not.toHaveBeenCalled();
+  });
+
+  it.each([0, 1])('is still idle after we cancel a call that got %i bytes', async (bytes) => {
+    const { read, open, nextCall, pings } = await start();
+    await read();
+    const [stop, onBytes] = [new AbortController(), vi.fn()];
+    const call = track(open.range({ signal: stop.signal, onBytes }));
+    const stream = await nextCall();
+    if (bytes > 0) {
+      begin(stream);
+      stream.write(LARGE.subarray(0, bytes));
+      await waitFor(() => onBytes.mock.calls.length > 0);
+    }
+    sleep(HOUR_MS);
+    stop.abort();
+    await outcomeOf(call);
+    await read();
+    expect(pings()).toBe(1);
   });
 
   it('is not pinged once it has closed', async () => {
