@@ -35,12 +35,12 @@ export class Silence {
   }
 }
 
-/** Returns a function that says whether the counter has grown this much since its last call. */
-export function followGrowth(countBytes: () => number, minBytes = MIN_BUSY_BYTES): () => boolean {
+/** Returns a function that says whether the counter has grown by more than pings since its last call. */
+export function followGrowth(countBytes: () => number): () => boolean {
   let last = countBytes();
   return () => {
     const before = last;
     last = countBytes();
-    return last - before >= minBytes;
+    return last - before >= MIN_BUSY_BYTES;
   };
 }

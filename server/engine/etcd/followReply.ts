@@ -25,10 +25,9 @@ export interface ReplyListeners {
 /** Call the result when the call is over. */
 export function followReply(listeners: ReplyListeners, call: EventEmitter): () => void {
   const { lane, method, queuedBehind, silence, observer, onBytes, clock } = listeners;
-  const startedAt = clock.monotonic();
   const isUnary = method !== 'rangeStream' && method !== 'watch';
   let wire: Wire | undefined;
-  let [received, firstByteMs] = [0, 0];
+  let received = 0;
   let expected: number | undefined;
 
   const onData = (data: Buffer): void => {
@@ -39,13 +38,12 @@ export function followReply(listeners: ReplyListeners, call: EventEmitter): () =
     silence?.reset();
     // The error page of a proxy is no sign of etcd.
     if (wire.httpStatusCode !== 200) return;
-    if (received === 0) {
-      firstByteMs = clock.monotonic() - startedAt;
-      if (isUnary && data.length >= HEADER_BYTES) expected = HEADER_BYTES + data.readUInt32BE(1);
+    if (isUnary && received === 0 && data.length >= HEADER_BYTES) {
+      expected = HEADER_BYTES + data.readUInt32BE(1);
     }
     received += data.length;
     observer?.answered(lane.endpoint, undefined);
-    onBytes?.({ received, expected, firstByteMs });
+    onBytes?.({ received, expected });
   };
   call.once('metadata', () => {
     wire = findWire(call);

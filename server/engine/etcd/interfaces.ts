@@ -67,8 +67,6 @@ export interface ArrivingBytes {
   readonly received: number;
   /** What `received` will be at the end; undefined for a stream. */
   readonly expected: number | undefined;
-  /** From the start of the call, including any connecting, to the first byte of its reply. */
-  readonly firstByteMs: number;
 }
 
 export interface CallOptions {

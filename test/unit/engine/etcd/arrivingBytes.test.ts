@@ -155,12 +155,7 @@ describe('a reply that is arriving', () => {
     await sendFor(20);
     expect(observer.answered).toHaveBeenCalledWith(proxy.endpoint, undefined);
     expect(await finish()).toBe('answered');
-    expect(seen.at(-1)).toEqual({
-      received: LARGE.length,
-      expected,
-      firstByteMs: seen[0]?.firstByteMs,
-    });
-    expect(seen[0]?.firstByteMs).toBeGreaterThan(0);
+    expect(seen.at(-1)).toEqual({ received: LARGE.length, expected });
   });
 
   it('survives the timeout and the keepalive at a few bytes a second', async () => {

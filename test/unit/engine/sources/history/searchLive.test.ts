@@ -54,7 +54,7 @@ it.each(['arrives', 'is queued'])('keeps a watch while its reply %s', async (sta
   const searching = searchLive(reader, searchOfApp());
   const call = await waitFor(() => scripted.calls[0]);
   for (let received = 1; received < 10; received++) {
-    if (!isQueued) call.options?.onBytes?.({ received, expected: undefined, firstByteMs: 0 });
+    if (!isQueued) call.options?.onBytes?.({ received, expected: undefined });
     vi.advanceTimersByTime(PROGRESS_DEADLINE_MS / 2);
   }
   expect(call.cancelled).toBe(false);
