@@ -17,6 +17,8 @@ export const languageContributions = {
   configurationDefaults: {
     'workbench.editorAssociations': { 'etcd-list-rule:/**/*.md': 'vscode.markdown.preview.editor' },
     [`[${queryLanguage}]`]: { 'editor.snippetSuggestions': 'none' },
+    // Enter after a value that is typed in full starts a new line.
+    '[yaml]': { 'editor.acceptSuggestionOnEnter': 'smart' },
   },
   grammars: [
     {

@@ -9,14 +9,18 @@ import {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { qualifiedName } from '#common/groupResource';
+import { cellText } from '#common/text/escape';
 import type { IndexedPath } from '#selectors/language/across/checkAcross';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { isReleaseLabel } from '#selectors/language/manifest/checkVersionLabels';
 import type { ManifestCompletionContext } from '#selectors/language/manifest/completion';
+import { isDeprecatedLabel } from '#selectors/language/manifest/deprecatedLabels';
+import { CONTROLLER_LABEL } from '#selectors/language/manifest/roles';
 import { isTarget } from '#selectors/language/manifest/summary';
 import {
   completionItems,
   filterCandidates,
+  sampleNote,
   type StoredNames,
   type CompletionItem,
   type CompletionItems,
@@ -38,7 +42,7 @@ export interface CompletionParts {
 }
 
 /** Longest time that completion waits for etcd or the workspace. What comes later is there the next time. */
-export const WAIT_MS = 1000;
+const WAIT_MS = 1000;
 
 /** Characters that start completion; letters always do. */
 export const TRIGGERS = [' ', ':', '=', ',', '(', '!', '/', '-', '"', "'", '&', '?', '{'];
@@ -66,11 +70,19 @@ export async function complete(
     isAlone || waitForWorkspace(parts.readWorkspace),
     storedNames(parts, context, signal),
   ]);
-  const places = isAlone ? [] : await parts.analyses.placesOf(document);
+  const places = usesWorkspace(context) ? await parts.analyses.placesOf(document) : [];
   if (document.version !== version) return askAgain;
   const found = mergedItems(context, places, names);
-  const items = found.items.map((item, i) => itemOf(document, context, item, i));
-  return { isIncomplete: !found.complete || !isRead, items };
+  const items = found.items.map((item, i) =>
+    itemOf(document, context, withNote(item, i, names), i),
+  );
+  return { isIncomplete: !found.complete || !isRead || names.isReading === true, items };
+}
+
+/** An editor's list has no place for a note but its rows, and an extra row could be accepted. */
+function withNote(item: CompletionItem, position: number, { note }: ReadNames): CompletionItem {
+  if (note === undefined || position > 0) return item;
+  return { ...item, detail: item.detail === '' ? note : `${item.detail}. ${note}` };
 }
 
 /** False if the workspace is not read in time. */
@@ -79,9 +91,13 @@ export function waitForWorkspace(read: () => Promise<void>, ms = WAIT_MS): Promi
 }
 
 export function usesWorkspace(context: ManifestCompletionContext): boolean {
-  const { selects, target, kind, layout, isPatchTarget = false } = context;
-  const wantsLabels = kind === 'labelKey' || kind === 'labelValue' || layout !== undefined;
-  return selects !== 'nothing' && wantsLabels && (isPatchTarget || isTarget(target.resource));
+  const { selects, target, isPatchTarget = false } = context;
+  const isKnown = isTarget(target.resource) || (target.resource === 'nodes' && selects === 'any');
+  return selects !== 'nothing' && wantsLabels(context) && (isPatchTarget || isKnown);
+}
+
+function wantsLabels({ kind, layout }: ManifestCompletionContext): boolean {
+  return kind === 'labelKey' || kind === 'labelValue' || layout !== undefined;
 }
 
 /**
@@ -102,27 +118,47 @@ export function mergedItems(
   }
   const complete = local.complete && stored.complete;
   if (local.items.length === 0) return { items: [...byLabel.values()], complete };
-  const labels = new Set([
-    ...(context.selects ? [] : stored.items.map(({ label }) => label)),
-    ...byLabel.keys(),
-  ]);
-  const all = [...labels].map((text) => ({ text, detail: '' }));
-  const { candidates } = filterCandidates(all, context.typed, all.length);
-  return { items: candidates.flatMap(({ text }) => byLabel.get(text) ?? []), complete };
+  // Only the cluster knows which of the standard values its Nodes have.
+  const isAboutNodes = context.target.resource === 'nodes' && context.kind === 'labelValue';
+  const leading = context.selects && !isAboutNodes ? [] : stored.items.map(({ label }) => label);
+  const all = [...new Set([...leading, ...byLabel.keys()])].flatMap((it) => byLabel.get(it) ?? []);
+  const items = matching(all, context.typed, (it) => (context.selects ? it.filterText : it.label));
+  const isOld = ({ label }: CompletionItem): boolean => isDeprecatedLabel(label.replace(/:.*/, ''));
+  if (context.selects) items.sort((a, b) => Number(isOld(a)) - Number(isOld(b)));
+  return { items, complete };
+}
+
+/** The items that match the typed text, best first. Ties keep their order. */
+function matching<T>(items: readonly T[], typed: string, textOf: (item: T) => string): T[] {
+  const byCandidate = new Map(items.map((item) => [{ text: textOf(item), detail: '' }, item]));
+  const { candidates } = filterCandidates([...byCandidate.keys()], typed, items.length);
+  return candidates.flatMap((candidate) => byCandidate.get(candidate) ?? []);
 }
 
 function workspaceItems(
   context: ManifestCompletionContext,
   places: readonly IndexedPath[],
 ): CompletionItems {
-  const choices = usesWorkspace(context) ? offeredLabels(context, places) : [];
-  const found = completionItems({ ...context, kind: 'choice', choices }, NOTHING_STORED);
-  const yamlByText = new Map(choices.map(({ text, yaml }) => [text, yaml]));
-  const items = found.items.map(({ edit, ...item }) => ({
-    ...item,
-    edit: { ...edit, text: yamlByText.get(item.label) ?? edit.text },
-  }));
+  const isOffered = usesWorkspace(context) || (context.own !== undefined && wantsLabels(context));
+  const offers = isOffered ? offeredLabels(context, places) : [];
+  const choices = matching(offers, context.typed, ({ filter, text }) => filter ?? text);
+  const found = completionItems({ ...context, kind: 'choice', choices, typed: '' }, NOTHING_STORED);
+  const byLabel = new Map(choices.map((choice) => [cellText(choice.text), choice]));
+  const items = found.items.map((item) => {
+    const { yaml = item.edit.text, filter = item.filterText } = byLabel.get(item.label) ?? {};
+    return { ...item, filterText: filter, edit: { ...item.edit, text: yaml } };
+  });
   return { ...found, items };
+}
+
+/** Whether a stored label has no place in a workload's own selector or Pod labels. */
+function isForeign({ label }: CompletionItem, context: ManifestCompletionContext): boolean {
+  const { kind, key, selects, own, field = '' } = context;
+  // `matchLabelKeys` exists for labels such as `pod-template-hash`.
+  if (own === undefined || selects === 'any' || field.endsWith('LabelKeys')) return false;
+  if (kind === 'labelKey') return CONTROLLER_LABEL.test(label);
+  const isSelected = selects === 'own' || own[0]?.labels.has(key) === true;
+  return (isSelected || CONTROLLER_LABEL.test(key)) && own[0]?.labels.get(key) !== label;
 }
 
 /** Names the cluster where it is one source of two. In a manifest, skips the labels of one release. */
@@ -133,40 +169,55 @@ function storedItems(
 ): CompletionItems {
   const found = completionItems(context, names);
   const { selects, kind } = context;
-  if (!usesWorkspace(context) || !NEEDS_LABELS.has(kind) || !(selects || hasOthers)) return found;
+  const isMerged = usesWorkspace(context) || context.own !== undefined;
+  if (!isMerged || !NEEDS_LABELS.has(kind) || !(selects || hasOthers)) return found;
   const isOfRelease = ({ label }: CompletionItem): boolean =>
     selects !== undefined &&
+    selects !== 'nothing' &&
     kind === 'labelKey' &&
     isReleaseLabel(label, names.index?.labelValues(label)?.find('', 1).texts[0]?.text ?? '');
   const items = found.items
-    .filter((item) => !isOfRelease(item))
+    .filter((item) => !isOfRelease(item) && !isForeign(item, context))
     .map((item) => ({ ...item, detail: `${item.detail}, from the cluster` }));
   return { ...found, items };
 }
 
 const NOTHING_STORED: StoredNames = { index: undefined, namespaces: [], customResources: [] };
 
-async function storedNames(
-  { stored }: CompletionParts,
-  { kind, target }: CompletionContext,
+interface ReadNames extends StoredNames {
+  /** The labels did not arrive in time. */
+  readonly isReading?: boolean;
+  readonly note?: string | undefined;
+}
+
+export async function storedNames(
+  { stored }: Pick<CompletionParts, 'stored'>,
+  context: CompletionContext,
   signal: AbortSignal,
-): Promise<StoredNames> {
+): Promise<ReadNames> {
+  const { kind, target } = context;
   if (!isAboutOpenCluster(target, stored)) return NOTHING_STORED;
-  const index =
-    target.resource !== undefined && NEEDS_LABELS.has(kind)
-      ? await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS)
-      : undefined;
+  if (target.resource !== undefined && NEEDS_LABELS.has(kind)) {
+    const index = await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS);
+    const isReading = stored.state(target.resource, target.namespace).state === 'reading';
+    return { ...NOTHING_STORED, index, isReading, note: sampleNote(context, index) };
+  }
   const namespaces =
     kind === 'namespace' ? await stored.whenNamespaces(signal, WAIT_MS) : undefined;
   const custom = kind === 'resource' ? await stored.whenCustomResources(signal, WAIT_MS) : [];
   const customResources = custom.map(({ group, plural }) =>
     qualifiedName({ group, resource: plural }),
   );
-  return { index, namespaces: namespaces ?? [], customResources };
+  return { index: undefined, namespaces: namespaces ?? [], customResources };
 }
 
 /** The kinds that need stored labels. */
-const NEEDS_LABELS: ReadonlySet<CompletionKind> = new Set(['labelKey', 'labelValue', 'fieldValue']);
+const NEEDS_LABELS: ReadonlySet<CompletionKind> = new Set([
+  'labelKey',
+  'labelValue',
+  'fieldName',
+  'fieldValue',
+]);
 
 const kinds: Readonly<Record<CompletionKind, CompletionItemKind>> = {
   labelKey: CompletionItemKind.Property,

@@ -16,11 +16,12 @@ import {
 } from '../yaml/yamlTree';
 import { NODE_FIELDS, operatorChoices, type RequirementKind } from './checkExpressions';
 import { findKubeObjects, isKustomization, type KubeObject } from './kubeObject';
+import { ownFieldOf, OwnLabels, type LabelSource } from './ownLabels';
 import { withoutLongBody, type ManifestOptions } from './prefilter';
 import { visitSelectorFields, type ManifestSelectorField } from './selectorFields';
 import { selectorTarget } from './selectorInfo';
 import { summarizeObject, untemplatedTextAt } from './summarizeObjects';
-import type { DocumentObject } from './summary';
+import type { DocumentObject, PodLabels } from './summary';
 import { findTextSelectors, mayContainTextSelectors } from './textSelectors';
 
 /** A completion context, with what is needed to offer the labels of the workspace. */
@@ -35,6 +36,14 @@ export interface ManifestCompletionContext extends CompletionContext {
   /** The object that has the selector, if it has labels that others may select. */
   readonly owner?: DocumentObject | undefined;
   readonly ownerName?: string | undefined;
+  /** The path of the field, such as `spec.ingress[0].from[1].podSelector`. */
+  readonly field?: string;
+  /** What the object's own text suggests, the best first. */
+  readonly own?: readonly LabelSource[] | undefined;
+  /** Neither the object's name nor its place tells what it selects, as with a policy's peer. */
+  readonly isAboutOthers?: boolean;
+  /** In a peer, the labels of the Pods that the policy applies to. */
+  readonly policyLabels?: PodLabels | undefined;
   /** The labels that the selector already asks for. */
   readonly otherLabels?: readonly (readonly [key: string, value: string])[];
   /** Set if the selector is still empty. */
@@ -63,7 +72,7 @@ export function completionContextInDocument(
   const whole = lacking === undefined ? head : `${head.slice(0, lacking)}:${head.slice(lacking)}`;
   const marked = whole.slice(0, at) + CURSOR_MARK + whole.slice(at);
   for (const tree of tryParseYaml(marked, options.throwIfCancelled) ?? []) {
-    const context = new CompletionFinder(tree, at, lacking !== undefined).find(options);
+    const context = new CompletionFinder(tree, at, lacking !== undefined, marked).find(options);
     if (context !== undefined) return context;
   }
   return undefined;
@@ -118,6 +127,8 @@ export class CompletionFinder {
     private readonly at: number,
     /** A colon was inserted after the word at the cursor. */
     private readonly isColonAdded: boolean,
+    /** The tree's text with its templates. */
+    private readonly text = tree.text,
   ) {}
 
   find({ fileName }: ManifestOptions): ManifestCompletionContext | undefined {
@@ -127,8 +138,7 @@ export class CompletionFinder {
         visitField: (field) => {
           if (this.found !== undefined || !this.isIn(field.value.region)) return;
           this.inField(field, selectorTarget(tree, object, field));
-          if (field.rule.form !== 'labels') this.addOwner(object, field, fileName);
-          else this.addDefinition();
+          this.addOwner(object, field, fileName);
         },
       });
     }
@@ -140,21 +150,26 @@ export class CompletionFinder {
     return this.found;
   }
 
-  private addDefinition(): void {
-    this.found &&= { ...this.found, selects: 'nothing' };
-  }
-
   /** The index may lack the owner, whose text is invalid until the key has its colon. */
-  private addOwner(object: KubeObject, { rule }: ManifestSelectorField, fileName = ''): void {
-    const selects = rule.options.hasTemplate === true || rule.form === 'keys' ? 'own' : 'any';
+  private addOwner(object: KubeObject, { rule, path }: ManifestSelectorField, fileName = ''): void {
+    if (this.found === undefined) return;
+    const { form, resource, options } = rule;
     const owner = summarizeObject(this.tree, object, []);
-    const ownerName = untemplatedTextAt(this.tree, object.value, 'metadata.name');
-    this.found &&= {
+    const written = new OwnLabels(this.tree, this.text, object.value);
+    const ownField = owner?.role === 'pods' ? ownFieldOf(rule) : undefined;
+    const isOwn = options.hasTemplate === true || form === 'keys';
+    const isPeer = options.purpose === 'peer';
+    const policy = ['podSelector', 'endpointSelector'].map((it) => `spec.${it}.matchLabels`);
+    this.found = {
       ...this.found,
-      selects,
+      selects: form === 'labels' ? 'nothing' : isOwn ? 'own' : 'any',
+      field: path,
       owner,
-      ownerName,
-      ...(isKustomization(fileName) && { isPatchTarget: true }),
+      ownerName: untemplatedTextAt(this.tree, object.value, 'metadata.name'),
+      own: ownField && written.sourcesFor(ownField, owner?.kind ?? ''),
+      isAboutOthers: isPeer || resource === 'namespaces' || path.includes('.podAffinity.'),
+      policyLabels: isPeer ? policy.flatMap((it) => written.at(it) ?? [])[0]?.labels : undefined,
+      ...(isKustomization(fileName) && form !== 'labels' && { isPatchTarget: true }),
     };
   }
 
@@ -198,13 +213,17 @@ export class CompletionFinder {
 
   /** A map of labels; one that has no entry yet is a scalar on a line of its own. */
   private inLabels(value: YamlValue, anchor: Span, target: SelectorTarget): void {
-    const layout = this.layoutIn(value, anchor);
-    if (isScalar(value.node) && layout !== undefined)
+    const block = this.layoutIn(value, anchor);
+    // A template above the cursor has written labels already.
+    const isBegun = this.tree.overlapsTemplate({ start: anchor.end, end: this.at });
+    const layout = isBegun ? undefined : block;
+    if (isScalar(value.node) && block !== undefined)
       this.complete(value.node, { kind: 'labelKey', target, layout, isKey: true });
     const entries = this.tree.entries(value);
     const alreadyUsed = withoutCursor(entries.map(({ key }) => String(key.value)));
     const otherLabels = entries
       .filter(({ keySpan, span }) => !this.isIn(keySpan) && !this.isIn(span))
+      .filter(({ span }) => !this.tree.overlapsTemplate(span))
       .map((entry) => [String(entry.key.value), stringValue(entry) ?? ''] as const);
     const known = { target, otherLabels, layout };
     for (const entry of entries) {
@@ -302,6 +321,8 @@ export class CompletionFinder {
     const mapped = this.tree.mappedText(node);
     const plain = mapped && this.textAtCursor(mapped);
     if (mapped === undefined || plain === undefined) return;
+    // After a key's colon comes Enter, which would accept the first item.
+    if (this.text.charAt(this.at - 1) === ':') return;
     const span = plain.place({ start: 0, end: plain.text.length });
     // The parser joined two lines by mistake.
     if (this.tree.text.slice(span.start, span.end + CURSOR_MARK.length).includes('\n')) return;

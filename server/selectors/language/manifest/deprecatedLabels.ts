@@ -35,6 +35,8 @@ const MESSAGES: ReadonlyMap<string, string> = new Map([
   ['node-role.kubernetes.io/master', 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
+export const isDeprecatedLabel = (key: string): boolean => MESSAGES.has(key);
+
 const successorIn = (message = ''): string | undefined => /"(.*)"/.exec(message)?.[1];
 
 /** Labels that a map asks nodes for. */

@@ -166,6 +166,8 @@ export interface DocumentObject {
   readonly anyRelease?: string;
   /** In a rendered chart, the template's lines for `selectorKeys`. Calls end in `nindent 0`. */
   readonly selectorLines?: readonly string[] | undefined;
+  /** In a rendered chart, the template's text for each value that is no literal. */
+  readonly labelTemplates?: ReadonlyMap<string, string> | undefined;
   readonly stored?: StoredFacts;
   /** Its tool deletes it before it applies it again, as with a hook. */
   readonly isRecreated?: boolean;

@@ -230,7 +230,7 @@ describe('what a selector can select', () => {
     expect(await values(service(' {app: |}'), files)).toEqual(['shop']);
     expect(await values(monitor, files)).toEqual(['service']);
     expect(await values(peer('app: |'), files)).toEqual(['namespace']);
-    expect((await values(peer('|'), files))[0]).toBe('kubernetes.io/metadata.name: prod');
+    expect((await values(peer('|'), files))[1]).toBe('kubernetes.io/metadata.name: prod');
     expect(await values(`${head('v1', 'Pod')}  nodeSelector: {app: |}\n`, files)).toEqual([]);
   });
 

@@ -1,0 +1,109 @@
+/** Orders the objects that a selector may mean, by what speaks for each. */
+import type { ManifestCompletionContext } from '../manifest/completion';
+import { isJob } from '../manifest/roles';
+import type { DocumentObject } from '../manifest/summary';
+import type { IndexedObject } from './objectIndex';
+import { Distance, type Search } from './search';
+
+interface Evidence {
+  /** It has the labels that the selector already asks for. */
+  readonly fits: boolean;
+  /** The policy applies to it, so it is an unlikely peer. */
+  readonly isPolicyTarget: boolean;
+  /** The length of its name, if that is inside the name of the selector's object. */
+  readonly nameLength: number;
+  /** The same for the longest value of its own selector. */
+  readonly labelLength: number;
+  readonly distance: number;
+  readonly isJob: boolean;
+}
+
+export interface RankedObject extends IndexedObject {
+  readonly evidence: Evidence;
+}
+
+/** The strongest evidence first; more is better. */
+function weigh(evidence: Evidence): number[] {
+  const { fits, isPolicyTarget, nameLength, labelLength, distance } = evidence;
+  const isNear = distance < Distance.far;
+  return [
+    fits,
+    !isPolicyTarget,
+    isNear && nameLength,
+    distance === Distance.file,
+    isNear && labelLength,
+    nameLength,
+    -distance,
+    labelLength,
+    !evidence.isJob,
+  ].map(Number);
+}
+
+function compare(a: RankedObject, b: RankedObject): number {
+  const [first, second] = [weigh(a.evidence), weigh(b.evidence)];
+  return second.map((weight, i) => weight - (first[i] ?? 0)).find((gap) => gap !== 0) ?? 0;
+}
+
+/** The objects that the selector can reach, the likeliest first. */
+export function rankObjects(search: Search, context: ManifestCompletionContext): RankedObject[] {
+  const { target, selects, ownerName, otherLabels = [], policyLabels } = context;
+  // A query that names no namespace gets `default`, which rarely is what its author means.
+  const isOpen = selects ? target.usesContextNamespace : target.namespace === 'default';
+  const written = isOpen ? '' : target.namespace;
+  const namespaces = search.builtNamespaces(search.path, written);
+  // In a template, only the render shows the name.
+  const rendered = search.index.entriesOf(search.path).filter(({ object }) => object.anyRelease);
+  const names = ownerName === undefined ? rendered.map(({ object }) => object.name) : [ownerName];
+  const words = names.map((name) => asWords(name ?? '')).join('/');
+  const lengthInName = (text = ''): number => (words.includes(asWords(text)) ? text.length : 0);
+  const evidenceFor = (entry: IndexedObject): Evidence => {
+    const { object } = entry;
+    const values = (object.selectorKeys ?? []).map((key) => object.labels.get(key));
+    return {
+      fits: hasLabels(object, otherLabels),
+      isPolicyTarget: policyLabels !== undefined && hasLabels(object, [...policyLabels]),
+      nameLength: lengthInName(nameWithoutKind(object)),
+      labelLength: Math.max(0, ...values.map(lengthInName)),
+      distance: search.distance(entry),
+      isJob: isJob(object.kind),
+    };
+  };
+  return [...search.scan([search.within(target.resource ?? '', Distance.far)])]
+    .filter((entry) => written === undefined || search.mayBeBuiltIn(namespaces, entry))
+    .map((entry) => ({ ...entry, evidence: evidenceFor(entry) }))
+    .sort(compare);
+}
+
+/** Whether the first object is more than a guess: it has the name, or is the only one that near. */
+export function isFirstCertain(ranked: readonly RankedObject[]): boolean {
+  const [best] = ranked;
+  if (best === undefined) return false;
+  const { nameLength, labelLength, distance } = best.evidence;
+  const isNamed = nameLength > 0 || (labelLength > 0 && distance < Distance.far);
+  const isRival = (other: RankedObject): boolean =>
+    isNamed ? compare(best, other) === 0 : other.evidence.distance <= distance;
+  // A copy for another environment gives the same selector.
+  return !ranked.some((it) => isRival(it) && selectorOf(it.object) !== selectorOf(best.object));
+}
+
+export function hasLabels(
+  { labels }: Pick<DocumentObject, 'labels'>,
+  wanted: readonly (readonly [string, string])[],
+): boolean {
+  return wanted.every(([key, value]) => labels.get(key) === value);
+}
+
+function selectorOf({ labels, selectorKeys = [] }: DocumentObject): string {
+  return selectorKeys.map((key) => `${key}=${labels.get(key) ?? ''}`).join();
+}
+
+function asWords(name: string): string {
+  return `-${name.toLowerCase().replace(/[._]/g, '-')}-`;
+}
+
+/** `web` for the Deployments `web-deployment` and `web-deploy`. */
+function nameWithoutKind({ name = '', kind }: DocumentObject): string {
+  return name.replace(/-([a-z]{3,})$/, (ending, word: string) =>
+    kind.toLowerCase().startsWith(word) ? '' : ending,
+  );
+}

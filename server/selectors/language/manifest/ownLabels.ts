@@ -1,0 +1,119 @@
+/** Reads the labels that an object's own text suggests for its selector, its Pods or their placement. */
+import { columnOf } from '#common/sourceText/lines';
+import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
+import { isReleaseLabel } from './checkVersionLabels';
+import { CONTROLLER_LABEL, templatePath } from './roles';
+import type { SelectorRule } from './selectorFields';
+import type { DocumentObject } from './summary';
+
+/** Labels to offer. With `selectorKeys`, they can also fill a whole selector. */
+export type LabelSource = Pick<
+  DocumentObject,
+  'labels' | 'labelTemplates' | 'selectorKeys' | 'selectorLines'
+>;
+
+/** The field at the cursor. `placement` is topology spread or anti-affinity. */
+type OwnField = 'selector' | 'podLabels' | 'placement';
+
+/** Keys whose value usually is the workload's name. */
+const NAME_KEYS = ['app', 'app.kubernetes.io/name'];
+
+/** A template that writes whole lines, such as `{{- include "shop.labels" . | nindent 4 }}`. */
+const CALL = /\{\{-? *([^{}\n]{1,300}\|) *n?indent (\d+) *-?\}\}/g;
+
+/** Whether a selector may ask for the label: neither a controller nor the next release changes it. */
+export function isStableLabel(key: string, value: string, name?: string): boolean {
+  return !CONTROLLER_LABEL.test(key) && !isReleaseLabel(key, value, name);
+}
+
+/** Undefined if the field of a workload is not about its own Pods. */
+export function ownFieldOf({ path, form, resource, options }: SelectorRule): OwnField | undefined {
+  if (resource !== 'pods') return undefined;
+  if (form === 'labels') return 'podLabels';
+  if (options.hasTemplate) return 'selector';
+  return form === 'keys' || /topologySpread|podAntiAffinity/.test(path) ? 'placement' : undefined;
+}
+
+export class OwnLabels {
+  constructor(
+    private readonly tree: YamlTree,
+    /** The tree's text with its templates. */
+    private readonly text: string,
+    private readonly object: YamlValue,
+  ) {}
+
+  /** The best source first. */
+  sourcesFor(field: OwnField, kind: string): LabelSource[] {
+    const selector = this.at('spec.selector.matchLabels') ?? this.at('spec.selector');
+    const pods = `${templatePath(kind)}metadata.labels`;
+    if (field === 'placement') return [selector, this.stableAt(pods)].flatMap((it) => it ?? []);
+    const metadata = this.stableAt('metadata.labels');
+    if (field === 'podLabels' && selector) return metadata ? [selector, metadata] : [selector];
+    const source = (field === 'selector' && this.stableAt(pods)) || metadata || this.fromName();
+    return source ? [source] : [];
+  }
+
+  /** Undefined if the map has no labels that pass the test. */
+  at(path: string, isWanted?: (key: string, value: string) => boolean): LabelSource | undefined {
+    const { tree } = this;
+    const map = tree.fieldAt(this.object, path);
+    if (map === undefined) return undefined;
+    const entries = tree
+      .entries(map)
+      .filter((it) => stringValue(it) !== undefined && !tree.overlapsTemplate(it.keySpan))
+      .filter((it) => tree.isSameBranch(it.keySpan, map.keySpan))
+      .map((entry) => [String(entry.key.value), entry] as const)
+      .filter(([key, entry]) => isWanted?.(key, this.written(entry)) !== false);
+    const calls = this.callsIn(map);
+    if (entries.length + calls.length === 0) return undefined;
+    const source = this.sourceOf(entries);
+    const lines = entries.map(
+      ([key, { span }]) => `${key}: ${this.text.slice(span.start, span.end)}`,
+    );
+    return calls.length > 0 ? { ...source, selectorLines: [...calls, ...lines] } : source;
+  }
+
+  private stableAt(path: string): LabelSource | undefined {
+    const name = this.tree.fieldAt(this.object, 'metadata.name');
+    const source = this.at(path, (key, value) => isStableLabel(key, value, stringValue(name)));
+    // Any other helper may write the chart's version too.
+    const isSafe = (line: string): boolean =>
+      !line.startsWith('{{') || /selector|match/i.test(line);
+    return source?.selectorLines?.every(isSafe) === false
+      ? { labels: source.labels, labelTemplates: source.labelTemplates }
+      : source;
+  }
+
+  private fromName(): LabelSource | undefined {
+    const name = this.tree.fieldAt(this.object, 'metadata.name');
+    if (name === undefined || stringValue(name) === undefined) return undefined;
+    return { ...this.sourceOf(NAME_KEYS.map((key) => [key, name])), selectorKeys: ['app'] };
+  }
+
+  private sourceOf(entries: readonly (readonly [string, YamlEntry])[]): LabelSource {
+    const written = ([key, entry]: (typeof entries)[number]) => [key, this.written(entry)] as const;
+    const templated = entries.filter(([, { span }]) => this.tree.overlapsTemplate(span));
+    return {
+      labels: new Map(entries.map(written)),
+      labelTemplates: new Map(templated.map(written)),
+      selectorKeys: entries.map(([key]) => key),
+    };
+  }
+
+  private written(entry: YamlEntry): string {
+    const { start, end } = entry.span;
+    return this.tree.overlapsTemplate(entry.span)
+      ? this.text.slice(start, end)
+      : (stringValue(entry) ?? '');
+  }
+
+  /** Skips those under a condition, and those that write the keys after the map. */
+  private callsIn({ keySpan, region }: YamlEntry): string[] {
+    return [...this.text.slice(keySpan.end, region.end).matchAll(CALL)].flatMap((call) => {
+      const start = keySpan.end + call.index;
+      const isInside = Number(call[2]) > columnOf(this.text, keySpan.start);
+      const isCertain = this.tree.isSameBranch({ start, end: start }, keySpan);
+      return isInside && isCertain ? `{{- ${call[1]} nindent 0 }}` : [];
+    });
+  }
+}
