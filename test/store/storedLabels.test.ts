@@ -87,7 +87,7 @@ describe('LabelStore', () => {
     const values = all.filter(({ keysOnly }) => !keysOnly);
     expect(values.length).toBeLessThanOrEqual(501);
     expect(values.slice(1).every(({ rangeEnd }) => rangeEnd.length === 0)).toBe(true);
-    expect(all.length - values.length).toBe(6);
+    expect(all.length - values.length).toBe(1);
     expect(store.keysRead).toBe(6000 + values.length - 1);
   });
 
