@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Clock } from '#common/clock';
 import { compareBytes, nextKey, utf8 } from '#common/bytes';
 import { silentLog } from '#common/log';
@@ -82,6 +83,8 @@ export class FakeEtcd {
   }
 
   private async turn(signal: AbortSignal | undefined): Promise<void> {
+    // As in a connection's queue: many reads listen to one signal.
+    if (signal) setMaxListeners(0, signal);
     await new Promise<void>((resolve, reject) => {
       const stop = (): void => {
         this.cancelled++;
