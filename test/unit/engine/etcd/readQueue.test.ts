@@ -1,4 +1,4 @@
-import { setMaxListeners } from 'node:events';
+import { getEventListeners, setMaxListeners } from 'node:events';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { connect } from '#engine/etcd/connect';
@@ -40,6 +40,21 @@ it('frees the room of a read that fails', async () => {
   expect(await next).toBe('read');
 });
 
+it('ends a cancelled read without waiting for those before it', async () => {
+  const [queue, stop] = [new ReadQueue(), new AbortController()];
+  const { signal } = stop;
+  const hang = () => new Promise<void>(() => undefined);
+  const [cancelled, next] = [vi.fn(() => Promise.reject(new Error('cancelled'))), vi.fn(hang)];
+  void queue.run(hang, { expectedBytes: 1 });
+  queue.run(cancelled, { expectedBytes: 16e6, signal }).catch(() => undefined);
+  void queue.run(next, { expectedBytes: 1 });
+  stop.abort();
+  await new Promise(setImmediate);
+  expect(cancelled).toHaveBeenCalledOnce();
+  expect(next).toHaveBeenCalledOnce();
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
+});
+
 it('lets many reads listen to one signal without a warning', async () => {
   const { signal } = new AbortController();
   setMaxListeners(10, signal);
@@ -62,16 +77,32 @@ function open(server: { readonly endpoint: string; stop(): void }) {
 it("bounds a connection's reads", async () => {
   const header = { clusterId: 1n, memberId: 1n, revision: 7n, raftTerm: 0n };
   const reader = open(await startFakeEtcd({ range: () => ({ header }) }));
-  const read = (expectedBytes: number, signal?: AbortSignal) =>
-    reader.range({ key: utf8('a') }, { expectedBytes, signal });
+  const read = (expectedBytes: number, deadlineMs = 60_000) =>
+    reader.range({ key: utf8('a') }, { expectedBytes, deadlineMs });
   const ended: string[] = [];
   const first = read(16e6).then(() => ended.push('first'));
-  // A cancelled read fails as soon as it has its turn.
-  await read(16e6, AbortSignal.abort()).catch(() => undefined);
+  // A read without any time fails as soon as it has its turn.
+  await expect(read(16e6, 0)).rejects.toMatchObject({ code: 'deadline' });
   await new Promise(setImmediate);
   expect(ended).toEqual(['first']);
   await first;
   expect(await read(0)).not.toHaveProperty('isKine');
+});
+
+it('does not start a read that has no time left', async () => {
+  const reader = open(await startFakeEtcd({}));
+  const waiting = vi.fn(() => () => undefined);
+  const ignore = () => undefined;
+  reader.observe?.({
+    waiting,
+    closed: ignore,
+    answered: ignore,
+    failed: ignore,
+    beforeCall: ignore,
+  });
+  const read = reader.range({ key: utf8('a') }, { deadlineMs: 0 });
+  await expect(read).rejects.toMatchObject({ code: 'deadline' });
+  expect(waiting).not.toHaveBeenCalled();
 });
 
 it("marks kine's replies, also the first", async () => {
