@@ -1,5 +1,5 @@
 /** What typing in a document reads from etcd. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { MatchCounts } from '#lsp/language/matchCounts';
 import { selectorLenses } from '#lsp/language/selectorFeatures';
 import { scriptedError } from '../../../support/scriptedEtcd';
@@ -29,7 +29,7 @@ async function openService() {
     await ready(made, 'services', `n${document.version}`);
     return etcd.lists.filter((prefix) => prefix.includes('/pods/')).length;
   };
-  return { etcd, type };
+  return { etcd, store, type };
 }
 
 it('reads stale labels again for an edited selector, but not for an edited port', async () => {
@@ -52,4 +52,12 @@ it('tries a failed read again after any edit', async () => {
   expect(await type(service('web', 8))).toBe(1);
   etcd.failure = undefined;
   expect(await type(service('web', 80))).toBe(2);
+});
+
+it('asks for no labels if the resource of a selector is unknown', async () => {
+  const { store, type } = await openService();
+  const requestIndex = vi.spyOn(store, 'requestIndex');
+  const widget = 'apiVersion: example.com/v1\nkind: Widget\nmetadata: { name: a }\n';
+  await type(`${widget}spec: { selector: { matchLabels: { a: b } } }\n---\n${service('web', 8)}`);
+  expect(requestIndex.mock.calls.map(([resource]) => resource)).toEqual(['pods']);
 });
