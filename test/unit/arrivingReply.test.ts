@@ -58,8 +58,7 @@ describe('a list from etcd', () => {
       lastCall = call;
       for (let i = 1; i <= 5; i++) {
         clock.ms += 100;
-        const soFar = { received: i * 1e6, expected, firstByteMs: 100 };
-        call?.onBytes?.(soFar);
+        call?.onBytes?.({ received: i * 1e6, expected });
       }
     };
     const etcd: EtcdReader = {
