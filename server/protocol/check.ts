@@ -71,6 +71,8 @@ export interface SelectorCompletions {
   readonly items: readonly SelectorCompletion[];
   /** The stored labels are still being read: ask again for more. */
   readonly isReading: boolean;
+  /** Set if the items come from a sample. */
+  readonly note?: string | undefined;
 }
 
 /** Paths are absolute. */

@@ -1,5 +1,6 @@
 /** Completion, errors and typos in the panel's selector inputs, as the language server answers them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { CompletionList } from 'vscode-languageserver/node';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import type { SelectorField } from '#protocol/check';
@@ -53,6 +54,48 @@ describe('completion', () => {
     const [phase] = await complete(client, 'fieldSelector', 'status.phase=Run|');
     expect(phase?.text).toBe('Running');
     expect(phase?.detail).toMatch(/^\d+ of 600 Pods$/);
+  });
+
+  it.each([
+    ['labelSelector', '|'],
+    ['labelSelector', 'app=nginx,tier=|'],
+    ['labelSelector', 'app |'],
+    ['fieldSelector', '|'],
+    ['fieldSelector', 'spec.nodeName!=a,status.phase=|'],
+  ] as const)('gives the items of a query file: %s %s', async (field, marked) => {
+    const { client } = await connected();
+    const inPanel = await complete(client, field, marked);
+    const head = `list pods -A ${field === 'labelSelector' ? '-l' : '--field-selector'} '${marked.slice(0, -1)}`;
+    const textDocument = {
+      uri: 'untitled:a.etcdlist',
+      languageId: 'etcdlist',
+      version: 1,
+      text: `${head}'`,
+    };
+    await client.notify('textDocument/didOpen', { textDocument });
+    const position = { line: 0, character: head.length };
+    const { items } = await client.rpc.sendRequest<CompletionList>('textDocument/completion', {
+      textDocument,
+      position,
+    });
+    expect(items).not.toEqual([]);
+    expect(items.map(({ label, detail = '' }) => [label, detail])).toEqual(
+      inPanel.map(({ label, detail }) => [label, detail]),
+    );
+  });
+
+  it('says that the items come from a sample', async () => {
+    const { client } = await connected({
+      'completion.exactUpTo': 0,
+      'completion.sampleObjects': 50,
+    });
+    await complete(client, 'labelSelector', 'app=|');
+    const position = { resource: 'pods', namespace: '', text: 'app=', offset: 4 };
+    const found = await client.request('etcdList/completeSelector', {
+      ...position,
+      field: 'labelSelector',
+    });
+    expect(found.note).toBe('Only a sample was read; a namespace gives more');
   });
 
   it('does not count its reads among the lists of the window', async () => {

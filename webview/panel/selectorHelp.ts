@@ -45,7 +45,7 @@ export class SelectorHelp {
   async complete(
     field: SelectorField,
     offset: number,
-    show: (items: readonly SelectorCompletion[], text: string) => void,
+    show: (items: readonly SelectorCompletion[], text: string, note?: string) => void,
   ): Promise<void> {
     const number = ++this.completionNumber;
     const { resource, namespace, [field]: text } = this.store.state.query;
@@ -53,7 +53,7 @@ export class SelectorHelp {
     for (let isReading = true; isReading;) {
       const found = await this.rpc.call('completeSelector', position).catch(() => undefined);
       if (number !== this.completionNumber) return;
-      show(found?.items ?? [], text);
+      show(found?.items ?? [], text, found?.note);
       isReading = found?.isReading ?? false;
     }
   }

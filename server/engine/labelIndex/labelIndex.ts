@@ -74,14 +74,14 @@ export class LabelIndex {
     return all.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** Undefined when no object has the label. */
-  labelValues(key: string): CountedTexts | undefined {
-    return this.labels.get(key)?.values;
+  /** Undefined when no object has the label. With `among`, counts only the objects that match it. */
+  labelValues(key: string, among?: SelectorPair): CountedTexts | undefined {
+    return this.labels.get(key)?.valuesIn(among && this.selected(among));
   }
 
   /** By the field's internal name; undefined when no object has it. */
-  fieldValues(name: string): CountedTexts | undefined {
-    return this.fields.get(name)?.values;
+  fieldValues(name: string, among?: SelectorPair): CountedTexts | undefined {
+    return this.fields.get(name)?.valuesIn(among && this.selected(among));
   }
 
   /** Counts the objects that match at least one of the selector pairs. */
@@ -233,6 +233,19 @@ export class ValuePostings {
     return this.objects.length;
   }
 
+  /** The values that these objects have, or all. */
+  valuesIn(set: ObjectSet | undefined): CountedTexts {
+    if (set === undefined) return this.values;
+    const { starts, objects, values } = this;
+    const counts = new Uint32Array(values.size);
+    for (let i = 0, value = 0; i < objects.length; i++) {
+      if (i === starts[value + 1]) value++;
+      if (set.has(objects[i] ?? 0)) increase(counts, value);
+    }
+    const texts = values.all.filter((_, i) => counts[i] !== 0);
+    return new CountedTexts(texts, counts.filter(Boolean));
+  }
+
   addAllTo(set: ObjectSet): void {
     for (const object of this.objects) set.add(object);
   }
@@ -351,6 +364,10 @@ export class ObjectSet {
   add(object: number): void {
     const at = object >>> 5;
     this.words[at] = (this.words[at] ?? 0) | (1 << (object & 31));
+  }
+
+  has(object: number): boolean {
+    return ((this.words[object >>> 5] ?? 0) & (1 << (object & 31))) !== 0;
   }
 
   complement(): this {

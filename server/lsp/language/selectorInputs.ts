@@ -29,7 +29,7 @@ import type { ConnectionHolder } from '../connections/connectionHolder';
 import { knownTarget, type KnownTarget } from '../knownTargets';
 import type { LabelStore } from '../labelIndexes/labelStore';
 import type { Router } from '../router';
-import { mergedItems, usesWorkspace, WAIT_MS, waitForWorkspace } from './completion';
+import { mergedItems, storedNames, usesWorkspace, waitForWorkspace } from './completion';
 import { moveToFields } from './moveToFields';
 import type { Workspace } from './registerLanguage';
 
@@ -152,7 +152,7 @@ async function completeSelector(
   { stored, objects, readWorkspace }: LabelSources,
   signal: AbortSignal,
 ): Promise<SelectorCompletions> {
-  const { resource, namespace, field, text, offset } = position;
+  const { field, text, offset } = position;
   const context = completionContext(
     {
       kind: field === 'labelSelector' ? 'labels' : 'fields',
@@ -165,11 +165,10 @@ async function completeSelector(
     { target: selectorTarget(position), fieldNames: [], names: [] },
   );
   if (context === undefined) return { items: [], isReading: false };
-  const [index, isRead] = await Promise.all([
-    stored.whenReady(resource, namespace, signal, WAIT_MS),
+  const [names, isRead] = await Promise.all([
+    storedNames({ stored }, context, signal),
     !usesWorkspace(context) || waitForWorkspace(readWorkspace),
   ]);
-  const names = { index, namespaces: [], customResources: [] };
   const found = mergedItems(context, objects.placesFrom(), names);
   const items = found.items.map(({ label, detail, edit }) => ({
     label,
@@ -177,6 +176,5 @@ async function completeSelector(
     text: edit.text,
     ...edit.span,
   }));
-  const isReading = !isRead || stored.state(resource, namespace).state === 'reading';
-  return { items, isReading };
+  return { items, isReading: !isRead || names.isReading === true, note: names.note };
 }

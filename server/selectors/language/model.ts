@@ -101,6 +101,10 @@ export interface CompletionContext {
   readonly key: string;
   /** Items that the list already has, and that are not offered again. */
   readonly alreadyUsed: readonly string[];
+  /** The labels that the selector already asks for. */
+  readonly otherLabels?: readonly (readonly [key: string, value: string])[];
+  /** In a selector that is one text, its other requirements as such a text. */
+  readonly rest?: string;
   /** The fixed choices at this position, such as flags, fields or operators. */
   readonly choices: readonly CompletionChoice[];
   /** How to escape a completion at this position. */

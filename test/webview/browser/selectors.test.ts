@@ -151,6 +151,16 @@ describe.skipIf(noBrowser)('a selector input', () => {
     await holds('labels', 'app=cart');
   });
 
+  it('says below the suggestions that they come from a sample', async () => {
+    const { labels, host } = await open();
+    const items = [{ label: 'cart', detail: '', text: 'cart', start: 4, end: 4 }];
+    const note = 'Only a sample was read; a namespace gives more';
+    host.handlers.completeSelector = () => Promise.resolve({ items, isReading: false, note });
+    await labels.fill('app=');
+    await option(/^cart/).waitFor();
+    expect(await panel.page.getByText(note).isVisible()).toBe(true);
+  });
+
   it('asks again while the labels are being read', async () => {
     const { labels, host } = await open();
     const answer = host.handlers.completeSelector;

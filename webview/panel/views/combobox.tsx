@@ -35,7 +35,10 @@ interface ComboboxProps {
   /** More suggestions are being read. The open list says so, also if nothing matches yet. */
   readonly isPartial?: boolean;
   /** Asks for suggestions that complete the word at the cursor, and fit only that place. */
-  readonly complete?: (cursor: number, show: (found: readonly Suggestion[]) => void) => void;
+  readonly complete?: (
+    cursor: number,
+    show: (found: readonly Suggestion[], note?: string) => void,
+  ) => void;
   readonly onInput: (text: string) => void;
   /** Enter with no suggestion chosen. */
   readonly onEnter: () => void;
@@ -50,6 +53,8 @@ interface Wanted {
   /** The part of `filter` that a suggestion continues. */
   readonly head: string;
   readonly completions: readonly Suggestion[];
+  /** Shown below the completions. */
+  readonly note?: string | undefined;
   /** The completions are still those of the text before. */
   readonly isStale: boolean;
   /** The chosen value, not its index, so that late suggestions do not change the choice. */
@@ -115,12 +120,13 @@ export function Combobox(props: ComboboxProps): VNode {
       filter,
       head,
       completions: before?.completions ?? [],
+      note: before?.note,
       isStale,
       ahead,
     }));
     props.onUse?.(false);
-    complete?.(cursor, (completions) =>
-      setWanted((before) => before && { ...before, completions, isStale: false }),
+    complete?.(cursor, (completions, note) =>
+      setWanted((before) => before && { ...before, completions, note, isStale: false }),
     );
   };
   const choose = ({ value: text, cursor = text.length }: Suggestion): void => {
@@ -221,6 +227,7 @@ export function Combobox(props: ComboboxProps): VNode {
             </div>
           ))}
           {isReading && <div class="combobox-note">Reading more names…</div>}
+          {wanted?.note && <div class="combobox-note">{wanted.note}</div>}
         </div>
       </div>
     </div>

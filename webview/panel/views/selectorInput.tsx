@@ -37,8 +37,11 @@ export function SelectorInput({
       remark={remarkOn(state, name)}
       problem={problemOf(state, name)}
       complete={(cursor, show) =>
-        void controller.selectors.complete(name, cursor, (items, text) =>
-          show(items.map((item) => toSuggestion(item, text))),
+        void controller.selectors.complete(name, cursor, (items, text, note) =>
+          show(
+            items.map((item) => toSuggestion(item, text)),
+            note,
+          ),
         )
       }
       onInput={(text) => controller.edit({ [name]: text })}

@@ -62,10 +62,9 @@ function selectorContext(
   if (context === undefined) return undefined;
   const { start, end } = context.span;
   const span = start === end ? { start: offset, end: offset } : text.toDocument(context.span);
-  const { kind, typed, key, alreadyUsed } = context;
-  const names = kind === 'fieldName' ? fieldNames : [];
+  const names = context.kind === 'fieldName' ? fieldNames : [];
   const choices = names.map((text) => ({ text, detail: '' }));
-  return finishContext(place, offset, { kind, span, typed, target, key, alreadyUsed, choices });
+  return finishContext(place, offset, { ...context, span, target, choices });
 }
 
 /** Undefined where nothing can be written, and behind what the text is made of. */

@@ -2,13 +2,18 @@
 import {
   lexLabelSelector,
   parseFieldSelectorDetailed,
+  parseLabelSelectorDetailed,
   type FieldToken,
   type LabelToken,
   type LabelTokenKind,
   type Span,
 } from '#engine/kube/selectors/index';
+import { contains } from '#common/sourceText/span';
+import type { CompletionContext } from '../model';
 
-export interface SelectorCursor {
+type Rest = Pick<CompletionContext, 'rest' | 'otherLabels'>;
+
+export interface SelectorCursor extends Rest {
   readonly kind:
     'labelKey' | 'labelOperator' | 'labelValue' | 'fieldName' | 'fieldOperator' | 'fieldValue';
   /** The word that is replaced, in the selector's text. */
@@ -102,7 +107,7 @@ function cursorOf(
     case 'operator':
       return { kind: 'labelOperator', span, typed, key, alreadyUsed: [] };
     case 'value':
-      return { kind: 'labelValue', span, typed, key, alreadyUsed: [] };
+      return { kind: 'labelValue', span, typed, key, alreadyUsed: [], ...labelRest(text, span) };
     case 'item':
       return {
         kind: 'labelValue',
@@ -110,11 +115,29 @@ function cursorOf(
         typed,
         key,
         alreadyUsed: [...items, ...laterValues(tokens, span)],
+        ...labelRest(text, span),
       };
     case 'open':
     case 'nothing':
       return undefined;
   }
+}
+
+/** The valid requirements beside the one whose value is at `span`. */
+function labelRest(text: string, { start, end }: Span): Rest {
+  // The parser would stop at a half-typed value.
+  const whole = `${text.slice(0, start)}x${text.slice(end)}`;
+  const others = parseLabelSelectorDetailed(whole).requirements.flatMap(({ span, requirement }) =>
+    requirement && !contains(span, start) ? { span, ...requirement } : [],
+  );
+  const otherLabels = others
+    .filter(({ operator }) => operator === '=' || operator === '==')
+    .map(({ key, values }) => [key, values[0] ?? ''] as const);
+  return { rest: joinSpans(whole, others), otherLabels };
+}
+
+function joinSpans(text: string, parts: readonly { readonly span: Span }[]): string {
+  return parts.map(({ span }) => text.slice(span.start, span.end)).join();
 }
 
 function otherKeys(tokens: readonly LabelToken[], { start }: Span): string[] {
@@ -156,7 +179,9 @@ export function fieldCursorAt(text: string, at: number): SelectorCursor {
     return { kind: 'fieldOperator', span: operator, typed, key, alreadyUsed: [] };
   }
   const span = { start: operator.end, end };
-  return { kind: 'fieldValue', span, typed: text.slice(operator.end, at), key, alreadyUsed: [] };
+  const others = requirements.filter((each) => each !== term && each.operator);
+  const typed = text.slice(operator.end, at);
+  return { kind: 'fieldValue', span, typed, key, alreadyUsed: [], rest: joinSpans(text, others) };
 }
 
 /** Between the commas around a place. */

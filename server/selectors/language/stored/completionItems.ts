@@ -4,7 +4,13 @@ import { cellText, truncate } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import { displayName } from '#engine/kube/resources/suggest';
-import { escapeFieldValue, labelKeyErrors, labelValueErrors } from '#engine/kube/selectors/index';
+import {
+  escapeFieldValue,
+  labelKeyErrors,
+  labelValueErrors,
+  parseFieldSelector,
+  parseLabelSelector,
+} from '#engine/kube/selectors/index';
 import type { Edit } from '#common/sourceText/span';
 import type { CompletionContext, CompletionChoice } from '../model';
 import { fieldValues, builtInSelectableFields } from '../selectors/selectableFields';
@@ -12,7 +18,7 @@ import { encodeText } from '#common/sourceText/encodeText';
 import { matchShareText } from './countText';
 import type { CountedTexts } from '#engine/labelIndex/countedTexts';
 import { FuzzySearch } from '#engine/labelIndex/fuzzySearch';
-import type { LabelIndex } from '#engine/labelIndex/labelIndex';
+import type { LabelIndex, SelectorPair } from '#engine/labelIndex/labelIndex';
 import { cached } from '../cached';
 import { unlessInvalid } from '../selectors/copySelector';
 
@@ -26,6 +32,8 @@ export interface CompletionItem {
   readonly filterText: string;
   /** Offers are in the order of these texts. */
   readonly sortText: string;
+  /** A stored object has this value, and matches the rest of the selector. */
+  readonly fitsRest?: boolean;
 }
 
 export interface CompletionItems {
@@ -72,7 +80,7 @@ function findCandidates(context: CompletionContext, known: StoredNames, most: nu
     case 'labelKey':
       return storedCandidates(index?.labelKeys, index, typed, most);
     case 'labelValue':
-      return storedCandidates(index?.labelValues(key), index, typed, most);
+      return valueCandidates((among) => index?.labelValues(key, among), context, index, most);
     case 'fieldValue':
       return fieldValueCandidates(context, index, most);
     case 'fieldName':
@@ -90,6 +98,57 @@ function findCandidates(context: CompletionContext, known: StoredNames, most: nu
   }
 }
 
+type ValuesOf = (among?: SelectorPair) => CountedTexts | undefined;
+
+/** The values that match together with the rest of the selector come first. */
+function valueCandidates(
+  valuesOf: ValuesOf,
+  context: CompletionContext,
+  index: LabelIndex | undefined,
+  most: number,
+): Candidates {
+  const values = valuesOf();
+  const all = storedCandidates(values, index, context.typed, most);
+  const rest = index && parseRest(context, index);
+  const fitting = rest && valuesOf(rest);
+  if (!index || !values || !fitting?.size) return all;
+  const first = fitting.find(context.typed, most).texts.map(({ text }) => ({
+    text,
+    detail: matchShareText(values.countOf(text), index),
+    fitsRest: true,
+  }));
+  // A sample cannot show that there is no such object.
+  const why = index.isExact ? ', none matching the rest' : '';
+  const others = all.candidates
+    .filter(({ text }) => fitting.indexOf(text) < 0)
+    .map(({ text, detail }) => ({ text, detail: detail + why }));
+  return { candidates: [...first, ...others], more: all.more };
+}
+
+/** Undefined if the selector has no other requirements, or an invalid one. */
+function parseRest(context: CompletionContext, index: LabelIndex): SelectorPair | undefined {
+  const text = context.rest ?? context.otherLabels?.map((label) => label.join('=')).join();
+  if (!text) return undefined;
+  return unlessInvalid(() =>
+    context.kind === 'labelValue'
+      ? { label: parseLabelSelector(text), field: undefined }
+      : { label: undefined, field: parseFieldSelector(text, index.resource.fieldTransform) },
+  );
+}
+
+/** Says that the stored offers come from a sample. Undefined if they do not. */
+export function sampleNote(
+  context: CompletionContext,
+  index: LabelIndex | undefined,
+): string | undefined {
+  if (index === undefined || index.isExact || context.kind === 'fieldName') return undefined;
+  if (context.kind === 'fieldValue' && !storedFieldValues(context.key, context, index))
+    return undefined;
+  const { namespaced, namespace } = index.resource;
+  const advice = namespaced && namespace === undefined ? '; a namespace gives more' : '';
+  return `Only a sample was read${advice}`;
+}
+
 /** Stored values first, then the other values that Kubernetes defines. */
 function fieldValueCandidates(
   context: CompletionContext,
@@ -97,10 +156,10 @@ function fieldValueCandidates(
   most: number,
 ): Candidates {
   const { key, typed, target } = context;
-  const values = storedFieldValues(key, context, index);
-  const known = storedCandidates(values, index, typed, most);
   // An index of metadata has no counts for other fields.
   const indexed = internalFieldName(key, target.resource, index);
+  const valuesOf: ValuesOf = (among) => index?.fieldValues(indexed ?? '', among);
+  const [values, known] = [valuesOf(), valueCandidates(valuesOf, context, index, most)];
   const field = indexed ?? internalFieldName(key, target.resource, undefined);
   const detail = index === undefined || indexed === undefined ? '' : matchShareText(0, index);
   const fixed = fieldValues(target.resource ?? '', field ?? '')
@@ -120,7 +179,7 @@ function isValid({ kind }: CompletionContext, text: string): boolean {
 }
 
 function toCompletionItem(
-  { text, detail }: StoredCandidate,
+  { text, detail, fitsRest }: StoredCandidate,
   context: CompletionContext,
   place: number,
 ): CompletionItem[] {
@@ -129,12 +188,15 @@ function toCompletionItem(
   // An empty value can be inserted only if it is written with quotes.
   if (put === undefined || put === '') return [];
   const isQuoted = encoding === 'yaml' && text !== '';
+  // In a URL, people type a slash as it is or as %2F.
+  const spellings = encoding === 'percent' && put !== text ? `${text} ${put}` : put;
   return [
     {
       label: cellText(text === '' ? put : text),
       detail,
       edit: { span, text: put + suffix },
-      filterText: isQuoted ? text : put,
+      filterText: isQuoted ? text : spellings,
+      ...(fitsRest && { fitsRest }),
       sortText: String(place).padStart(4, '0'),
     },
   ];
@@ -145,6 +207,7 @@ function toCompletionItem(
 export interface StoredCandidate extends CompletionChoice {
   /** Other names for the candidate, such as `po` for pods. */
   readonly aliases?: readonly string[];
+  readonly fitsRest?: boolean;
 }
 
 export interface Candidates {

@@ -93,7 +93,7 @@ describe('label completion', () => {
       ).items[0];
     expect(at('percent', 'labelKey')).toMatchObject({
       label: 'example.com/x',
-      filterText: 'example.com%2Fx',
+      filterText: 'example.com/x example.com%2Fx',
       edit: { text: 'example.com%2Fx' },
     });
     expect(at('yaml', 'labelValue', 'example.com/x')).toMatchObject({

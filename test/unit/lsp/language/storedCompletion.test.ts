@@ -1,0 +1,101 @@
+/** Completion from the labels of a cluster: its order, and what it says of a sample. */
+import { describe, expect, it } from 'vitest';
+import { complete } from '#lsp/language/completion';
+import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { indexOf, times } from '../../selectors/language/stored/support';
+import { documentOf, inProcessWorker, nothingStored, storedIn } from './support';
+
+const pod = (app: string, tier: string, node: string, phase: string) => ({
+  labels: { app, tier },
+  fields: { 'spec.nodeName': node, 'status.phase': phase },
+});
+const PODS = [...times(9, pod('web', 'front', 'a', 'Running')), pod('db', 'back', 'b', 'Pending')];
+
+/** Completes at `|`, in a query file unless the text is a manifest. */
+async function completeAt(marked: string, stored: StoredLabels = storedIn(indexOf(PODS))) {
+  const [name, language] = marked.startsWith('apiVersion')
+    ? ['a.yaml', 'yaml']
+    : ['a.etcdlist', 'etcdlist'];
+  const document = documentOf(marked.replace('|', ''), `untitled:${name}`, language);
+  const parts = { ...inProcessWorker(), stored, schemaCompletes: () => false };
+  const position = document.positionAt(marked.indexOf('|'));
+  const { items, isIncomplete } = await complete(
+    parts,
+    document,
+    position,
+    new AbortController().signal,
+  );
+  return {
+    isIncomplete,
+    labels: items.map(({ label }) => label),
+    details: items.map(({ labelDetails }) => labelDetails?.description),
+  };
+}
+
+describe('the values that match together with the rest of the selector', () => {
+  it.each([
+    ['list pods -l tier=|', 'front'],
+    ['list pods -l app=db,tier=|', 'back'],
+    ['list pods -l tier=|,app=db', 'back'],
+    ['list pods -l app!=web,tier=|', 'back'],
+    ["list pods -l 'app in (db),tier in (|'", 'back'],
+    ["list pods -l 'tier in (x,|),app=db'", 'back'],
+    ['list pods -l app=none,tier=|', 'front'],
+    ['GET /api/v1/pods?labelSelector=app%3Ddb,tier=|', 'back'],
+    ['list pods --field-selector status.phase=|', 'Running'],
+    ['list pods --field-selector spec.nodeName=b,status.phase=|', 'Pending'],
+    ['list pods --field-selector status.phase=|,spec.nodeName=b,half', 'Pending'],
+    ['list pods --field-selector unknown=b,status.phase=|', 'Running'],
+    ['apiVersion: v1\nkind: Service\nspec:\n  selector:\n    app: db\n    tier: |', 'back'],
+  ])('come first in %j', async (marked, first) => {
+    expect((await completeAt(marked)).labels[0]).toBe(first);
+  });
+
+  it('are followed by the others, which say why', async () => {
+    expect(await completeAt('list pods -l app=db,tier=|')).toMatchObject({
+      labels: ['back', 'front'],
+      details: ['1 of 10 Pods', '9 of 10 Pods, none matching the rest'],
+    });
+    const { details } = await completeAt('list pods -l app=none,tier=|');
+    expect(details).toEqual(['9 of 10 Pods', '1 of 10 Pods']);
+  });
+
+  it('are found among more values than a list holds', async () => {
+    const many = Array.from({ length: 600 }, (_, i) => pod('web', `t${i % 300}`, 'a', ''));
+    const stored = storedIn(indexOf([...many, ...PODS]));
+    expect((await completeAt('list pods -l app=db,tier=|', stored)).labels[0]).toBe('back');
+  });
+});
+
+describe('a sample', () => {
+  const sample = (resource = {}) =>
+    storedIn(indexOf(PODS, { total: 9000, isFair: false }, resource));
+
+  it.each([
+    [{ namespace: undefined }, '; a namespace gives more'],
+    [{ namespace: 'web' }, ''],
+    [{ namespace: undefined, namespaced: false }, ''],
+  ])('is named in the first row: %j', async (resource, advice) => {
+    const { details } = await completeAt('list pods -l app=db,tier=|', sample(resource));
+    expect(details).toEqual([
+      `1 of 10 sampled Pods. Only a sample was read${advice}`,
+      '9 of 10 sampled Pods',
+    ]);
+  });
+
+  it.each(['|', 'spec.restartPolicy=|'])('is not named for fixed items: %s', async (text) => {
+    const { details } = await completeAt(`list pods --field-selector '${text}'`, sample());
+    expect(details[0]).not.toContain('Only a sample');
+  });
+});
+
+it('counts the values of each field, as the panel does', async () => {
+  const { labels, details } = await completeAt("list pods --field-selector 'status.ph|'");
+  expect([labels[0], details[0]]).toEqual(['status.phase', '2 values, most often Running']);
+});
+
+it('makes the editor ask again only while the labels are being read', async () => {
+  const reading: StoredLabels = { ...nothingStored, state: () => ({ state: 'reading' }) };
+  expect((await completeAt('list pods -l app=|', reading)).isIncomplete).toBe(true);
+  expect((await completeAt('list pods -l app=|', nothingStored)).isIncomplete).toBe(false);
+});
