@@ -50,7 +50,41 @@ spec:
 const BUDGET =
   'apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: { name: shop }\nspec:\n  selector:\n    ';
 
+const TYPED = `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: till
+spec:
+  selector:
+    matchLabels:
+      app: till
+  template:
+    metadata:
+      labels:
+        app: till
+---
+apiVersion: v1
+kind: Service
+spec:
+  selector:
+    app: till
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+spec:
+  podSelector:
+    matchLabels:
+      app: till
+  ingress:
+  - from:
+    - podSelector:
+        matchLabels:
+          component: shop
+`;
+
 const files = {
+  'quickly.yaml': '',
+  'slowly.yaml': '',
   'shop.yaml': SHOP,
   'budget.yaml': `${BUDGET}match\n`,
   'crd.yaml': definition('.spec.color'),
@@ -92,7 +126,7 @@ async function inBothThemes(code: Workbench, name: string, show: () => Promise<u
   }
 }
 
-const settings = { 'etcdList.demoPods': 2000 };
+const settings = { 'etcdList.demoPods': 2000, '[yaml]': { 'editor.autoIndent': 'none' } };
 
 describeVSCode(
   [newestVSCode],
@@ -164,6 +198,23 @@ describeVSCode(
       await expect
         .poll(() => readFileSync(join(code.folder.path, 'budget.yaml'), 'utf8'))
         .toBe(`${BUDGET}matchLabels:\n      component: shop\n      shard: '1'\n`);
+    });
+
+    it.each([
+      ['quickly.yaml', 0],
+      ['slowly.yaml', 80],
+    ])('keeps every key that is typed into %s', async (name, delay) => {
+      const code = workbench();
+      await code.openFile(name);
+      await code.page.locator('.editor-instance .view-lines').click();
+      await code.page.keyboard.type(TYPED, { delay });
+      const saved = () => readFileSync(join(code.folder.path, name), 'utf8');
+      await code.page.keyboard.press('Control+S');
+      await expect.poll(saved).toBe(TYPED);
+      await code.page.keyboard.press('Control+A');
+      await code.page.keyboard.press('Delete');
+      await code.page.keyboard.press('Control+S');
+      await expect.poll(saved).toBe('');
     });
 
     it("marks and completes a query file and the panel's selector, without a connection", async () => {

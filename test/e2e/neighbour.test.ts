@@ -46,7 +46,7 @@ const files = {
   'theirs.yaml': deployment({ replicas: 'three' }),
   'ours.yaml': deployment({ selector: ['matchLabels:', '  app: "nginx!"'] }),
   'good.yaml': deployment({}),
-  'value.yaml': deployment({ selector: ['matchLabels:', '  tier: '] }),
+  'value.yaml': 'apiVersion: v1\nkind: Service\nspec:\n  selector:\n    tier: \n',
   'spaced.yaml': deployment({ kind: 'kind:     Deployment' }),
   'wrong.etcdlist.yaml': 'resource: pods\nlimt: 3\n',
   'good.etcdlist.yaml': 'resource: pods\nnamespace: \nresourceVersionMatch: \n',

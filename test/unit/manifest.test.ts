@@ -93,6 +93,11 @@ describe('package.json', () => {
     expect(configurationDefaults['[etcdlist]']['editor.snippetSuggestions']).toBe('none');
   });
 
+  it('lets Enter start a new line after a YAML value that is typed in full', () => {
+    const { configurationDefaults } = manifest.contributes;
+    expect(configurationDefaults['[yaml]']['editor.acceptSuggestionOnEnter']).toBe('smart');
+  });
+
   it('contributes a grammar, snippets and a schema for query files, and their files exist', () => {
     const { languages, grammars, snippets, yamlValidation } = manifest.contributes;
     expect(languages.map(({ id }) => id)).toEqual(['etcdlist']);

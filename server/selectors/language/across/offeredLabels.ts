@@ -1,21 +1,20 @@
 /** The labels that completion offers in a selector, from its own object and from those that it can select. */
 import { basename, dirname } from 'node:path';
-import { groupBy } from '#common/groupBy';
 import { encodeText } from '#common/sourceText/encodeText';
 import { cellText } from '#common/text/escape';
 import type { ManifestCompletionContext } from '../manifest/completion';
 import { isDeprecatedLabel } from '../manifest/deprecatedLabels';
-import { isStableLabel, type LabelSource } from '../manifest/ownLabels';
-import { NAMESPACE_NAME_LABEL } from '../manifest/roles';
-import { wantedValues, type DocumentObject } from '../manifest/summary';
+import { isStableLabel, NAME_KEYS, type LabelSource } from '../manifest/ownLabels';
+import type { DocumentObject } from '../manifest/summary';
 import type { CompletionChoice } from '../model';
 import { addTo } from '../kustomize/overlays';
 import { patchableObjects } from '../kustomize/patchTargets';
 import type { IndexedPath } from './checkAcross';
+import { mentionedLabels } from './mentionedLabels';
 import type { IndexedObject } from './objectIndex';
 import { titleOf } from './places';
 import { hasLabels, isFirstCertain, rankObjects } from './rankObjects';
-import { Distance, Search } from './search';
+import { Search } from './search';
 import { likeliestKeys, standardLabels } from './standardLabels';
 
 type Label = readonly [key: string, value: string];
@@ -43,53 +42,62 @@ interface Source {
 
 const STANDARD = 'standard label';
 const MAX_TITLES = 3;
+const NOUNS: ReadonlyMap<string | undefined, string> = new Map([
+  ['pods', 'workloads'],
+  ['services', 'Services'],
+]);
 
 /** Each text once, from the likeliest source that has it. `places` are searched in order. */
 export function offeredLabels(
   context: ManifestCompletionContext,
   places: readonly IndexedPath[],
 ): OfferedLabel[] {
+  const { selects, kind, target } = context;
   const searches = places.map(({ index, path }) => new Search(index, path));
   const objects = searches.flatMap((search) => objectSources(search, context));
-  const own = ownSources(context, searches);
-  const isOpen = context.selects !== 'own' && context.selects !== 'nothing';
-  const mentioned =
-    context.selects === 'any' ? searches.flatMap((it) => mentions(it, context)) : [];
+  const own = ownSources(context, searches, objects);
   const describe = describer([...own, ...objects], context);
   const offers = new Map<string, OfferedLabel>();
-  const add = (offer: OfferedLabel): unknown =>
-    offers.has(offer.text) || offers.set(offer.text, offer);
-  for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
-  for (const source of isOpen ? [...own, ...objects, ...mentioned] : own) {
+  const add = (offer: OfferedLabel): void => {
+    if (!offers.has(offer.text)) offers.set(offer.text, offer);
+  };
+  const addFrom = (source: Source): void => {
     const mayLead = source.isCertain === true && offers.size === 0;
     for (const offer of offersOf(source.labels, context, mayLead))
       if (!offers.has(offer.text)) add({ ...offer, detail: cellText(describe(offer, source)) });
+  };
+  for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
+  own.forEach(addFrom);
+  if (selects === undefined || context.isPatchTarget) objects.forEach(addFrom);
+  else if (selects === 'any') {
+    withMentions(objects, searches, context).forEach(addFrom);
+    for (const [key, ...values] of standardLabels(target.resource)) {
+      const detail = isDeprecatedLabel(key) ? 'deprecated' : STANDARD;
+      if (kind === 'labelKey') add({ text: key, detail });
+      for (const value of values)
+        addFrom({ labels: { labels: new Map([[key, value]]), selectorKeys: [key] }, detail });
+    }
   }
-  if (context.selects === 'any')
-    for (const text of standardLabels(context))
-      add({ text, detail: isDeprecatedLabel(text) ? 'deprecated' : STANDARD });
   return [...offers.values()];
 }
 
 function ownSources(
   { own = [], owner, selects }: ManifestCompletionContext,
-  searches: Search[],
+  searches: readonly Search[],
+  others: readonly Source[],
 ): Source[] {
   const title = owner ? titleOf(owner) : '';
   // Only the render shows which labels a helper writes.
   const rendered = searches
     .flatMap(({ index, path }) => [...index.get('pods', 'file', path)])
     .filter(({ object }) => object.anyRelease && selects === 'own' && !own[0]?.selectorKeys);
-  const sources = [
-    ...(rendered.length === 1 ? rendered.map((it) => stable(it.object)) : []),
-    ...own,
-  ];
-  return sources.map((labels) => ({
-    labels,
-    title,
-    detail: `${title}, this file`,
-    isCertain: true,
-  }));
+  const uses = (key: string): number =>
+    others.filter(({ labels }) => labels.selectorKeys?.includes(key)).length;
+  const usualKey = NAME_KEYS.toSorted((a, b) => uses(b) - uses(a)).slice(0, 1);
+  return [
+    ...(rendered.length === 1 ? rendered.map(({ object }) => stable(object)) : []),
+    ...own.map((it) => (it.isName ? { ...it, selectorKeys: usualKey } : it)),
+  ].map((labels) => ({ labels, title, detail: `${title}, this file`, isCertain: true }));
 }
 
 function objectSources(search: Search, context: ManifestCompletionContext): Source[] {
@@ -97,27 +105,42 @@ function objectSources(search: Search, context: ManifestCompletionContext): Sour
   const sourceOf = (entry: IndexedObject, file = fileOf(entry, search.path)): Source => {
     const title = titleOf(entry.object);
     // A query may well ask for one release.
-    return {
-      labels: selects ? stable(entry.object) : entry.object,
-      title,
-      detail: `${title}, ${file}`,
-    };
+    const labels = selects ? stable(entry.object) : entry.object;
+    return { labels, title, detail: `${title}, ${file}` };
   };
   if (isPatchTarget) return patchableObjects(search, target.resource).map((it) => sourceOf(it));
   const ranked = rankObjects(search, context);
-  const isCertain = !isAboutOthers && isFirstCertain(ranked);
-  const added = ranked.flatMap((entry) =>
-    search
-      .addedLabels(entry)
-      .map((label) => ({
-        ...sourceOf(entry, 'from an overlay'),
-        labels: { labels: new Map([label]) },
-      })),
+  const isFirstKnown = !isAboutOthers && isFirstCertain(search, ranked);
+  return ranked.flatMap((entry, i) => {
+    const isCertain = isFirstKnown && i === 0;
+    const added = search.addedLabels(entry);
+    const isOnlyLabel = entry.object.labels.size === 0 && added.length === 1;
+    const fromOverlays = added.map((label) => ({
+      ...sourceOf(entry, 'from an overlay'),
+      labels: { labels: new Map([label]), selectorKeys: isOnlyLabel ? [label[0]] : [] },
+      isCertain,
+    }));
+    return [{ ...sourceOf(entry), isCertain }, ...fromOverlays];
+  });
+}
+
+/** A namesake's selector says more than an object for which nothing speaks. */
+function withMentions(
+  objects: readonly Source[],
+  searches: readonly Search[],
+  context: ManifestCompletionContext,
+): Source[] {
+  const mentions = searches.flatMap((search) =>
+    mentionedLabels(search, context).map(({ entry, labels, isOfNamesake, isUnanimous }) => ({
+      labels,
+      detail: `as in ${titleOf(entry.object)}, ${fileOf(entry, search.path)}`,
+      isCertain: isUnanimous && context.target.resource === 'nodes',
+      isOfNamesake,
+    })),
   );
-  return [
-    ...ranked.map((it, i) => ({ ...sourceOf(it), isCertain: isCertain && i === 0 })),
-    ...added,
-  ];
+  const namesakes = objects[0]?.isCertain ? [] : mentions.filter((it) => it.isOfNamesake);
+  const leading = namesakes.map((it) => ({ ...it, isCertain: namesakes.length === 1 }));
+  return [...leading, ...objects, ...mentions];
 }
 
 function stable(object: DocumentObject): LabelSource {
@@ -125,46 +148,6 @@ function stable(object: DocumentObject): LabelSource {
     isStableLabel(key, value, object.name),
   );
   return { ...object, labels: new Map(labels) };
-}
-
-/** Nodes, namespaces and a policy's peers are rarely in the files, but other objects name their labels. */
-function mentions(
-  search: Search,
-  { target, ownerName, field = '' }: ManifestCompletionContext,
-): Source[] {
-  const { resource } = target;
-  if (field.endsWith('.topologyKey')) return [];
-  const all = ['pods', 'services', 'other'].map((role) => search.index.get(role, 'all'));
-  const found = [...search.scan([all])].flatMap((entry) => {
-    const { object, path } = entry;
-    if (path === search.path && object.name === (ownerName ?? object.name)) return [];
-    const peers = [...object.selections, ...(object.outerPeers ?? [])].filter(
-      (it) => it.purpose === 'peer' && it.target === resource && !object.anyRelease,
-    );
-    const asked = (resource === 'nodes' ? (object.requiredNodes ?? []) : peers).map(
-      ({ requirements }) =>
-        requirements.flatMap((it) =>
-          (it.kind === 'label' ? wantedValues(it).slice(0, 1) : []).map((value): Label => [
-            it.key,
-            value,
-          ]),
-        ),
-    );
-    if (resource === 'namespaces' && object.namespace && !object.anyRelease)
-      asked.push([[NAMESPACE_NAME_LABEL, object.namespace]]);
-    return asked.map((labels) => ({ entry, labels, distance: search.distance(entry) }));
-  });
-  found.sort((a, b) => a.distance - b.distance);
-  const groups = [...groupBy(found, ({ labels }) => labels.join()).values()];
-  const isFar = ([first]: typeof found): number => Number(first?.distance === Distance.far);
-  groups.sort((a, b) => isFar(a) - isFar(b) || b.length - a.length);
-  return groups.flatMap((group) =>
-    group.slice(0, 1).map(({ entry, labels }) => ({
-      labels: { labels: new Map(labels), selectorKeys: labels.map(([key]) => key) },
-      detail: `as in ${titleOf(entry.object)}, ${fileOf(entry, search.path)}`,
-      isCertain: resource === 'nodes' && groups.length === 1 && group.length > 1,
-    })),
-  );
 }
 
 function fileOf({ path, folder }: IndexedObject, from: string): string {
@@ -181,7 +164,7 @@ function describer(
   for (const source of sources)
     for (const label of source.labels.labels)
       for (const key of [label[0], label.join('=')]) addTo(byLabel, key, source);
-  const noun = target.resource === 'pods' ? 'workloads' : 'objects';
+  const noun = NOUNS.get(target.resource) ?? 'objects';
   return ({ text, asks }, { title, detail }) => {
     if (title === undefined || selects === 'nothing') return detail;
     const keys = asks.length > 0 ? asks.map((label) => label.join('=')) : [text];
@@ -202,20 +185,17 @@ function offersOf(
   context: ManifestCompletionContext,
   mayLead: boolean,
 ): Offer[] {
-  const { labels, selectorKeys = [], selectorLines = [] } = source;
-  const { kind, layout } = context;
+  const { labels, selectorKeys = [], selectorLines } = source;
+  const { kind, layout, hasCall } = context;
   if (kind === 'labelValue') return valueOffer(source, context);
-  // Beside a helper's call, the keys that are written out are the missing ones.
-  const written = selectorKeys.filter((key) =>
-    selectorLines.some((it) => it.startsWith(`${key}:`)),
+  const isFromHelper = (key: string): boolean =>
+    selectorKeys.includes(key) && selectorLines?.every((it) => !it.startsWith(`${key}:`)) === true;
+  const naming = selectorKeys.filter((key) => NAME_KEYS.includes(key));
+  const ordered = [...naming, ...selectorKeys, ...labels.keys()].filter(
+    (key) => labels.has(key) && !(hasCall && isFromHelper(key)),
   );
-  const ordered = [
-    ...(layout ? [] : written),
-    ...selectorKeys.filter((key) => labels.has(key)),
-    ...labels.keys(),
-  ];
   const keys: Offer[] = kind === 'labelKey' ? ordered.map((text) => ({ text, asks: [] })) : [];
-  const whole = wholeOffer(source, context);
+  const whole = wholeOffer(source, context, ordered[0]);
   if (!layout || !whole) return keys;
   const yaml = layout.before + layout.after;
   const [first = { text: 'matchLabels:', yaml, filter: 'matchLabels', asks: [] }, ...others] = keys;
@@ -241,6 +221,7 @@ function valueOffer(
 function wholeOffer(
   { labels, labelTemplates, selectorKeys, selectorLines }: LabelSource,
   { layout }: ManifestCompletionContext,
+  firstKey = 'app',
 ): Offer | undefined {
   if (layout === undefined || selectorKeys === undefined) return undefined;
   const { before, separator, after } = layout;
@@ -255,8 +236,7 @@ function wholeOffer(
       : asks.map(([key, value]) => `${yaml(key)}: ${labelTemplates?.get(key) ?? yaml(value)}`);
   if (entries.length === 0) return undefined;
   const text = before === '' ? entries.join(', ') : `matchLabels: {${entries.join(', ')}}`;
-  const word =
-    before === '' ? (selectorKeys.find((key) => labels.has(key)) ?? 'app') : 'matchLabels';
+  const word = before === '' ? firstKey : 'matchLabels';
   const filter = [word, ...asks.map(([, value]) => value)].join(' ');
   return { text, yaml: before + entries.join(separator) + after, filter, asks };
 }

@@ -1,5 +1,6 @@
 /** Orders the objects that a selector may mean, by what speaks for each. */
 import type { ManifestCompletionContext } from '../manifest/completion';
+import { NAME_KEYS } from '../manifest/ownLabels';
 import { isJob } from '../manifest/roles';
 import type { DocumentObject } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
@@ -12,7 +13,7 @@ interface Evidence {
   readonly isPolicyTarget: boolean;
   /** The length of its name, if that is inside the name of the selector's object. */
   readonly nameLength: number;
-  /** The same for the longest value of its own selector. */
+  /** The same for a label that names it, such as `app`. */
   readonly labelLength: number;
   readonly distance: number;
   readonly isJob: boolean;
@@ -58,7 +59,7 @@ export function rankObjects(search: Search, context: ManifestCompletionContext):
   const lengthInName = (text = ''): number => (words.includes(asWords(text)) ? text.length : 0);
   const evidenceFor = (entry: IndexedObject): Evidence => {
     const { object } = entry;
-    const values = (object.selectorKeys ?? []).map((key) => object.labels.get(key));
+    const values = NAME_KEYS.map((key) => object.labels.get(key));
     return {
       fits: hasLabels(object, otherLabels),
       isPolicyTarget: policyLabels !== undefined && hasLabels(object, [...policyLabels]),
@@ -75,11 +76,19 @@ export function rankObjects(search: Search, context: ManifestCompletionContext):
 }
 
 /** Whether the first object is more than a guess: it has the name, or is the only one that near. */
-export function isFirstCertain(ranked: readonly RankedObject[]): boolean {
+export function isFirstCertain(
+  { index, folder }: Search,
+  ranked: readonly RankedObject[],
+): boolean {
   const [best] = ranked;
   if (best === undefined) return false;
   const { nameLength, labelLength, distance } = best.evidence;
   const isNamed = nameLength > 0 || (labelLength > 0 && distance < Distance.far);
+  // An operator creates objects that no file shows.
+  const hasUnseenRival =
+    index.get('operator', 'folder', folder).size > 0 && distance > Distance.file;
+  const isOneOfMany = distance === Distance.far && index.get(best.object.role, 'all').size > 1;
+  if (!isNamed && (hasUnseenRival || isOneOfMany)) return false;
   const isRival = (other: RankedObject): boolean =>
     isNamed ? compare(best, other) === 0 : other.evidence.distance <= distance;
   // A copy for another environment gives the same selector.

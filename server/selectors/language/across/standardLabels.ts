@@ -7,7 +7,7 @@
 import type { ManifestCompletionContext } from '../manifest/completion';
 import { NAMESPACE_NAME_LABEL } from '../manifest/roles';
 
-type Labels = readonly (readonly [key: string, ...values: string[]])[];
+type StandardLabels = readonly (readonly [key: string, ...values: string[]])[];
 
 const SYSTEMS = ['linux', 'windows'];
 const ARCHITECTURES = ['amd64', 'arm64', 'ppc64le', 's390x'];
@@ -16,7 +16,7 @@ const SECURITY_LEVELS = ['privileged', 'baseline', 'restricted'];
 const HOSTNAME = 'kubernetes.io/hostname';
 const ZONE = 'topology.kubernetes.io/zone';
 
-const NODE_LABELS: Labels = [
+const NODE_LABELS: StandardLabels = [
   ['kubernetes.io/os', ...SYSTEMS],
   ['kubernetes.io/arch', ...ARCHITECTURES],
   [HOSTNAME],
@@ -33,24 +33,20 @@ const NODE_LABELS: Labels = [
   ['failure-domain.beta.kubernetes.io/region'],
 ];
 
-const NAMESPACE_LABELS: Labels = [
+const NAMESPACE_LABELS: StandardLabels = [
   [NAMESPACE_NAME_LABEL, 'kube-system', 'default', 'kube-public', 'kube-node-lease'],
   ['pod-security.kubernetes.io/enforce', ...SECURITY_LEVELS],
   ['pod-security.kubernetes.io/audit', ...SECURITY_LEVELS],
   ['pod-security.kubernetes.io/warn', ...SECURITY_LEVELS],
 ];
 
-/** The keys, or the values of the key at the cursor. The likeliest first. */
-export function standardLabels({ target, kind, key }: ManifestCompletionContext): string[] {
-  if (target.resource !== 'nodes' && target.resource !== 'namespaces') return [];
-  const labels = target.resource === 'nodes' ? NODE_LABELS : NAMESPACE_LABELS;
-  if (kind === 'labelKey') return labels.map(([name]) => name);
-  return labels.find(([name]) => name === key)?.slice(1) ?? [];
+/** The likeliest first. */
+export function standardLabels(resource: string | undefined): StandardLabels {
+  return resource === 'nodes' ? NODE_LABELS : resource === 'namespaces' ? NAMESPACE_LABELS : [];
 }
 
 /** The standard keys that fit the field better than any that other selectors use. */
-export function likeliestKeys({ field }: ManifestCompletionContext): string[] {
-  if (!field?.endsWith('.topologyKey'))
-    return field?.endsWith('nodeAffinity.required') ? [HOSTNAME, ZONE] : [];
+export function likeliestKeys({ kind, field = '' }: ManifestCompletionContext): string[] {
+  if (kind !== 'labelKey' || !/\.(?:topologyKey|nodeAffinity\.required)$/.test(field)) return [];
   return field.includes('topologySpread') ? [ZONE, HOSTNAME] : [HOSTNAME, ZONE];
 }

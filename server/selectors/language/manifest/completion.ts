@@ -16,7 +16,7 @@ import {
 } from '../yaml/yamlTree';
 import { NODE_FIELDS, operatorChoices, type RequirementKind } from './checkExpressions';
 import { findKubeObjects, isKustomization, type KubeObject } from './kubeObject';
-import { ownFieldOf, OwnLabels, type LabelSource } from './ownLabels';
+import { callsIn, ownFieldOf, OwnLabels, type LabelSource } from './ownLabels';
 import { withoutLongBody, type ManifestOptions } from './prefilter';
 import { visitSelectorFields, type ManifestSelectorField } from './selectorFields';
 import { selectorTarget } from './selectorInfo';
@@ -46,6 +46,8 @@ export interface ManifestCompletionContext extends CompletionContext {
   readonly policyLabels?: PodLabels | undefined;
   /** The labels that the selector already asks for. */
   readonly otherLabels?: readonly (readonly [key: string, value: string])[];
+  /** A chart's helper writes some labels of the selector. */
+  readonly hasCall?: boolean;
   /** Set if the selector is still empty. */
   readonly layout?: LabelsLayout | undefined;
 }
@@ -214,18 +216,17 @@ export class CompletionFinder {
   /** A map of labels; one that has no entry yet is a scalar on a line of its own. */
   private inLabels(value: YamlValue, anchor: Span, target: SelectorTarget): void {
     const block = this.layoutIn(value, anchor);
-    // A template above the cursor has written labels already.
-    const isBegun = this.tree.overlapsTemplate({ start: anchor.end, end: this.at });
-    const layout = isBegun ? undefined : block;
+    const hasCall = callsIn(this.tree, this.text, anchor, value).length > 0;
+    const layout = hasCall ? undefined : block;
     if (isScalar(value.node) && block !== undefined)
-      this.complete(value.node, { kind: 'labelKey', target, layout, isKey: true });
+      this.complete(value.node, { kind: 'labelKey', target, layout, hasCall, isKey: true });
     const entries = this.tree.entries(value);
     const alreadyUsed = withoutCursor(entries.map(({ key }) => String(key.value)));
     const otherLabels = entries
       .filter(({ keySpan, span }) => !this.isIn(keySpan) && !this.isIn(span))
       .filter(({ span }) => !this.tree.overlapsTemplate(span))
       .map((entry) => [String(entry.key.value), stringValue(entry) ?? ''] as const);
-    const known = { target, otherLabels, layout };
+    const known = { target, otherLabels, layout, hasCall };
     for (const entry of entries) {
       if (this.isIn(entry.keySpan)) {
         const isKey = this.isColonAdded || (entry.isMissingColon && this.isImplicit(entry));

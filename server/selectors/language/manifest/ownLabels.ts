@@ -1,5 +1,6 @@
 /** Reads the labels that an object's own text suggests for its selector, its Pods or their placement. */
 import { columnOf } from '#common/sourceText/lines';
+import type { Span } from '#common/sourceText/span';
 import { stringValue, type YamlEntry, type YamlTree, type YamlValue } from '../yaml/yamlTree';
 import { isReleaseLabel } from './checkVersionLabels';
 import { CONTROLLER_LABEL, templatePath } from './roles';
@@ -10,13 +11,16 @@ import type { DocumentObject } from './summary';
 export type LabelSource = Pick<
   DocumentObject,
   'labels' | 'labelTemplates' | 'selectorKeys' | 'selectorLines'
->;
+> & {
+  /** Each key has the object's name as its value, and one of them is enough. */
+  readonly isName?: boolean;
+};
 
 /** The field at the cursor. `placement` is topology spread or anti-affinity. */
 type OwnField = 'selector' | 'podLabels' | 'placement';
 
 /** Keys whose value usually is the workload's name. */
-const NAME_KEYS = ['app', 'app.kubernetes.io/name'];
+export const NAME_KEYS = ['app', 'app.kubernetes.io/name', 'k8s-app', 'name'];
 
 /** A template that writes whole lines, such as `{{- include "shop.labels" . | nindent 4 }}`. */
 const CALL = /\{\{-? *([^{}\n]{1,300}\|) *n?indent (\d+) *-?\}\}/g;
@@ -64,7 +68,7 @@ export class OwnLabels {
       .filter((it) => tree.isSameBranch(it.keySpan, map.keySpan))
       .map((entry) => [String(entry.key.value), entry] as const)
       .filter(([key, entry]) => isWanted?.(key, this.written(entry)) !== false);
-    const calls = this.callsIn(map);
+    const calls = callsIn(tree, this.text, map.keySpan, map);
     if (entries.length + calls.length === 0) return undefined;
     const source = this.sourceOf(entries);
     const lines = entries.map(
@@ -87,7 +91,7 @@ export class OwnLabels {
   private fromName(): LabelSource | undefined {
     const name = this.tree.fieldAt(this.object, 'metadata.name');
     if (name === undefined || stringValue(name) === undefined) return undefined;
-    return { ...this.sourceOf(NAME_KEYS.map((key) => [key, name])), selectorKeys: ['app'] };
+    return { ...this.sourceOf(NAME_KEYS.map((key) => [key, name])), isName: true };
   }
 
   private sourceOf(entries: readonly (readonly [string, YamlEntry])[]): LabelSource {
@@ -106,14 +110,14 @@ export class OwnLabels {
       ? this.text.slice(start, end)
       : (stringValue(entry) ?? '');
   }
+}
 
-  /** Skips those under a condition, and those that write the keys after the map. */
-  private callsIn({ keySpan, region }: YamlEntry): string[] {
-    return [...this.text.slice(keySpan.end, region.end).matchAll(CALL)].flatMap((call) => {
-      const start = keySpan.end + call.index;
-      const isInside = Number(call[2]) > columnOf(this.text, keySpan.start);
-      const isCertain = this.tree.isSameBranch({ start, end: start }, keySpan);
-      return isInside && isCertain ? `{{- ${call[1]} nindent 0 }}` : [];
-    });
-  }
+/** The calls that write labels into a map. Skips those under a condition, and those that write the keys after it. */
+export function callsIn(tree: YamlTree, text: string, key: Span, { region }: YamlValue): string[] {
+  return [...text.slice(key.end, region.end).matchAll(CALL)].flatMap((call) => {
+    const start = key.end + call.index;
+    const isInside = Number(call[2]) > columnOf(text, key.start);
+    const isCertain = tree.isSameBranch({ start, end: start }, key);
+    return isInside && isCertain ? `{{- ${call[1]} nindent 0 }}` : [];
+  });
 }

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { TextEdit } from 'vscode-languageserver/node';
+import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
 import { AnalysisCache } from '#lsp/language/analysisCache';
@@ -16,11 +17,16 @@ interface Setting {
   readonly files?: Record<string, string>;
   readonly stored?: StoredLabels;
   readonly uri?: string;
+  /** For a text that has a `|` of its own. */
+  readonly cursor?: string;
   readonly readWorkspace?: () => Promise<void>;
 }
 
 /** Completes at `|` in `app/open.yaml`. */
-async function completeAt(marked: string, { files = {}, uri, ...rest }: Setting = {}) {
+async function completeAt(
+  marked: string,
+  { files = {}, uri, cursor = '|', ...rest }: Setting = {},
+) {
   const objects = new WorkspaceObjects();
   for (const [name, text] of Object.entries(files)) {
     const path = resolve('/shop', name);
@@ -31,11 +37,11 @@ async function completeAt(marked: string, { files = {}, uri, ...rest }: Setting 
   const analyses = new AnalysisCache(worker, objects);
   const parts = { worker, analyses, readWorkspace, stored: nothingStored, ...rest };
   const own = uri ?? pathToFileURL(resolve('/shop/app/open.yaml')).href;
-  const document = documentOf(marked.replace('|', ''), own);
+  const document = documentOf(marked.replace(cursor, ''), own);
   const { items, isIncomplete } = await complete(
     { ...parts, schemaCompletes: () => false },
     document,
-    document.positionAt(marked.indexOf('|')),
+    document.positionAt(marked.indexOf(cursor)),
     new AbortController().signal,
   );
   expect(items.map(({ sortText }) => sortText)).toEqual(items.map((it) => it.sortText).sort());
@@ -43,6 +49,7 @@ async function completeAt(marked: string, { files = {}, uri, ...rest }: Setting 
     isIncomplete,
     commands: items.map(({ command }) => command?.command),
     labels: items.map(({ label }) => label),
+    filters: items.map(({ filterText }) => filterText),
     shown: items.map(({ label, labelDetails }) => `${label} (${labelDetails?.description ?? ''})`),
     results: items.map(({ textEdit }) => TextDocument.applyEdits(document, [textEdit as TextEdit])),
   };
@@ -302,4 +309,315 @@ describe('an empty selector', () => {
     const files = { 'app/web.yaml': workload('web', 'app: web, release: "{{ .Release.Name }}"') };
     expect((await completeAt(service('\n    |'), { files })).labels).toEqual(['app']);
   });
+});
+
+const firstIn = async (text: string, files: Record<string, string> = {}) =>
+  (await completeAt(text, { files })).labels[0];
+const app = (name: string): string => workload(name, `app: ${name}`);
+const named = (name: string, selector = '\n    |'): string => service(selector, `name: ${name}`);
+const policy = (lines: string, name = 'shop'): string =>
+  `${head('networking.k8s.io/v1', 'NetworkPolicy', `name: ${name}`)}  podSelector: {matchLabels: {app: shop}}\n  ingress: [{from: [{${lines}}]}]\n`;
+const TWO = { 'app/shop.yaml': app('shop'), 'app/till.yaml': app('till') };
+
+describe('the first item, which Enter accepts', () => {
+  it.each([
+    budget('\n    matchLabels:|'),
+    service('\n    app:|'),
+    service(' {"app":|}'),
+    service('\n    team: red\n    app:|'),
+  ])('does not exist right after a colon: %j', async (text) => {
+    expect((await completeAt(text, shopBeside)).labels).toEqual([]);
+  });
+
+  it('matches no typed colon', async () => {
+    const { filters } = await completeAt(budget('\n    |'), shopBeside);
+    expect(filters).toEqual(['matchLabels shop 1', 'matchLabels']);
+  });
+
+  it.each<[string, string, Record<string, string>, string]>([
+    ['a name inside the name', 'allow-till-in', TWO, 'app: till'],
+    ['part of a word', 'tills', TWO, 'app'],
+    [
+      'the longer of two names',
+      'till-api-v2',
+      { ...TWO, 'app/a.yaml': app('till-api') },
+      'app: till-api',
+    ],
+    [
+      'a name with its kind',
+      'a-svc',
+      { ...TWO, 'app/a.yaml': workload('a-deploy', 'id: x') },
+      'id: x',
+    ],
+    ['a name in a label', 'a-svc', { ...TWO, 'app/a.yaml': workload('v1', 'app: a') }, 'app: a'],
+    [
+      'a name in a far label',
+      'a-svc',
+      { 'x/a.yaml': workload('v1', 'app: a'), 'y/b.yaml': DB },
+      'app',
+    ],
+    [
+      'a name in another label',
+      'a-svc',
+      { ...TWO, 'app/z.yaml': workload('v1', 'tier: a') },
+      'app',
+    ],
+    ['a far name', 'db', { ...TWO, 'far/db.yaml': app('db') }, 'app: db'],
+    [
+      'a near name before a far one',
+      'till-api',
+      { ...TWO, 'far/a.yaml': app('till-api') },
+      'app: till',
+    ],
+    [
+      'namesakes that differ',
+      'till',
+      { ...TWO, 'app/z.yaml': workload('till', 'app: till, v: z') },
+      'app',
+    ],
+    ['namesakes that agree', 'till', { ...TWO, 'app/z.yaml': app('till') }, 'app: till'],
+    ['the only near workload', 'x', { 'app/a.yaml': app('a'), 'far/b.yaml': app('b') }, 'app: a'],
+    ['the only workload', 'x', { 'far/b.yaml': app('b') }, 'app: b'],
+    [
+      'a workload beside an operator',
+      'x',
+      { 'app/a.yaml': app('a'), 'app/b.yaml': head('example.com/v1', 'Database') },
+      'app',
+    ],
+    [
+      'a budget of the same name',
+      'x',
+      { ...TWO, 'app/x.yaml': budget(' {matchLabels: {db: x}}', 'name: x') },
+      'db: x',
+    ],
+    [
+      'a budget of another name',
+      'x',
+      { ...TWO, 'app/y.yaml': budget(' {matchLabels: {db: y}}', 'name: y') },
+      'app',
+    ],
+    [
+      'a budget that misses',
+      'till',
+      { ...TWO, 'app/x.yaml': budget(' {matchLabels: {db: x}}', 'name: till') },
+      'app: till',
+    ],
+  ])('in a Service, given %s', async (_evidence, name, files, wanted) => {
+    expect(await firstIn(named(name), files)).toBe(wanted);
+  });
+
+  it('is a key if only the namespace rules out the other far workloads', async () => {
+    const files = { 'x/a.yaml': app('a'), 'x/b.yaml': workload('b', 'app: b', undefined, 'prod') };
+    expect(await firstIn(service('\n    |', 'namespace: dev'), files)).toBe('app');
+  });
+
+  it('is the label that an overlay gives a workload without any', async () => {
+    const files = {
+      'app/kustomization.yaml': 'resources: [open.yaml, a.yaml]\ncommonLabels: {id: a}',
+      'app/a.yaml': workload('a', ''),
+    };
+    expect(await firstIn(named('a'), files)).toBe('id: a');
+  });
+
+  it('is the key or matchLabels without evidence, whatever is typed of it', async () => {
+    const files = { ...TWO, 'app/z.yaml': workload('z', 'tier: x, k8s-app: z') };
+    expect((await completeAt(service('\n    k8|'), { files })).labels).toEqual([
+      'k8s-app',
+      'tier: x, k8s-app: z',
+    ]);
+    const { results } = await completeAt(budget('\n    ma|'), { files });
+    expect(results[0]).toBe(budget('\n    matchLabels:\n      '));
+  });
+
+  it("is never a workload in a peer, where the policy's own Pods come last", async () => {
+    const peer = policy('podSelector: {matchLabels: {|}}');
+    expect(await firstIn(peer, { 'app/shop.yaml': app('shop') })).toBe('app');
+    const { labels } = await completeAt(peer, { files: TWO });
+    expect(labels).toEqual(['app', 'app: till', 'app: shop']);
+  });
+
+  it('prefers a Deployment to a Job', async () => {
+    const job = `${head('batch/v1', 'Job', 'name: a')}  template: {metadata: {labels: {app: a}}}\n`;
+    expect(await firstIn(service(' {app: |}'), { 'app/a.yaml': job, ...TWO })).toBe('shop');
+  });
+});
+
+describe('what an item selects', () => {
+  const files = Object.fromEntries(
+    ['a', 'b', 'c', 'd'].map((it) => [`app/${it}.yaml`, workload(it, `app: ${it}, team: red`)]),
+  );
+  const shown = async (text: string) => (await completeAt(text, { files })).shown[0];
+
+  it('is counted if it is several workloads', async () => {
+    expect(await shown(service(' {team: |}'))).toBe(
+      'red (4 workloads: Deployment a, Deployment b, Deployment c, …)',
+    );
+  });
+
+  it('depends on the rest of the selector', async () => {
+    expect(await shown(service(' {app: c, team: |}'))).toBe('red (Deployment c, c.yaml)');
+  });
+
+  it("is unknown for a label from another policy's peer", async () => {
+    const other = { 'a.yaml': policy('podSelector: {matchLabels: {id: dns}}', 'a') };
+    const found = await completeAt(policy('podSelector: {matchLabels: {id: |}}'), { files: other });
+    expect(found.shown).toEqual(['dns (as in NetworkPolicy a, shop/a.yaml)']);
+    expect(await firstIn(service(' {id: |}'), other)).toBeUndefined();
+  });
+});
+
+describe("a workload's own labels", () => {
+  const top = (metadata: string, selector: string, pods = '', spec = ''): string =>
+    `${head('apps/v1', 'Deployment', metadata)}  selector:\n    matchLabels:\n      ${selector}\n` +
+    (pods && `  template:\n    metadata:\n      labels:\n        ${pods}\n    spec: {${spec}}\n`);
+  const LABELLED = 'name: web, labels: {tier: front, helm.sh/chart: web-1.2.0}';
+  const CALL = '{{- include "web.selectorLabels" . | nindent 6 }}';
+
+  it.each([
+    [top(LABELLED, '|'), 'tier: front'],
+    [top('name: web', '|'), 'app: web'],
+    [top('name: web', 'app.kubernetes.io/name: |'), 'web'],
+    [top(LABELLED, '|', 'id: a'), 'id: a'],
+    [top(LABELLED, 'id: a', '|'), 'id: a'],
+    [top(LABELLED, 'id: a', 'id: a\n        |'), 'tier'],
+    [top(LABELLED, 'id: a', 'id: |'), 'a'],
+  ])('come first in %j', async (text, wanted) => {
+    expect(await firstIn(text, TWO)).toBe(wanted);
+  });
+
+  it('put the name under the key that the other workloads use', async () => {
+    const files = { 'a.yaml': workload('a', 'k8s-app: a') };
+    expect(await firstIn(top('name: web', '|'), files)).toBe('k8s-app: web');
+  });
+
+  it('are offered as the template writes them', async () => {
+    const inserted = async (text: string) => (await completeAt(text)).results[0];
+    const pods = 'id: "{{ .Values.id }}"\n        {{- if .A }}\n        a: b\n        {{- end }}';
+    const own = (selector: string): string => top('name: web', selector, pods);
+    expect(await inserted(own('|'))).toBe(own('id: "{{ .Values.id }}"'));
+    expect(await inserted(own("id: '|'"))).toBe(own("id: '{{ .Values.id }}'"));
+  });
+
+  it("repeat the selector's call in the Pod labels, but only once", async () => {
+    const inserted = async (pods: string) => {
+      const text = top('name: web', `${CALL}\n      id: a`, pods);
+      return (await completeAt(text, { cursor: '‸' })).results[0];
+    };
+    const call = CALL.replace('6', '8');
+    const wanted = (last: string) =>
+      top('name: web', `${CALL}\n      id: a`, `${call}\n        ${last}`);
+    expect(await inserted('‸')).toBe(wanted('id: a'));
+    expect(await inserted(`${call}\n        ‸`)).toBe(wanted('id: '));
+  });
+
+  it.each([
+    ['web.selectorLabels', [CALL]],
+    ['web.labels', []],
+  ])('give the selector a call only if it is meant for selectors: %s', async (helper, wanted) => {
+    const text = top('name: web', '‸', `{{- include "${helper}" . | nindent 8 }}`);
+    expect((await completeAt(text, { cursor: '‸' })).labels).toEqual(wanted);
+  });
+
+  it("are joined by no other app's value, and by no label of a controller", async () => {
+    const labels = { app: 'live', team: 'red', 'pod-template-hash': 'abc' };
+    const stored = storedIn(indexOf([{ labels }]));
+    const offers = async (text: string) => (await completeAt(text, { stored, files: TWO })).labels;
+    expect(await offers(top('name: web', 'app: |', 'app: web'))).toEqual(['web']);
+    expect(await offers(top('name: web', 'team: |', 'app: web'))).toEqual([]);
+    expect(await offers(top('name: web', 'app: web', 'app: |'))).toEqual(['web']);
+    expect(await offers(top('name: web', 'app: web', 'team: |'))).toEqual(['red']);
+    expect(await offers(top('name: web', 'app: web', 'pod-template-hash: |'))).toEqual([]);
+    expect(await offers(top('name: web', 'app: web', 'app: web\n        |'))).toEqual(['team']);
+    const keys = 'topologySpreadConstraints: [{matchLabelKeys: [|]}]';
+    expect(await offers(top('name: web', 'app: web', 'app: web', keys))).toContain(
+      'pod-template-hash',
+    );
+  });
+
+  const term =
+    'requiredDuringSchedulingIgnoredDuringExecution: [{labelSelector: {matchLabels: {|}}}]';
+  it.each([
+    ['topologySpreadConstraints: [{labelSelector: {matchLabels: {|}}}]', 'id: a'],
+    [`affinity: {podAntiAffinity: {${term}}}`, 'id: a'],
+    [`affinity: {podAffinity: {${term}}}`, 'id'],
+  ])('come first in %s, unless it seeks other Pods', async (spec, wanted) => {
+    expect(await firstIn(top('name: till', 'id: a', 'id: a', spec), TWO)).toBe(wanted);
+  });
+});
+
+describe('standard labels', () => {
+  const pod = (spec: string, name = 'new'): string =>
+    `${head('v1', 'Pod', `name: ${name}`)}  ${spec}\n`;
+  const labelsIn = async (text: string, setting?: Setting) =>
+    (await completeAt(text, setting)).labels;
+  const required = (expression: string): string =>
+    `affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{${expression}}]}]}}}`;
+
+  it.each([
+    [pod('nodeSelector: {|}'), ['kubernetes.io/os', 'kubernetes.io/os: linux']],
+    [pod('nodeSelector: {kubernetes.io/os: |}'), ['linux', 'windows']],
+    [pod(required('key: kubernetes.io/arch, values: [|]')), ['amd64', 'arm64']],
+    [
+      pod('topologySpreadConstraints: [{topologyKey: |}]'),
+      ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'],
+    ],
+    [
+      pod(
+        'affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: |}]}}',
+      ),
+      ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'],
+    ],
+    [
+      policy('namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: |}}'),
+      ['kube-system', 'default'],
+    ],
+    [
+      policy('namespaceSelector: {matchLabels: {pod-security.kubernetes.io/enforce: |}}'),
+      ['privileged', 'baseline'],
+    ],
+  ])('need no cluster: %j', async (text, wanted) => {
+    expect((await labelsIn(text)).slice(0, 2)).toEqual(wanted);
+  });
+
+  it("follow the cluster's values, and end with the deprecated keys", async () => {
+    const labels = { 'kubernetes.io/arch': 'arm64', 'beta.kubernetes.io/os': 'linux', pool: 'a' };
+    const stored = storedIn(indexOf([{ labels }]));
+    const index = () => stored.index('pods', undefined);
+    const nodes = { stored: { ...stored, whenReady: () => Promise.resolve(index()) } };
+    expect((await labelsIn(pod('nodeSelector: {kubernetes.io/arch: |}'), nodes))[0]).toBe('arm64');
+    const keys = await labelsIn(pod(required('key: |')), nodes);
+    expect(keys.slice(-7, -5)).toEqual(['pool', 'node-role.kubernetes.io/master']);
+  });
+
+  it('follow what other Pods ask of Nodes, which leads only if they agree', async () => {
+    const asking = (...labels: string[]) =>
+      Object.fromEntries(
+        labels.map((it, i) => [`${i}.yaml`, pod(`nodeSelector: {${it}}`, `p${i}`)]),
+      );
+    const empty = pod('nodeSelector: {|}');
+    expect(await firstIn(empty, asking('pool: a'))).toBe('pool');
+    expect(await firstIn(empty, asking('pool: a', 'pool: a'))).toBe('pool: a');
+    expect(await firstIn(empty, asking('pool: a', 'pool: a', 'pool: b'))).toBe('pool');
+    const value = pod('nodeSelector: {pool: |}');
+    expect(
+      await labelsIn(value, { files: asking('pool: a', 'pool: b', 'pool: b', 'pool: ') }),
+    ).toEqual(['b', 'a']);
+    expect(await firstIn(pod(required('key: |')), asking('pool: a'))).toBe('kubernetes.io/os');
+  });
+
+  it('follow the namespaces that objects are in', async () => {
+    const peer = policy('namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: |}}');
+    expect(await firstIn(peer, { 'a.yaml': workload('a', 'app: a', undefined, 'prod') })).toBe(
+      'prod',
+    );
+  });
+});
+
+it('offers no key that a helper in the selector writes already', () => {
+  const call = '{{- include "shop.selectorLabels" . | nindent 4 }}';
+  const text = service(`\n    ${call}\n    `);
+  const context = new ManifestFile(text).completionContextAt(text.indexOf('\n  ports'))!;
+  const labels = new Map(Object.entries({ app: 'shop', part: 'web' }));
+  const own = [{ labels, selectorKeys: ['app', 'part'], selectorLines: [call, 'part: web'] }];
+  expect(offeredLabels({ ...context, own }, []).map((it) => it.text)).toEqual(['part']);
 });
