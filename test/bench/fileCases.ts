@@ -262,7 +262,7 @@ export function* editor(scale: number, dir: string): Generator<Case> {
   const typing = [join(import.meta.dirname, 'typing.mjs'), programs.languageServer];
   const files = [WRONG_FILE, 'app-0.yaml'].map((name) => join(folder, name));
   yield {
-    name: `language server: from a keystroke in a label to its mark, with ${thousands(2 * apps)} files`,
+    name: `language server: from a keystroke in a label until its mark clears, with ${thousands(2 * apps)} files`,
     ours: {
       name: 'the language server',
       command: [process.execPath, ...typing, ...files],

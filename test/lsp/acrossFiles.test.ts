@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type {
   CodeAction,
   CompletionList,
@@ -16,6 +16,7 @@ import type { HoverText } from '#protocol/model';
 import { runCommand } from '../cli/inProcess';
 import { connectMcp } from '../support/mcpClient';
 import { programs } from '../support/programs';
+import { HeldMarks } from '#lsp/language/heldMarks';
 import { waitFor } from '../support/waitFor';
 import { query, useServer } from './client';
 
@@ -103,6 +104,35 @@ it('follows unsaved edits, and files that are changed, deleted and added', async
   await shows('service.yaml', NONE);
   await save('new.yaml', pod('added'));
   await shows('service.yaml', /new\.yaml:5\) has app=added/);
+});
+
+it('holds back the marks that a keystroke causes in open and closed files, until a save', async () => {
+  const files = {
+    'pod.yaml': pod('cart'),
+    'closed.yaml': SERVICE.replace('name: cart', 'name: carts'),
+  };
+  const { open, type, shows, client, uriOf, published, progress } = await editor(files);
+  await open('service.yaml', SERVICE);
+  await open('pod.yaml', pod('cart'));
+  await waitFor(() => progress.length === 2, { what: 'the end of the search' });
+  // The server runs in this process. Without its timer, only a save ends the wait.
+  const showAll = vi.spyOn(HeldMarks.prototype, 'showAll').mockImplementation(() => undefined);
+  const publish = vi.spyOn(HeldMarks.prototype, 'publish');
+  server.after(() => [showAll, publish].forEach((spy) => spy.mockRestore()));
+  await type('pod.yaml', pod('car'));
+  const marked = () =>
+    publish.mock.calls
+      .filter(([{ diagnostics }]) => diagnostics.length > 0)
+      .map(([{ uri }]) => uri);
+  const names = ['service.yaml', 'closed.yaml'];
+  await waitFor(() => names.every((name) => marked().includes(uriOf(name))));
+  await client.request('etcdList/metrics', null);
+  expect([...published.values()].flat()).toEqual([]);
+  // The timer has fired in vain.
+  await waitFor(() => showAll.mock.calls.length > 0);
+  showAll.mockRestore();
+  await client.notify('textDocument/didSave', { textDocument: { uri: uriOf('pod.yaml') } });
+  for (const name of names) await shows(name, /has app=car /);
 });
 
 describe('.etcd-list.yaml', () => {
@@ -473,6 +503,22 @@ describe('a label', () => {
     await open('shop/service.yaml', SERVICE.replace('app: cart', 'team: shop'));
     expect(await references(12)).toEqual(['shop/budget.yaml:6']);
     expect(await references(24)).toEqual(['shop/service.yaml:5']);
+  });
+
+  it("lists the matched label and its other users from a selector's entry", async () => {
+    const { references, ask, uriOf } = await editorOn('shop/service.yaml');
+    expect(await references(14)).toEqual([
+      'shop/pod.yaml:5',
+      'shop/budget.yaml:6',
+      'shop/service.yaml:5',
+    ]);
+    const position = { line: 4, character: 14 };
+    const [label] = await ask<Location[]>('references', 'shop/service.yaml', { position });
+    expect(label).toMatchObject({
+      uri: uriOf('shop/pod.yaml'),
+      range: { start: { character: 11 } },
+    });
+    expect(await references(4)).toEqual([]);
   });
 
   it('names them in a hover', async () => {

@@ -75,8 +75,10 @@ spec:
 `;
 
 async function diagnosticsOf({ published }: Opened, version = 1): Promise<Diagnostic[]> {
-  await waitFor(() => published.some((each) => each.version === version));
-  return published.findLast((each) => each.version === version)?.diagnostics ?? [];
+  const latest = () => published.findLast((each) => each.version === version)?.diagnostics;
+  // An edit clears the old marks before the new ones come.
+  await waitFor(() => latest() !== undefined && (version === 1 || latest()?.length !== 0));
+  return latest() ?? [];
 }
 
 describe('a manifest', () => {
@@ -129,7 +131,7 @@ describe('a manifest', () => {
     expect(last?.message).toContain('Invalid value: "n!!"');
     const versions = opened.published.map(({ version }) => version);
     // The server may have checked the opened text before the first edit arrived.
-    expect(versions.filter((version) => version !== 1)).toEqual([7]);
+    expect([...new Set(versions.filter((version) => version !== 1))]).toEqual([7]);
   });
 
   it('offers code actions that convert and copy a selector', async () => {

@@ -8,11 +8,13 @@ import type { Progress, StartProgress } from '../progress';
 import type { Router } from '../router';
 import type { ClosedProblems } from './closedProblems';
 import type { DiagnosticsPublisher } from './diagnosticsPublisher';
+import type { HeldMarks } from './heldMarks';
 import { workspaceCoverage, type CoverageParts } from './workspaceCoverage';
 import type { WorkspaceFiles } from './workspaceFiles';
 
 export interface WorkspaceChecks extends CoverageParts {
   readonly diagnostics: DiagnosticsPublisher;
+  readonly marks: HeldMarks;
   /** Undefined if the editor cannot watch its folders. */
   readonly readFiles: () => Promise<WorkspaceFiles | undefined>;
 }
@@ -56,6 +58,7 @@ async function checkWorkspace(
   }
   signal.throwIfAborted();
   const shown = [...(await diagnostics.checkNow()), ...(await closed.checkNow())];
+  checks.marks.showAll();
   const count = (level: DiagnosticSeverity): number =>
     shown.filter(({ severity }) => severity === level).length;
   return {

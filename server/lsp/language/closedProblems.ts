@@ -18,6 +18,7 @@ import { isKubeObject } from '#selectors/language/manifest/prefilter';
 import { hasSelections } from '#selectors/language/manifest/summary';
 import { lspDiagnostics } from './diagnosticsPublisher';
 import type { DocumentWorker, After } from './documentWorker';
+import type { HeldMarks } from './heldMarks';
 import type { OpenCharts } from './openCharts';
 import type { SeveritiesOf } from './projectSettings';
 import type { WorkspaceObjects } from './workspaceObjects';
@@ -33,7 +34,8 @@ export interface ClosedParts {
   readonly charts: OpenCharts;
   readonly isOn: () => boolean;
   readonly severities: SeveritiesOf;
-  readonly port: Pick<Connection, 'sendDiagnostics' | 'console'>;
+  readonly port: Pick<Connection, 'console'>;
+  readonly marks: HeldMarks;
   readonly after: After;
 }
 
@@ -160,7 +162,7 @@ export class ClosedProblems {
     if (isDeepStrictEqual(diagnostics, this.shown.get(path) ?? [])) return;
     if (diagnostics.length === 0) this.shown.delete(path);
     else this.shown.set(path, diagnostics);
-    void this.parts.port.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics });
+    this.parts.marks.publish({ uri: pathToFileURL(path).href, diagnostics });
   }
 }
 

@@ -39,7 +39,7 @@ export const SOURCE = 'etcd LIST';
 /** Maximum diagnostics shown for one document. An extra one says how many are left. */
 export const MAX_DIAGNOSTICS = 1000;
 
-/** Shortest delay. With less, half-typed words would be underlined between two keystrokes. */
+/** Shortest delay. With less, the text would be analyzed between any two keystrokes. */
 export const MIN_DELAY_MS = 150;
 
 /** Longest delay, however long an analysis takes. */

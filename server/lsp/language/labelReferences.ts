@@ -1,4 +1,7 @@
-/** "Find All References" and the hover on a label: the selectors that use it to select its object. */
+/**
+ * "Find All References" and the hover on a label: the selectors that use it to select its object.
+ * From a selector's entry, the references also include the labels that it matches.
+ */
 import type { Location, Position } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { LineIndex } from '#common/sourceText/lines';
@@ -6,7 +9,7 @@ import { contains, type Span } from '#common/sourceText/span';
 import type { LabelUses } from '#selectors/language/kustomize/buildIndex';
 import type { Builds } from '#selectors/language/kustomize/builds';
 import { findSelected, type IndexedPath } from '#selectors/language/across/checkAcross';
-import { titleOf } from '#selectors/language/across/places';
+import { placeOfEntry, titleOf } from '#selectors/language/across/places';
 import { isMet } from '#selectors/language/across/search';
 import type { RelatedPlace } from '#selectors/language/diagnostics';
 import { isKustomization } from '#selectors/language/manifest/kubeObject';
@@ -31,9 +34,10 @@ export interface ReferenceParts {
 interface Label extends IndexedPath {
   readonly object: ObjectSummary;
   readonly key: string;
-  /** From the start of the object's YAML document. */
-  readonly span: Span;
 }
+
+/** By path. */
+type Files = ReadonlyMap<string, AnalyzedFile>;
 
 export async function labelReferences(
   parts: ReferenceParts,
@@ -43,7 +47,9 @@ export async function labelReferences(
   const label = await labelAt(parts, document, position);
   await parts.readWorkspace();
   const written = writtenLabelAt(parts, document, position);
-  const places = written?.places ?? (label ? await referencesTo(parts, label) : []);
+  const places =
+    written?.places ??
+    (await (label ? referencesTo(parts, label) : entryReferences(parts, document, position)));
   return places.map((place) => locationOf(place, document.uri));
 }
 
@@ -85,11 +91,55 @@ function writtenLabelAt(
   return uses ? { ...uses, path } : undefined;
 }
 
+/** The labels that the entry matches in the selected objects, and all selectors that use those labels. */
+async function entryReferences(
+  parts: ReferenceParts,
+  document: TextDocument,
+  position: Position,
+): Promise<RelatedPlace[]> {
+  const place = parts.analyses.placeOf(document.uri);
+  if (place === undefined) return [];
+  const files = await filesIn(parts, place);
+  const isAt = ({ span }: { span: Span }): boolean => contains(span, document.offsetAt(position));
+  const selectors = files.get(place.path)?.analysis.selectors;
+  const selector = selectors?.find(({ requirements }) => requirements.some(isAt));
+  const key = selector?.requirements.find(isAt)?.key;
+  if (selector === undefined || key === undefined) return [];
+  const found = findSelected(place, selector).flatMap((entry) => {
+    const { object, path } = entry;
+    if (!object.labels.has(key)) return [];
+    const label = { index: place.index, path, object, key };
+    return [
+      { ...placeOfEntry(entry), ...labelRange(files, label) },
+      ...referencesAmong(files, label),
+    ];
+  });
+  return [
+    ...new Map(found.map((each) => [JSON.stringify([each.path, each.start]), each])).values(),
+  ];
+}
+
+/** Undefined if the object's file does not have the label's line. */
+function labelRange(
+  files: Files,
+  { path, object, key }: Label,
+): Pick<RelatedPlace, 'start' | 'end'> | undefined {
+  const span = object.labelSpans?.find((each) => each.key === key)?.span;
+  const file = files.get(path);
+  if (span === undefined || file === undefined) return undefined;
+  const lines = new LineIndex(file.text);
+  return {
+    start: lines.positionAt(object.offset + span.start),
+    end: lines.positionAt(object.offset + span.end),
+  };
+}
+
+/** `span` counts from the start of the object's YAML document. */
 async function labelAt(
   { analyses }: ReferenceParts,
   document: TextDocument,
   position: Position,
-): Promise<Label | undefined> {
+): Promise<(Label & { span: Span }) | undefined> {
   await analyses.get(document);
   const place = analyses.placeOf(document.uri);
   if (place === undefined) return undefined;
@@ -101,15 +151,23 @@ async function labelAt(
   return undefined;
 }
 
-/** Open documents replace their saved files. */
 async function referencesTo(parts: ReferenceParts, label: Label): Promise<RelatedPlace[]> {
+  return referencesAmong(await filesIn(parts, label), label);
+}
+
+/** Open documents replace their saved files. */
+async function filesIn(parts: ReferenceParts, { index }: IndexedPath): Promise<Files> {
   const files = new Map(parts.saved);
   for (const document of parts.documents.all()) {
     const result = await parts.analyses.get(document);
     const place = parts.analyses.placeOf(document.uri);
-    if (result.answered && place?.index === label.index)
+    if (result.answered && place?.index === index)
       files.set(place.path, { text: document.getText(), analysis: result.value });
   }
+  return files;
+}
+
+function referencesAmong(files: Files, label: Label): RelatedPlace[] {
   const found = [...files].flatMap(([path, file]) => referencesIn(path, file, label));
   return found.sort((a, b) => a.path.localeCompare(b.path));
 }

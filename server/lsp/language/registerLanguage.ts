@@ -37,6 +37,7 @@ import {
   WAIT_MS,
 } from './selectorFeatures';
 import { goToSelected } from './goToSelected';
+import { HeldMarks } from './heldMarks';
 import { hoverLabel, labelReferences } from './labelReferences';
 import { OpenCharts } from './openCharts';
 import { OpenCluster } from './openCluster';
@@ -196,9 +197,11 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
       editor.refresh();
     },
   });
+  const marks = new HeldMarks((params) => void port.sendDiagnostics(params), parts.after);
   const closed: ClosedProblems = new ClosedProblems({
     ...parts,
     port,
+    marks,
     objects,
     charts,
     isOn,
@@ -260,16 +263,18 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     severities,
     now: () => performance.now(),
     publish: (params) => {
-      void port.sendDiagnostics(params);
+      marks.publish(params);
       if (reading === undefined && needsWorkspace(params.uri)) void readWorkspace();
     },
   });
   documents.onDidChangeContent(({ document }) => {
+    marks.changed(document);
     worker.changed(document);
     charts.changed(document);
     closed.changed(document.uri);
     diagnostics.changed(document);
   });
+  documents.onDidSave(() => marks.showAll());
   documents.onDidClose(({ document }) => {
     charts.closed(document.uri);
     closed.closed(document.uri);
@@ -291,6 +296,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     projects,
     severities,
     diagnostics,
+    marks,
     closed,
     charts,
     objects,
