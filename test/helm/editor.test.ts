@@ -269,7 +269,7 @@ describeHelm('the language server', (helm) => {
     const { items } = await code.ask<CompletionList>('completion', SERVICE, {
       position: { line: 6, character: 17 },
     });
-    expect(items.map(({ textEdit }) => textEdit?.newText)).toEqual(["'{{ .Release.Name }}'"]);
+    expect(items.map(({ textEdit }) => textEdit?.newText)).toEqual(['{{ .Release.Name }}']);
   });
 
   it('names no match in the hover of a selector that misses once a switch is on', async () => {
@@ -319,13 +319,40 @@ spec:
       position: { line: 6, character: 4 },
     });
     const call = '{{- include "oven.labels" . | nindent 4 }}';
-    const whole = items.filter(({ label }) => label.includes(': '));
-    expect(whole.map(({ label, textEdit }) => [label.split(':')[0], textEdit?.newText])).toEqual([
-      ['release-name-oven-web', `${call}\n    part: web`],
+    const whole = items.filter(({ label }) => /: |include/.test(label));
+    expect(whole.map(({ textEdit }) => textEdit?.newText)).toEqual([
+      `${call}\n    part: web`,
+      call,
       // Another template does not have the variable.
-      ['release-name-oven-api', 'part: api'],
-      ['release-name-oven-clean', call],
+      'part: api',
     ]);
+  });
+
+  it("completes a monitor with the helper of its Service's selector, also inside a `with`", async () => {
+    const name = 'templates/monitor.yaml';
+    const monitor = `{{- with .Chart }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: { name: oven }
+spec:
+  selector:
+    matchLabels:
+      ${''}
+{{- end }}
+`;
+    const files = {
+      'templates/_all.tpl':
+        '{{ define "all" }}{{ include "oven.labels" . }}\nby: {{ .Release.Service }}{{ end }}',
+      [SERVICE]: service().replace('spec:', '  labels: {{- include "all" . | nindent 4 }}\nspec:'),
+      [name]: monitor,
+    };
+    const code = await start(ovenWith(files));
+    await code.open(name);
+    const position = { line: 7, character: 6 };
+    const first = async () =>
+      (await code.ask<CompletionList>('completion', name, { position })).items[0]?.textEdit
+        ?.newText;
+    await expect.poll(first).toBe('{{- include "oven.labels" $ | nindent 6 }}');
   });
 
   it('runs nothing until the workspace is trusted, and says so once', async () => {

@@ -10,6 +10,7 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { qualifiedName } from '#common/groupResource';
 import { cellText } from '#common/text/escape';
+import { inScopeAt } from '#selectors/helm/selectorLines';
 import type { IndexedPath } from '#selectors/language/across/checkAcross';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { isReleaseLabel } from '#selectors/language/manifest/checkVersionLabels';
@@ -120,7 +121,9 @@ export function mergedItems(
   if (local.items.length === 0) return { items: [...byLabel.values()], complete };
   // Only the cluster knows which of the standard values its Nodes have.
   const isAboutNodes = context.target.resource === 'nodes' && context.kind === 'labelValue';
-  const leading = context.selects && !isAboutNodes ? [] : stored.items.map(({ label }) => label);
+  const leads = ({ fitsRest }: CompletionItem): boolean =>
+    !context.selects || isAboutNodes || (fitsRest === true && !local.items[0]?.fitsRest);
+  const leading = stored.items.filter(leads).map(({ label }) => label);
   const all = [...new Set([...leading, ...byLabel.keys()])].flatMap((it) => byLabel.get(it) ?? []);
   const items = matching(all, context.typed, (it) => (context.selects ? it.filterText : it.label));
   const isOld = ({ label }: CompletionItem): boolean => isDeprecatedLabel(label.replace(/:.*/, ''));
@@ -240,7 +243,8 @@ function itemOf(
   item: CompletionItem,
   position: number,
 ): LspCompletionItem {
-  const { span, text } = item.edit;
+  const { span } = item.edit;
+  const text = inScopeAt(item.edit.text, document.getText(), span.start);
   return {
     label: item.label,
     kind: kinds[kind],

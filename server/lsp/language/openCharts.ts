@@ -224,6 +224,7 @@ function indexOfLabels(chart: string, { templates }: CheckedChart): ObjectIndex 
   for (const [path, { summary }] of templates) {
     const objects = summary?.objects.map((each) => ({
       ...each,
+      ...(each.keysOfLines && { selectorKeys: each.keysOfLines }),
       labels: new Map([...each.labels].map(([key, value]) => [key, forAnyRelease(value, each)])),
     }));
     index.set(path, objects && { objects, editedKeys: [] });

@@ -353,6 +353,7 @@ class ChartCheck {
       chart: this.request.chart,
       namespace: this.request.release?.namespace,
       analyses,
+      templates: this.templates,
       isLeftOut: (target) => leftOut.some((each) => mayHold(each, target)),
       mayBeAbsent: (target) =>
         this.chart.missing.length > 0 ||

@@ -26,7 +26,8 @@ import {
 } from './model';
 import { lineOf, linkTo, type Origins } from './origins';
 import { blockOf, type Output } from './output';
-import { selectorLines } from './selectorLines';
+import { labelTemplates, writtenSelector } from './selectorLines';
+import type { Template } from './template';
 import { isMet } from '#selectors/language/across/search';
 import { placeOfEntry } from '#selectors/language/across/places';
 import { runRules } from '#selectors/language/across/runRules';
@@ -36,6 +37,7 @@ export interface Render {
   /** That of the release. */
   readonly namespace: string | undefined;
   readonly analyses: ReadonlyMap<Output, DocumentAnalysis>;
+  readonly templates: readonly Template[];
   /** Whether a template that failed may hold such objects. */
   readonly isLeftOut: (target: Target) => boolean;
   /** Whether a missing subchart, or a template that our switches did not reach, may hold such objects. */
@@ -66,10 +68,7 @@ export class RenderChecker {
 
   constructor(private readonly render: Render) {
     for (const [output, { summary }] of render.analyses)
-      this.index.set(
-        this.pathOf(output),
-        summary && placedSummary(summary, output, render.namespace),
-      );
+      this.index.set(this.pathOf(output), summary && placedSummary(summary, output, render));
   }
 
   check(output: Output, alone: DocumentAnalysis): RenderedTemplate {
@@ -217,7 +216,7 @@ export class RenderChecker {
 function placedSummary(
   summary: FileSummary,
   output: Output,
-  namespace: string = RELEASE.namespace,
+  { namespace = RELEASE.namespace, templates }: Render,
 ): FileSummary {
   const lines = new LineIndex(output.template.text);
   const objects = summary.objects
@@ -226,7 +225,8 @@ function placedSummary(
       ...object,
       namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : namespace),
       anyRelease: RELEASE.name,
-      selectorLines: selectorLines(object, output),
+      ...writtenSelector(object, output),
+      labelTemplates: labelTemplates(object, output, templates),
       position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
     }));
   return { ...summary, objects };

@@ -24,6 +24,8 @@ export interface OfferedLabel extends CompletionChoice {
   readonly yaml?: string;
   /** What a user would type for it. It has no colon, so that typing one closes the list. */
   readonly filter?: string;
+  /** Its object has the labels that the selector already asks for. */
+  readonly fitsRest?: boolean;
 }
 
 interface Offer extends Omit<OfferedLabel, 'detail'> {
@@ -62,9 +64,11 @@ export function offeredLabels(
     if (!offers.has(offer.text)) offers.set(offer.text, offer);
   };
   const addFrom = (source: Source): void => {
+    const fitsRest = hasLabels(source.labels, context.otherLabels ?? []);
     const mayLead = source.isCertain === true && offers.size === 0;
     for (const offer of offersOf(source.labels, context, mayLead))
-      if (!offers.has(offer.text)) add({ ...offer, detail: cellText(describe(offer, source)) });
+      if (!offers.has(offer.text))
+        add({ ...offer, fitsRest, detail: cellText(describe(offer, source)) });
   };
   for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
   own.forEach(addFrom);
@@ -191,7 +195,11 @@ function offersOf(
   const isFromHelper = (key: string): boolean =>
     selectorKeys.includes(key) && selectorLines?.every((it) => !it.startsWith(`${key}:`)) === true;
   const naming = selectorKeys.filter((key) => NAME_KEYS.includes(key));
-  const ordered = [...naming, ...selectorKeys, ...labels.keys()].filter(
+  // A user starts to type a key that the template writes out, not one that its helper writes.
+  const selecting = [...naming, ...selectorKeys].sort(
+    (a, b) => Number(isFromHelper(a)) - Number(isFromHelper(b)),
+  );
+  const ordered = [...selecting, ...labels.keys()].filter(
     (key) => labels.has(key) && !(hasCall && isFromHelper(key)),
   );
   const keys: Offer[] = kind === 'labelKey' ? ordered.map((text) => ({ text, asks: [] })) : [];

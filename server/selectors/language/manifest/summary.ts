@@ -166,6 +166,8 @@ export interface DocumentObject {
   readonly anyRelease?: string;
   /** In a rendered chart, the template's lines for `selectorKeys`. Calls end in `nindent 0`. */
   readonly selectorLines?: readonly string[] | undefined;
+  /** The keys that `selectorLines` write, if they are fewer than `selectorKeys`. */
+  readonly keysOfLines?: readonly string[];
   /** In a rendered chart, the template's text for each value that is no literal. */
   readonly labelTemplates?: ReadonlyMap<string, string> | undefined;
   readonly stored?: StoredFacts;
