@@ -1,0 +1,120 @@
+// Asks `etcd-list lsp` for completions, and orders and accepts them as VS Code does.
+import { spawn } from 'node:child_process';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { createMessageConnection } from 'vscode-jsonrpc/node';
+import { cacheDir } from '../../programs/etcd/binaries.mjs';
+import { makeFolder } from '../../support/makeFolder.mjs';
+import { npm } from '../../support/npm.mjs';
+import { CURSOR } from './selectors.mjs';
+
+const POLL_MS = 200;
+const MAX_POLLS = 300;
+/** A list that stays incomplete for this long is final. */
+const MAX_RETRIES = 30;
+
+/** Installs the editor of VS Code into the cache, and returns its matcher. */
+async function loadMatcher() {
+  const manifest = join(import.meta.dirname, 'package.json');
+  const [[name, version]] = Object.entries(JSON.parse(readFileSync(manifest, 'utf8')).dependencies);
+  const folder = join(cacheDir(), name, version);
+  makeFolder(folder, (dir) => {
+    copyFileSync(manifest, join(dir, 'package.json'));
+    npm(['install', '--ignore-scripts'], { dir, log: `${folder}.log` });
+  });
+  const file = join(folder, 'node_modules', name, 'esm/vs/base/common/filters.js');
+  return (await import(pathToFileURL(file).href)).fuzzyScoreGracefulAggressive;
+}
+
+const match = await loadMatcher();
+
+function cursorIn(text) {
+  const lines = text.slice(0, text.indexOf(CURSOR)).split('\n');
+  return { line: lines.length - 1, character: lines.at(-1).length, before: lines.at(-1) };
+}
+
+/** As `CompletionModel` does: the best match of the typed text first, and then by `sortText`. */
+function inEditorOrder(items, before) {
+  const options = { firstMatchCanBeWeak: false, boostFullMatch: true };
+  const scored = items.flatMap((item) => {
+    const typed = before.slice(item.textEdit.range.start.character).trimStart();
+    if (typed === '') return { item, score: -100 };
+    const text = item.filterText ?? item.label;
+    const found = match(typed, typed.toLowerCase(), 0, text, text.toLowerCase(), 0, options);
+    return found ? { item, score: found[0] } : [];
+  });
+  scored.sort((a, b) => b.score - a.score || (a.item.sortText < b.item.sortText ? -1 : 1));
+  return scored.map(({ item }) => item);
+}
+
+/** The cursor ends up behind the item. */
+export function accept(text, { textEdit: { range, newText } }) {
+  const { line, character } = cursorIn(text);
+  const at = text.indexOf(CURSOR);
+  if (range.start.line !== line || range.end.line !== line) throw new Error('edits another line');
+  const [start, end] = [range.start, range.end].map((each) => at + each.character - character);
+  return text.slice(0, start) + newText + CURSOR + text.slice(end + CURSOR.length);
+}
+
+export async function startEditor(program, helm, root) {
+  const server = spawn(process.execPath, [program, 'lsp', '--helm'], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { ...process.env, PATH: dirname(helm) + delimiter + process.env.PATH },
+  });
+  const rpc = createMessageConnection(server.stdout, server.stdin);
+  rpc.onClose(() => rpc.dispose());
+  const workspaceFolders = [{ uri: pathToFileURL(root).href, name: 'replay' }];
+  rpc.onRequest((method) => (method === 'workspace/workspaceFolders' ? workspaceFolders : null));
+  rpc.listen();
+  await rpc.sendRequest('initialize', {
+    processId: process.pid,
+    rootUri: null,
+    workspaceFolders,
+    capabilities: { workspace: { workspaceFolders: true } },
+    initializationOptions: { trusted: true },
+  });
+  await rpc.sendNotification('initialized', {});
+
+  const open = new Set();
+  let version = 0;
+  const notify = (method, file, fields, rest) =>
+    rpc.sendNotification(`textDocument/${method}`, {
+      textDocument: { uri: pathToFileURL(file).href, version: ++version, ...fields },
+      ...rest,
+    });
+  const request = (method, file, position) =>
+    rpc.sendRequest(`textDocument/${method}`, {
+      textDocument: { uri: pathToFileURL(file).href },
+      position,
+    });
+  async function write(file, text) {
+    if (open.has(file)) await notify('didChange', file, {}, { contentChanges: [{ text }] });
+    else await notify('didOpen', file, { languageId: 'yaml', text });
+    open.add(file);
+  }
+
+  return {
+    write,
+    close: (file) => open.delete(file) && notify('didClose', file),
+    /** Waits until Helm has rendered a template, or the server says why it has not. */
+    async waitForRender(file, position) {
+      for (let polls = 0; polls < MAX_POLLS; polls++, await pause(POLL_MS)) {
+        const shown = [await request('hover', file, position), await request('codeLens', file)];
+        if (/Helm renders|[Nn]ot checked|partly checked/.test(JSON.stringify(shown))) return;
+      }
+      console.error(`${file}: no sign of a render`);
+    },
+    async complete(file, text) {
+      await write(file, text.replace(CURSOR, ''));
+      const { before, ...position } = cursorIn(text);
+      for (let retries = 0; ; retries++, await pause(POLL_MS)) {
+        const { isIncomplete, items } = await request('completion', file, position);
+        if (!isIncomplete || items.length >= 100 || retries === MAX_RETRIES)
+          return inEditorOrder(items, before);
+      }
+    },
+    stop: () => server.kill(),
+  };
+}
