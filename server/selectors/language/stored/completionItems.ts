@@ -32,7 +32,7 @@ export interface CompletionItem {
   readonly filterText: string;
   /** Offers are in the order of these texts. */
   readonly sortText: string;
-  /** A stored object has this value, and matches the rest of the selector. */
+  /** An object has this value, and matches the rest of the selector. */
   readonly fitsRest?: boolean;
 }
 

@@ -51,6 +51,17 @@ describe('the values that match together with the rest of the selector', () => {
     expect((await completeAt(marked)).labels[0]).toBe(first);
   });
 
+  it.each([
+    ['{app: web, tier: new}', 'back'],
+    ['{app: db, tier: new}', 'new'],
+  ])('come from the cluster unless the files have one: %s', async (labels, first) => {
+    const other = `apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: ${labels}}`;
+    const service = 'apiVersion: v1\nkind: Service\nspec:\n  selector:\n    app: db\n    tier: |';
+    const { labels: offered } = await completeAt(`${other}\n---\n${service}`);
+    expect(offered).toContain('new');
+    expect(offered[0]).toBe(first);
+  });
+
   it('are followed by the others, which say why', async () => {
     expect(await completeAt('list pods -l app=db,tier=|')).toMatchObject({
       labels: ['back', 'front'],
