@@ -16,7 +16,7 @@ export interface Refused {
 }
 
 export type FileField = 'ca' | 'cert' | 'key';
-export type FormTextField = 'user' | 'root';
+export type FormTextField = 'serverName' | 'user' | 'root';
 
 /** User prompts. Each returns undefined if dismissed. */
 export interface FormPrompts {
@@ -34,6 +34,8 @@ export interface FormPrompts {
   text(field: FormTextField, given: string, why: string): Promise<string | undefined>;
   /** Which field to change; `connect` when all are as they should be. */
   chooseField(connection: ConnectionSetting): Promise<ConnectionField | 'connect' | undefined>;
+  /** Shows that the endpoints are being checked, since no prompt is open meanwhile. */
+  whileChecking<T>(work: () => Promise<T>): Promise<T>;
   importSource(): Promise<ImportParams | undefined>;
   importNotes(notes: readonly string[]): void;
   /** Asks whether to save a failed connection for editing by hand. Not awaited. */
@@ -163,7 +165,7 @@ export class ConnectionForm {
       return this.askFolder(changed, found.field);
     }
     const isTrusted = found?.checks.some((each) => each.name === 'TLS' && each.outcome === 'ok');
-    return isTrusted ? changed : connection;
+    return isTrusted || found?.field === 'serverName' ? changed : connection;
   }
 
   private async askFolder(
@@ -187,9 +189,10 @@ export class ConnectionForm {
 
   /** Empty if the diagnosis itself fails: connecting then reports the reason. */
   private async diagnose(connection: ConnectionSetting): Promise<readonly DiagnosedEndpoint[]> {
-    const { lsp, expand } = this.setup;
+    const { lsp, expand, prompts } = this.setup;
     try {
-      return await lsp.request('etcdList/diagnose', { connection: expand(connection) });
+      const params = { connection: expand(connection) };
+      return await prompts.whileChecking(() => lsp.request('etcdList/diagnose', params));
     } catch {
       return [];
     }
@@ -218,6 +221,12 @@ export class ConnectionForm {
         return this.askFiles(connection, ['ca'], why);
       case 'clientCertificate':
         return this.askFiles(connection, ['cert', 'key'], why);
+      case 'serverName': {
+        const { tls = {} } = connection;
+        const given = await this.setup.prompts.text(field, tls.serverName ?? '', why);
+        if (given === undefined) return undefined;
+        return { ...connection, tls: withMember(tls, field, given.trim()) };
+      }
       default: {
         const given = await this.setup.prompts.text(field, connection[field] ?? '', why);
         return given === undefined ? undefined : withMember(connection, field, given.trim());

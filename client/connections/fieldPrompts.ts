@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { Uri, window, workspace, type QuickPickItem } from 'vscode';
 import type { ConnectionField } from '#protocol/connections';
 import type { ConnectionSetting } from '#protocol/settings';
-import { askPath, askText } from '../common/notices';
+import { askPath, askText, whileBusy } from '../common/notices';
 import type { FileField, FormPrompts, FormTextField } from './connectionForm';
 
 const title = 'etcd LIST: Connection';
@@ -16,6 +16,7 @@ const fileLabels: Readonly<Record<FileField, string>> = {
 };
 
 const textLabels: Readonly<Record<FormTextField, readonly [string, string]>> = {
+  serverName: ['Server name', 'A name in the server certificate, if the endpoint has another.'],
   user: ['User', 'Name of an etcd user. You enter the password next.'],
   root: [
     'Storage root',
@@ -23,7 +24,8 @@ const textLabels: Readonly<Record<FormTextField, readonly [string, string]>> = {
   ],
 };
 
-export const fieldPrompts: Pick<FormPrompts, 'file' | 'text' | 'chooseField'> = {
+export const fieldPrompts: Pick<FormPrompts, 'file' | 'text' | 'chooseField' | 'whileChecking'> = {
+  whileChecking: (work) => whileBusy('Checking the connection…', work),
   file: (field, given, why) => askFile(fileLabels[field], given, why),
   text: async (field, given, why) => {
     const [label, prompt] = textLabels[field];
@@ -47,12 +49,13 @@ type FieldItem = QuickPickItem & { readonly field: ConnectionField | 'connect' }
 
 function fieldItems({ endpoints, tls, user = '', root = '' }: ConnectionSetting): FieldItem[] {
   const plain = (text: string): string => text.replaceAll('$(', '$ (');
-  const { ca = '', cert = '' } = tls ?? {};
+  const { ca = '', cert = '', serverName = '' } = tls ?? {};
   return [
     { label: '$(check) Connect and save', field: 'connect' },
     { label: 'Endpoints', description: plain(endpoints.join(', ')), field: 'endpoints' },
     { label: 'CA certificate', description: plain(ca), field: 'ca' },
     { label: 'Client certificate and key', description: plain(cert), field: 'clientCertificate' },
+    { label: 'Server name', description: plain(serverName), field: 'serverName' },
     { label: 'User', description: plain(user), field: 'user' },
     { label: 'Storage root', description: plain(root || DEFAULT_ROOT), field: 'root' },
   ];

@@ -22,7 +22,8 @@ export interface ImportResult {
 }
 
 /** The part of a connection that a person corrects. */
-export type ConnectionField = 'endpoints' | 'ca' | 'clientCertificate' | 'user' | 'root';
+export type ConnectionField =
+  'endpoints' | 'ca' | 'clientCertificate' | 'serverName' | 'user' | 'root';
 
 export interface DiagnosisCheck {
   readonly name: string;

@@ -90,7 +90,7 @@ function toImportResult(imported: ImportedConnection): ImportResult {
 const WORDS: ConnectionWords = {
   ca: 'CA certificate',
   clientCertificate: 'Client certificate and key',
-  serverName: '"tls.serverName" in the settings',
+  serverName: 'Server name (tls.serverName)',
   tls: 'the certificates',
   user: 'User',
   password: 'the password',

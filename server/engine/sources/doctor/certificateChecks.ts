@@ -25,6 +25,7 @@ export function serverCertificate(
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
       return {
         text: `not for ${host}: ${about}`,
+        field: 'serverName',
         fix: `Connect with a name or address that is in the certificate, or set one in ${words.serverName}.`,
       };
     case 'CERT_HAS_EXPIRED':

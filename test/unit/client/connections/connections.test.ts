@@ -55,7 +55,12 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
   const chooseField = vi.fn<Prompts['chooseField']>(() => Promise.resolve('connect'));
   const importSource = vi.fn<Prompts['importSource']>(() => Promise.resolve(undefined));
   const certificateFolder = vi.fn<Prompts['certificateFolder']>(() => Promise.resolve(undefined));
+  const checking = { isShown: false };
   const prompts: Prompts = {
+    whileChecking: (work) => {
+      checking.isShown = true;
+      return work().finally(() => (checking.isShown = false));
+    },
     certificateFolder,
     file,
     text,
@@ -131,6 +136,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
     chooseField,
     importSource,
     certificateFolder,
+    checking,
   };
 }
 
@@ -475,6 +481,46 @@ describe('Connections', () => {
       user: 'ada',
     });
     expect(JSON.stringify(connections)).not.toContain('hunter2');
+  });
+
+  it('asks for the server name if the certificate has another name than the endpoint', async () => {
+    const { service, lsp, connections, text, endpoints } = setup(({ connection }) => {
+      if (connection.tls?.serverName === 'etcd-0') return connected;
+      throw new FailureError(untrusted);
+    });
+    lsp.answers['etcdList/diagnose'] = () => diagnosed('serverName', 'not for x');
+    text.mockResolvedValueOnce('typo').mockResolvedValueOnce(' etcd-0 ');
+    await service.add();
+    expect(endpoints).toHaveBeenCalledTimes(1);
+    expect(text.mock.calls.at(-1)).toEqual(['serverName', 'typo', 'Not for x. Do it.']);
+    expect(connections.at(-1)).toEqual({
+      name: 'new',
+      endpoints: ['https://x:1', 'https://y:2'],
+      tls: { serverName: 'etcd-0' },
+    });
+  });
+
+  it.each([
+    ['etcd-0', { ...withKey.tls, serverName: 'etcd-0' }],
+    ['', withKey.tls],
+    [undefined, withKey.tls],
+  ])('keeps the certificates when the server name is edited to %j', async (answer, tls) => {
+    const { service, connections, text, chooseField } = setup(() => connected, ['phrase']);
+    chooseField.mockResolvedValueOnce('serverName');
+    text.mockResolvedValueOnce(answer);
+    await service.edit(etcd('tls'));
+    expect(connections[2]).toEqual({ ...withKey, tls });
+  });
+
+  it('shows that it checks the endpoints between two prompts', async () => {
+    const { service, lsp, checking } = setup(() => connected);
+    const shown: boolean[] = [];
+    lsp.answers['etcdList/diagnose'] = () => {
+      shown.push(checking.isShown);
+      return [];
+    };
+    await service.add();
+    expect(shown).toEqual([true]);
   });
 
   it('imports a connection and keeps its password out of the settings', async () => {

@@ -238,8 +238,11 @@ describe('a diagnosis with TLS', () => {
 
   it('reports a server name that is not in the certificate', async () => {
     const tls = { rootCertificate: read(files.ca), serverName: 'etcd.example' };
-    const found = failure(await diagnosed(await secure(false), { tls }));
-    expect(found).toMatch(/^TLS: not for etcd\.example: certificate for 127\.0\.0\.1, localhost/);
+    const found = await diagnosed(await secure(false), { tls });
+    expect(found.field).toBe('serverName');
+    expect(failure(found)).toMatch(
+      /^TLS: not for etcd\.example: certificate for 127\.0\.0\.1, localhost/,
+    );
   });
 
   it('reports a missing, refused or expired client certificate', async () => {
