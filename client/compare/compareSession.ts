@@ -1,4 +1,5 @@
 /** Estimates a comparison for its page, and runs it once the user agrees. */
+import { arrivingText } from '#common/text/arrivingText';
 import { plainText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
 import {
@@ -79,8 +80,9 @@ export class CompareSession extends ReportSession<CompareReport> {
   }
 }
 
-function progressText({ way, keys }: CompareProgress, { ways }: WaysForecast): string {
+function progressText({ way, keys, arriving }: CompareProgress, { ways }: WaysForecast): string {
   if (!ways.includes(way)) return 'Comparing…';
   const read = keys === 0 ? '' : `: ${counted(keys, 'key')} so far`;
-  return `${wayTitles[way]} (${ways.indexOf(way) + 1} of ${ways.length})${read}…`;
+  const bytes = arriving ? `, ${arrivingText(arriving)}` : '';
+  return `${wayTitles[way]} (${ways.indexOf(way) + 1} of ${ways.length})${read}${bytes}…`;
 }

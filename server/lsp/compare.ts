@@ -1,4 +1,5 @@
 import type { Clock } from '#common/clock';
+import type { Arriving } from '#common/text/arrivingText';
 import { asSentence } from '#common/text/sentences';
 import { compareWays, type CompareHooks } from '#explain/compare/compare';
 import { forecastOf } from '#explain/compare/forecast';
@@ -38,24 +39,25 @@ export function registerCompare(router: Router, services: Services, notify: Noti
 
 const PROGRESS_INTERVAL_MS = 100;
 
-function progressHooks(
-  { runId }: CompareParams,
-  clock: Clock,
+/** @internal */
+export function progressHooks(
+  { runId }: Pick<CompareParams, 'runId'>,
+  clock: Pick<Clock, 'monotonic'>,
   notify: Notify,
 ): Omit<CompareHooks, 'signal'> {
   if (runId === undefined) return {};
   let [fetched, nextAt] = [0, 0];
-  const report = (way: CompareProgress['way'], keys: number): void => {
+  const report = (way: CompareProgress['way'], keys: number, arriving?: Arriving): void => {
     nextAt = clock.monotonic() + PROGRESS_INTERVAL_MS;
-    notify('etcdList/compareProgress', { runId, way, keys });
+    notify('etcdList/compareProgress', { runId, way, keys, ...(arriving && { arriving }) });
   };
   return {
     onRunStarted: ({ way }) => {
       fetched = 0;
       report(way, 0);
     },
-    onRequest: ({ way }, { keys }, state) => {
-      if (clock.monotonic() >= nextAt) report(way, fetched + keys);
+    onRequest: ({ way }, { keys, arriving }, state) => {
+      if (clock.monotonic() >= nextAt) report(way, fetched + keys, arriving);
       if (state === 'done') fetched += keys;
     },
   };

@@ -1,5 +1,6 @@
 /** Comparing ways to read a list: the request, the forecast, the result and their page. */
 import * as v from 'valibot';
+import type { Arriving } from '#common/text/arrivingText';
 import type { Failure } from './errors';
 import { ListQuery } from './model';
 import type { Report, Table } from './report';
@@ -35,6 +36,7 @@ export interface CompareProgress {
   readonly way: WayId;
   /** Fetched by this way so far. */
   readonly keys: number;
+  readonly arriving?: Arriving;
 }
 
 export interface ComparisonDescription extends Report {

@@ -14,10 +14,14 @@ import type { OpenConnection } from '../connections/openConnection';
 import { ConnectionIndexes, SECRETS, type ReadObjects } from './connectionIndexes';
 import { indexTargetOf, type IndexTarget } from './indexTarget';
 import { ReadQueue } from './readQueue';
+import type { StartProgress } from '../progress';
 import type { Services } from '../services';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 
-type LabelServices = Omit<Services, 'holder'> & { holder: Pick<ConnectionHolder, 'usable'> };
+type LabelServices = Omit<Services, 'holder'> & {
+  holder: Pick<ConnectionHolder, 'usable'>;
+  startProgress?: StartProgress;
+};
 
 type Found =
   | { readonly held: ConnectionIndexes; readonly target: IndexTarget; readonly unsure?: never }
@@ -34,11 +38,13 @@ const NONE: readonly KnownCustomResource[] = [];
 const OFF = 'The setting etcdList.completion.enabled is off.';
 
 export class LabelStore implements StoredLabels {
-  private readonly queue = new ReadQueue();
+  private readonly queue: ReadQueue;
   private readonly listeners = new Set<() => void>();
   private held: ConnectionIndexes | undefined;
 
-  constructor(private readonly services: LabelServices) {}
+  constructor(private readonly services: LabelServices) {
+    this.queue = new ReadQueue(services.startProgress);
+  }
 
   isFrom({ context, kubeconfig }: NamedCluster): boolean {
     const access = this.allowed().connection?.access;

@@ -1,4 +1,5 @@
 /** Runs one read at a time, the latest request first. */
+import type { Progress, StartProgress } from '../progress';
 
 export interface Job {
   /** Jobs with the same id count as one. */
@@ -13,6 +14,8 @@ interface Entry {
   isWanted: boolean;
   readonly waiting: Set<() => void>;
   readonly stop: AbortController;
+  /** Shown once a caller had to answer without the result. */
+  progress?: Progress | undefined;
 }
 
 /** More waiting jobs than this drop the oldest. */
@@ -22,6 +25,8 @@ export class ReadQueue {
   /** In the order they were last asked for. */
   private readonly entries = new Map<string, Entry>();
   private running: Entry | undefined;
+
+  constructor(private readonly startProgress?: StartProgress) {}
 
   has(id: string): boolean {
     return this.entries.has(id) || this.running?.job.id === id;
@@ -42,6 +47,7 @@ export class ReadQueue {
     const waited = new Promise<void>((resolve) => {
       const timer = setTimeout(() => {
         entry.isWanted = true;
+        entry.progress ??= this.startProgress?.('Reading suggestions from the cluster', false);
         done();
       }, withinMs);
       const gone = (): void => {
@@ -107,5 +113,6 @@ function newEntry(job: Job): Entry {
 }
 
 function release(entry: Entry): void {
+  entry.progress?.end();
   for (const done of [...entry.waiting]) done();
 }

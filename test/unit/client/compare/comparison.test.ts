@@ -93,13 +93,16 @@ it('shows its own progress, without the stream that this etcd lacks', async () =
   const { session, lsp, page, press } = setup((runId) => {
     lsp.compareProgress.fire({ runId: 'other', way: 'pages', keys: 1 });
     lsp.compareProgress.fire({ runId, way: 'naive', keys: 1500 });
+    const arriving = { received: 1_200_000, expected: 4_800_000 };
+    lsp.compareProgress.fire({ runId, way: 'naive', keys: 0, arriving });
     return compared;
   });
   await session.refresh();
   await press('agree');
-  expect(page.statuses.slice(-3)).toEqual([
+  expect(page.statuses.slice(-4)).toEqual([
     'running Comparing…',
     'running Fixed pages (2 of 3): 1,500 keys so far…',
+    'running Fixed pages (2 of 3), receiving 1.2 of 4.8 MB…',
     'idle',
   ]);
 });
