@@ -8,7 +8,7 @@ import { alignTable } from '#common/text/table';
 import { age } from '#common/text/time';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/costText';
 import type { ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
-import { isServed } from '#protocol/served';
+import { hasSkipped, isServed } from '#protocol/served';
 import { uncountedText } from '#protocol/servedText';
 
 /** Maximum number of rows in one results document. */
@@ -72,7 +72,7 @@ function countText({ rowCount, total, isRunning, arriving, afterToken, damage }:
   if (isRunning) return joined([rows, 'running', arrivingText(arriving)]);
   if (total === undefined || total.error !== undefined) return rows;
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
-  return rowCountText(rowCount, remaining, afterToken, damage !== undefined);
+  return rowCountText(rowCount, remaining, afterToken, damage !== undefined || hasSkipped(total));
 }
 
 function unreadableLines({ unreadable, moreUnreadable }: Result): string[] {

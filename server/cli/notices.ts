@@ -5,17 +5,22 @@ import { noticeText, type NoticeAdvice } from '#engine/notices/noticeText';
 import type { Source } from '#engine/sources/source';
 import { note, warn, type Context } from './context';
 import { emptyRootAdvice } from './describeError';
+import { failure } from './exit';
 
 const ADVICE: NoticeAdvice = {
   addConfig: 'Add --encryption-config FILE to read them.',
   // Without either flag, pages have a limit.
   dropLimit: 'use --chunk-size=0 without --limit',
+  setPageSize: (keys) => `use --chunk-size=${keys} without --limit`,
 };
 
 const WARNINGS: ReadonlySet<ListNotice['kind']> = new Set([
   'notNamespaced',
   'fallback',
   'inexactToken',
+  'mayHaveSkipped',
+  'foreignToken',
+  'costlyWalk',
   'nonObjects',
   'unsearched',
   'unsearchedInWatch',
@@ -26,6 +31,9 @@ export const noticePrinter =
   (notice: ListNotice): void => {
     const print = WARNINGS.has(notice.kind) ? warn : note;
     print(context, noticeText(notice, ADVICE));
+    if (notice.kind === 'mayHaveSkipped') {
+      context.lateErrors?.push(failure('keys may be missing, so this answer may be incomplete'));
+    }
   };
 
 /** Reads one key, or more if there is none. */

@@ -33,7 +33,7 @@ export type KnownTarget =
 /** Resolves a resource name from what is already known, without a request. */
 export function knownTarget(word: string, connection: OpenConnection | undefined): KnownTarget {
   const root = connection?.root ?? DEFAULT_ROOT;
-  if (isKeyPrefix(word)) return { kind: 'target', target: prefixTarget(word) };
+  if (isKeyPrefix(word)) return { kind: 'target', target: prefixTarget(word, root) };
   const builtIn = findResource(word);
   if (builtIn !== undefined && !builtIn.resource.custom) {
     const rival =

@@ -37,6 +37,7 @@ export function receiptLines(
       total.servedBy ? SERVED_BY[total.servedBy] : '',
       counted(requests, 'request'),
       lists > 1 ? `${thousands(lists)} LIST requests` : '',
+      lists > 1 && total.counted ? `${counted(total.counted, 'key')} counted` : '',
       bytesText(bytes),
       duration(durationMs),
       revisionText(total) || 'no revision',

@@ -159,6 +159,8 @@ export interface ListRow {
   readonly value?: string;
   /** The stored version and the encryption. Sent with `ListParams.cells`, but not by a context. */
   readonly storage?: readonly string[];
+  /** The ID of the key's lease in hex, if it has one. Reliable only in a list by prefix. */
+  readonly lease?: string;
   /** For a search: the first field that has the text. */
   readonly foundIn?: string;
 }
@@ -204,6 +206,8 @@ export const RequestEntry = record({
   revision: text(),
   keys: number,
   matched: number,
+  /** etcd's count of the keys from `startKey` to `endKey`. A stream has it only at its end. */
+  counted: v.exactOptional(number),
   bytes: number,
   durationMs: number,
   firstByteMs: v.exactOptional(number),
@@ -215,12 +219,10 @@ export const RequestEntry = record({
 });
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
-/** What the panel's chart and estimate need beyond the receipt. It is not stored. */
+/** What the panel's chart needs beyond the receipt. It is not stored. */
 export interface RequestDetails {
   /** For a stream: its chunks, in order. */
   readonly chunkSizes?: readonly { readonly keys: number; readonly matched: number }[];
-  /** For a page: etcd's count of the keys from the page's start to the end of the range. */
-  readonly keysInRange?: number;
 }
 
 /** `requests` and `durationMs` include our own reads; `listCost()` subtracts them. */
@@ -232,6 +234,8 @@ export const TotalEntry = record({
   samples: v.exactOptional(
     record({ requests: number, keys: number, bytes: number, durationMs: number }),
   ),
+  /** The sum of the requests' `counted`, without samples. Older runs lack it. */
+  counted: v.exactOptional(number),
   fetched: number,
   examined: number,
   evaluated: number,
@@ -241,6 +245,8 @@ export const TotalEntry = record({
   remainingItemCount: v.nullable(number),
   naiveRequests: v.nullable(number),
   streamed: flag,
+  /** A page began at a token that may have lost its key. */
+  mayHaveSkipped: v.exactOptional(trueOrAbsent),
   /** Absent if etcd served the list. */
   servedBy: v.exactOptional(oneOf(['watchcache', 'mixed'])),
   largestReplyBytes: number,
@@ -353,6 +359,8 @@ export const OpenObjectParams = record({
   revision: text(20),
   resource: text(MAX_NAME_LENGTH),
   reveal: flag,
+  /** From `ListRow.foundIn`. */
+  field: v.exactOptional(text(8192)),
   /** Fail if the revision is compacted, rather than return the latest state. */
   needsRevision: v.exactOptional(flag),
   /** The connection that listed the row. Any other refuses the request. */
@@ -372,6 +380,8 @@ export interface OpenedObject {
   readonly text: string;
   /** The YAML with `managedFields`; absent if the object has none. */
   readonly wholeText?: string;
+  /** The line of `field`, from 0: in `wholeText` if `isWhole`, else in `text`. */
+  readonly found?: { readonly line: number; readonly isWhole: boolean };
   /** Lines shown once above the text; empty for none. */
   readonly warning: string;
   readonly masked: boolean;

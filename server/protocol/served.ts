@@ -77,3 +77,7 @@ export function etcdReadsOf(total: ServedTotal): readonly EtcdReads[] {
 export const isServed = (
   total: { readonly servedBy?: string } | null | undefined,
 ): total is ServedTotal => total?.servedBy === 'apiServer';
+
+/** Whether a page began at a token that may have lost its key. */
+export const hasSkipped = (total: object | null): boolean =>
+  total !== null && 'mayHaveSkipped' in total;

@@ -57,7 +57,7 @@ beforeAll(async () => {
   put('Secret', 'secrets/web/s', utf8('k8s:enc:aescbc:v1:key1:xxxx'));
   for (const [name, value] of hostileValues) put('', `replicasets/web/${name}`, value);
   for (const byte of [0x80, 0xff]) {
-    const key = concatBytes(utf8(`/odd/${byte}/`), Uint8Array.of(byte));
+    const key = concatBytes(utf8(`/registry/odd/${byte}/`), Uint8Array.of(byte));
     for (const tail of [0x61, 0x62, 0x63]) {
       etcd.store.put(concatBytes(key, Uint8Array.of(tail)), utf8('v'));
     }
@@ -315,20 +315,20 @@ describe('compacted revisions exit with 3', () => {
 });
 
 describe('keys that are not UTF-8', () => {
-  it('lists them, and warns that a token may skip some', async () => {
-    const { code, stdout, stderr } = await get('/odd/128/', '--chunk-size=1');
-    expect(stdout).toContain('/odd/128/\\x80a');
+  it('fails if a token inside the root may have skipped some', async () => {
+    const { code, stdout, stderr } = await get('/registry/odd/128/', '--chunk-size=1');
+    expect(stdout).toContain('/registry/odd/128/\\x80a');
     expect(stderr).toContain(
-      'warning: the continue token cannot carry the key /odd/128/\\x80a, which is not UTF-8',
+      'warning: the continue token cannot carry the key /registry/odd/128/\\x80a, which is not UTF-8',
     );
-    expect(code).toBe(0);
+    expect(code).toBe(1);
   });
 
   it('stops paging when a token points backwards', async () => {
-    const { code, stderr } = await get('/odd/255/', '--chunk-size=1', '--receipt=json');
+    const { code, stderr } = await get('/registry/odd/255/', '--chunk-size=1', '--receipt=json');
     expect(code).toBe(1);
-    expect(stderr).toContain('does not lead past the key /odd/255/\\xffa');
-    const second = await get('/odd/255/', '--chunk-size=0', '--receipt=json');
+    expect(stderr).toContain('does not lead past the key /registry/odd/255/\\xffa');
+    const second = await get('/registry/odd/255/', '--chunk-size=0', '--receipt=json');
     expect(receiptOf(second.stderr).total).toMatchObject({ returned: 3 });
   });
 });

@@ -51,7 +51,7 @@ describe('get', () => {
     expect(lines(stdout)).toHaveLength(6);
     expect(stdout).toMatch(/^NAMESPACE +NAME +AGE +REVISION +SIZE\n/);
     expect(stderr).toContain('fetched : ');
-    expect(stderr).toContain('more follow, continue token: ');
+    expect(stderr).toContain('more may follow, continue token: ');
   });
 
   it('returns the same rows in pages, in one read, and with or without the stream', async () => {

@@ -33,7 +33,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['an API server has no history', /\. If it was deleted, .*/g],
   ['only a snapshot names its revisions', /(?<=^this revision is compacted).*/gm],
   ['the cluster keeps writing', /(?<=^ {2}revision |compacts revision |current: )\d+/gm],
-  ['and a token holds the revision', /(?<=more follow, continue token: )\S+/g],
+  ['and a token holds the revision', /(?<= follow, continue token: )\S+/g],
 ];
 
 /** Without the ages, which change, and the sizes: an API server sends JSON, and etcd has protobuf. */
@@ -48,7 +48,7 @@ function comparableRows(stdout: string): string {
 }
 
 function comparable({ code, stdout, stderr }: CliResult): CliResult {
-  const token = /more follow, continue token: (\S+)/.exec(stderr)?.[1];
+  const token = / follow, continue token: (\S+)/.exec(stderr)?.[1];
   const notes = DIFFERENCES.reduce((text, [, pattern]) => text.replace(pattern, ''), stderr);
   return { code, stdout: comparableRows(stdout), stderr: token ? notes.replace(token, '') : notes };
 }

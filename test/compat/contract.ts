@@ -224,10 +224,11 @@ export const receipt = {
     serializable: 'boolean',
   },
   /** Also in a `request` that a running etcd answered. */
-  answered: { firstByteMs: 'number' },
+  answered: each('number', 'firstByteMs counted'),
   total: {
     ...each('number', 'requests fetched examined evaluated returned largestReplyBytes durationMs'),
     ...each('number|null', 'remainingItemCount naiveRequests'),
+    counted: 'number',
     resourceVersion: 'string|null',
     continue: 'string',
     streamed: 'boolean',

@@ -36,7 +36,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     });
     await welcome.getByRole('button', { name: 'Try the demo cluster' }).click();
     const panel = await ListPanel.find(code);
-    await panel.footerSays(/^100 rows · more available/);
+    await panel.footerSays(/^100 rows · more may follow/);
     // Recent still has the runs of earlier suites.
     await until('the run at the top of Recent', async () =>
       (await row(/^pods -l app=nginx/).innerText()).includes('12,700 → 100'),

@@ -44,7 +44,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
       /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
-    expect(await panel.footer.innerText()).toContain('100 rows · more available');
+    expect(await panel.footer.innerText()).toContain('100 rows · more may follow');
     const trips = await panel.roundTrips();
     expect(trips.map(([, , asked]) => asked)).toEqual(
       ['100', '200', '400', '800', '1,600', '3,200', '6,400'], // prettier-ignore

@@ -72,7 +72,7 @@ describeVSCode(
       const found = await resultsSay(code, /^### Nodes · nodes limit 500 \(all pages\)/m);
       expect(found).toMatch(/^### first · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^### The next three · pods -l app=nginx limit 3 · demo$/m);
-      expect(found).toMatch(/^3 rows · more available$/m);
+      expect(found).toMatch(/^3 rows · more may follow$/m);
       await until('the receipt above the first query', async () =>
         (await lensLines(code)).some((line) => receipt.test(line)),
       );

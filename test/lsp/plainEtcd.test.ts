@@ -62,6 +62,23 @@ describe.skipIf(etcdMissing('3.7'))('an etcd without Kubernetes', () => {
     await fc.assert(property, { numRuns: 25 });
   });
 
+  it("pages through the keys of etcd's own range below a path outside the root", async () => {
+    const limits = fc.constantFrom('1', '2', '7');
+    const modes = fc.constantFrom('pages', 'stream');
+    const property = fc.asyncProperty(oddKeys, limits, modes, async (keys, limit, readMode) => {
+      await etcd.writer.deleteAll();
+      await store(['/app', '/app0', ...keys.map((key) => Buffer.concat([utf8('/app/'), key]))]);
+      const range = { key: btoa('/app/'), range_end: btoa('/app0'), keys_only: true };
+      const url = `http://${etcd.endpoint.replace('http://', '')}/v3/kv/range`;
+      const reply = await fetch(url, { method: 'POST', body: JSON.stringify(range) });
+      const { kvs } = (await reply.json()) as { kvs: { key: string }[] };
+      expect(await listedKeys(client, { resource: '/app', limit, readMode })).toEqual(
+        kvs.map(({ key }) => toHex(Buffer.from(key, 'base64'))),
+      );
+    });
+    await fc.assert(property, { numRuns: 15 });
+  });
+
   it('takes / and a relative prefix without quotes, and keeps the rules of a storage path', async () => {
     await store(['/a/x', '/ab', 'config/a', 'configs']);
     expect(await listedKeys(client, { resource: '/' })).toEqual(hexOf('/a/x', '/ab'));

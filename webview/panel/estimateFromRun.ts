@@ -13,7 +13,7 @@ import { hasExactRate, hasSeveralLists, percent } from './whyRun';
 
 /** How many keys the list ranges over; undefined if the run does not show it. */
 function keysInRange(run: Run, total: TotalEntry): number | undefined {
-  const count = listReads(run)[0]?.keysInRange;
+  const count = listReads(run)[0]?.counted;
   if (count !== undefined) return count;
   // A past run that was resumed has examined some keys twice.
   if (run.before !== null && total.examined !== total.returned) return undefined;
@@ -34,13 +34,13 @@ function findCheckpoints(run: Run, total: TotalEntry, keys: number): GivenCost['
   const last = { keys: total.examined, matched: total.returned };
   const reads = listReads(run).filter(({ error }) => error === undefined);
   const isKept = requestsMade(run) === null && reads.length <= MAX_CHECKPOINTS;
-  if (!isKept || reads.some((read) => read.keysInRange === undefined)) {
+  if (!isKept || reads.some((read) => read.counted === undefined)) {
     return hasSeveralLists(run, total) ? undefined : [last];
   }
   let matched = 0;
   // A page was checked up to where the next one starts.
   const checkpoints = reads.map((read, i) => {
-    const left = reads[i + 1]?.keysInRange;
+    const left = reads[i + 1]?.counted;
     matched += read.matched;
     return left === undefined ? last : { keys: keys - left, matched };
   });

@@ -53,12 +53,7 @@ export function toReceipt(
   requests: readonly (RequestEntry | ServedPage)[],
   total: ListTotal | null,
 ): string {
-  const pageOnly = {
-    ended: undefined,
-    arriving: undefined,
-    chunkSizes: undefined,
-    keysInRange: undefined,
-  };
+  const pageOnly = { ended: undefined, arriving: undefined, chunkSizes: undefined };
   const lines = requests.map((request) =>
     JSON.stringify({ type: 'operation' in request ? 'request' : 'page', ...request, ...pageOnly }),
   );

@@ -20,6 +20,7 @@ export function runDetails(run: Run): Detail[] {
       'Keys read per object returned',
       total.returned === 0 ? '' : ratioText(total.fetched / total.returned),
     ],
+    ['Counted', total.counted === undefined ? '' : counted(total.counted, 'key')],
     ['Largest reply', bytesText(total.largestReplyBytes)],
     ['With fixed pages', requestsWithFixedPages(run)],
     ['Read as', total.streamed ? 'stream' : 'pages'],

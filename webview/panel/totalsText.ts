@@ -8,7 +8,7 @@ import { joined } from '#common/text/sentences';
 import { duration } from '#common/text/time';
 import { revisionText } from '#protocol/costText';
 import { listCost, notCountedText } from '#protocol/listCost';
-import { isServed } from '#protocol/served';
+import { hasSkipped, isServed } from '#protocol/served';
 import { measuredText } from '#protocol/servedText';
 import { arrivingIn, isRunning, ownReadsOf, progressOf, type RunProgress, type Run } from './run';
 
@@ -80,8 +80,12 @@ export function sentenceOf(run: Run, runningSeconds = 0): string {
 /** Empty if the run reached the end of its list. */
 function unfinishedText({ phase, total }: Run): string {
   if (phase === 'stopped' || phase === 'failed') return phase;
-  return total?.continue ? 'more available' : '';
+  if (hasSkipped(total)) return 'some may be missing';
+  return total?.continue ? 'more may follow' : '';
 }
+
+export const mayLackRows = ({ damage, total }: Run): boolean =>
+  damage !== undefined || hasSkipped(total);
 
 /** How many rows there are, and whether more follow. */
 export function rowsText(run: Run): string {
@@ -98,5 +102,5 @@ export function rowsText(run: Run): string {
   if (run.failure) return count === 0 ? 'No rows: the list failed' : `${rows} before the error`;
   const { query, total } = run;
   const remaining = total?.continue ? total.remainingItemCount : 0;
-  return rowCountText(count, remaining, query.continueToken !== '', run.damage !== undefined);
+  return rowCountText(count, remaining, query.continueToken !== '', mayLackRows(run));
 }

@@ -1,6 +1,7 @@
 /** `get`: one page of a list, a list to its end, or one object. */
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { counted, thousands } from '#common/text/numbers';
+import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { keyText } from '#engine/kube/print/keyText';
 import { TokenLoopError } from '#engine/lists/errors';
 import { checkListRequest, type PreparedList } from '#engine/lists/prepare';
@@ -12,6 +13,7 @@ import type { OpenList, Source } from '#engine/sources/source';
 import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import { isStoreError, isUnreadable } from '#engine/store/errors';
 import { ListFailedError } from '#engine/store/interfaces';
+import { isUnfiltered } from '#engine/store/predicate';
 import { listSurprises } from '#engine/notices/listSurprises';
 import type { GetPlan } from '../args/plan';
 import { closedByReader, note, warn, type Context } from '../context';
@@ -253,10 +255,12 @@ function isResumable(error: unknown): boolean {
 /** Says if nothing was found, and prints the command for the next page. */
 function printFooter(
   { last, rows, skipped, emptyRoot }: ListOutcome,
-  { source, list: { target, keyPrefix }, plan: { request, receipt }, context }: Listing,
+  { source, list: { target, keyPrefix, options }, plan: { request, receipt }, context }: Listing,
 ): void {
   if (last === undefined) return;
-  if (rows === 0) {
+  const isEmptyEnd = rows + skipped === 0 && request.continueToken !== '' && !last.continueToken;
+  if (isEmptyEnd && source.snapshot?.damage === undefined) context.notes.line('no further matches');
+  else if (rows === 0) {
     const listed = target.kind === 'values' ? `keys below ${keyText(keyPrefix)}` : target.name;
     const what = request.contains ? `${listed} with this text` : listed;
     context.notes.line(
@@ -264,10 +268,13 @@ function printFooter(
         ? nothingFound(what, source)
         : `no ${what} that can be read: ${thousands(skipped)} left out`,
     );
+    if (request.contains) context.notes.line(SEARCH_LIMITS);
     if (emptyRoot !== undefined) context.notes.line(emptyRootAdvice(emptyRoot));
   }
   if (last.continueToken === '' || receipt === 'json') return;
-  for (const line of continueLines(last, source, context)) context.notes.line(line);
+  // With a selector, the remaining keys may hold no match.
+  const more = isUnfiltered(options.predicate) ? 'more follow' : 'more may follow';
+  for (const line of continueLines(more, last, source, context)) context.notes.line(line);
 }
 
 /** This reads more, so it is only for a person at a terminal, and for a whole list of the present. */
@@ -297,13 +304,14 @@ const CACHE_NEEDS_ALL_OBJECTS = 'a watch cache needs all objects of a resource: 
 
 /** Explains the continue token of a list that has more. */
 function continueLines(
+  more: string,
   { continueToken, resourceVersion, lastKey }: Page,
   { cannot }: Source,
   { invocation, style }: Pick<Context, 'invocation' | 'style'>,
 ): string[] {
   const start = lastKey === undefined ? 'at its start key' : `right after ${keyText(lastKey)}`;
   return [
-    `${style.bold('more follow, continue token:')} ${continueToken}`,
+    `${style.bold(`${more}, continue token:`)} ${continueToken}`,
     `  revision ${resourceVersion}${cannot.keys === undefined ? `, starting ${start}` : ''}`,
     `  expires (410) once etcd compacts revision ${resourceVersion}`,
     `  next page: ${continueCommand(invocation, continueToken)}`,

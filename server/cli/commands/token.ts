@@ -8,6 +8,7 @@ import {
   decodeContinue,
   encodeContinue,
   TokenError,
+  tokenStartKey,
   type DecodedToken,
 } from '#engine/store/continueToken';
 import { decodeRawUrlBase64 } from '#engine/store/goBase64';
@@ -123,7 +124,8 @@ const RELATIVE =
   "start key  relative to the list's prefix: add --prefix /registry/pods/ to see the whole key";
 
 function decodeLines(token: string, prefix: string | undefined): string[] {
-  const { key, resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
+  const { resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
+  const key = tokenStartKey(token, utf8(prefix ?? '/'), { isOutsideRoot: true });
   const json = Buffer.from(decodeRawUrlBase64(token)).toString('utf8');
   const lines = [
     `json       ${cellText(json)}`,

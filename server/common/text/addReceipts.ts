@@ -4,6 +4,8 @@ import { addSamples, type OwnReads } from './ownReads';
 /** The engine's totals, or their JSON form. */
 interface ReceiptTotal extends OwnReads {
   readonly requests: number;
+  readonly counted?: number;
+  readonly mayHaveSkipped?: true;
   readonly fetched: number;
   readonly examined: number;
   readonly evaluated: number;
@@ -33,6 +35,8 @@ export function addReceipts<T extends ReceiptTotal>(before: T, last: T, limit: b
     requests: before.requests + last.requests,
     ...(refusedStreams > 0 && { refusedStreams }),
     ...(samples && { samples }),
+    ...(last.counted !== undefined && { counted: (before.counted ?? 0) + last.counted }),
+    ...(before.mayHaveSkipped && { mayHaveSkipped: true }),
     fetched: before.fetched + last.fetched,
     examined,
     evaluated: before.evaluated + last.evaluated,

@@ -4,20 +4,21 @@ import { counted, thousands } from './numbers';
 
 /**
  * The rows of a finished list: `100 of 20,000 rows`. A list that started at a token is never complete.
- * @param remaining Null if there are more rows, but their number is unknown.
+ * @param remaining Null if the list goes on, but may have no more rows.
  */
 export function rowCountText(
   count: number,
   remaining: number | string | null,
   afterToken: boolean,
-  isDamaged = false,
+  mayLackRows = false,
 ): string {
   const start = afterToken ? ' after the continue token' : '';
   const rows = `${count === 0 ? 'No rows' : counted(count, 'row')}${start}`;
-  if (remaining === null) return `${rows} · more available`;
+  if (remaining === null) return `${rows} · more may follow`;
   const all = count + Number(remaining);
   if (all > count) return `${thousands(count)} of ${counted(all, 'row')}${start}`;
-  if (isDamaged) return `${rows} · some may be missing`;
+  if (mayLackRows) return `${rows} · some may be missing`;
+  if (afterToken && count === 0) return 'No further matches';
   return afterToken || count === 0 ? rows : `${rows} · complete`;
 }
 

@@ -4,6 +4,7 @@ import { continuesAtLatest } from '#engine/store/continueToken';
 import type { ListOptions } from '#engine/store/interfaces';
 import { isUnfiltered } from '#engine/store/predicate';
 import { mayStream } from '#engine/store/streamRule';
+import type { CostlyWalk } from './costlyWalk';
 import type { TokenEffect } from './pages';
 import type { MisplacedNote, StorageNote, UnconvertedNote } from './targets/itemNotes';
 import type { LookupNotice } from './targets/lookupNotice';
@@ -21,8 +22,14 @@ export type ListNotice =
   /** `reason` is the engine's log line. */
   | { readonly kind: 'fallback'; readonly reason: string }
   | { readonly kind: 'inexactToken'; readonly key: Uint8Array; readonly effect: TokenEffect }
+  | { readonly kind: 'mayHaveSkipped' }
+  /** The token's start cannot be a key of this list. */
+  | { readonly kind: 'foreignToken'; readonly isAllNamespaces: boolean }
+  | CostlyWalk
   /** The prefix is itself a key, with none below it. */
   | { readonly kind: 'prefixIsKey' }
+  /** The prefix is itself a key, and the user may read no more than that. */
+  | { readonly kind: 'onlyKeyGranted' }
   | StorageNote
   | MisplacedNote
   | UnconvertedNote

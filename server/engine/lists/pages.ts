@@ -1,6 +1,6 @@
 /** Reads a list page by page through its continue tokens. */
-import { compareBytes } from '#common/bytes';
-import { decodeContinue, tokenCarriesKey } from '#engine/store/continueToken';
+import { compareBytes, equalBytes, nextKey } from '#common/bytes';
+import { decodeIfValid } from '#engine/store/continueToken';
 import { asError } from '#engine/store/errors';
 import {
   ListFailedError,
@@ -120,9 +120,11 @@ function checkToken<T>(
   { continueToken, lastKey }: ListPage<T>,
   { onInexactToken }: PageHooks<T>,
 ): void {
-  if (continueToken === '' || lastKey === undefined || options.isRaw) return;
-  if (tokenCarriesKey(continueToken, keyPrefix, lastKey)) return;
-  const start = tokenStart(continueToken, keyPrefix);
+  if (continueToken === '' || lastKey === undefined) return;
+  // These tokens hold any key.
+  if (options.isRaw || options.isOutsideRoot) return;
+  const start = decodeIfValid(continueToken, keyPrefix)?.key;
+  if (start && equalBytes(start, nextKey(lastKey))) return;
   const effect = start && compareBytes(start, lastKey) > 0 ? 'skipsKeys' : 'repeatsKeys';
   onInexactToken?.(lastKey, effect);
   if (effect === 'repeatsKeys' && toEnd) throw new TokenLoopError(lastKey);
@@ -143,11 +145,3 @@ export function nextOptions(options: ListOptions, continueToken: string): ListOp
  * following the tokens might never end.
  */
 export type TokenEffect = 'skipsKeys' | 'repeatsKeys';
-
-function tokenStart(token: string, keyPrefix: Uint8Array): Uint8Array | undefined {
-  try {
-    return decodeContinue(token, keyPrefix).key;
-  } catch {
-    return undefined;
-  }
-}

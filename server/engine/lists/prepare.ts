@@ -113,7 +113,7 @@ export async function resolveTarget(
 ): Promise<ListTarget> {
   if (word === '') throw new RequestError({ kind: 'noResource' });
   if (word !== '/' && /^[/\s]*$/.test(word)) throw new RequestError({ kind: 'emptyPrefix' });
-  if (isPrefix({ resource: word })) return prefixTarget(word);
+  if (isPrefix({ resource: word })) return prefixTarget(word, lookup.root);
   const target = await resolveResource(word, lookup);
   if (!target.namespaced && namespace !== '')
     lookup.notice({ kind: 'notNamespaced', name: target.name });
@@ -150,8 +150,9 @@ function listOptions(request: ListRequest, target: ListTarget): ListOptions {
   };
   const { path: resourcePath, namespaced } = target;
   if (target.kind === 'values') {
-    const isRaw = target.rawPrefix !== undefined;
-    return { key: resourcePath, recursive: true, isRaw, predicate, ...version };
+    const { rawPrefix, isOutsideRoot = false } = target;
+    const isRaw = rawPrefix !== undefined;
+    return { key: resourcePath, recursive: true, isRaw, isOutsideRoot, predicate, ...version };
   }
   if (name === undefined) {
     return narrowedOptions({ resourcePath, namespaced, namespace, predicate }, version);

@@ -1,9 +1,13 @@
 /** Runs a list for the command line, the panel or a query file. */
+import { isDenied } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
+import { decodeIfValid, mayHaveLostBytes } from '#engine/store/continueToken';
 import type { ListItem, RangeMeasure, RequestRecord } from '#engine/store/interfaces';
 import { MisplacedNotes, StorageNotes, UnconvertedNotes } from './targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
 import { wantedForm, type StoredValue } from './targets/target';
+import { startFitsScope } from './targets/tokenOnEtcd';
+import { findCostlyWalk } from './costlyWalk';
 import { NotFoundError } from './errors';
 import { readingNotices, type ListNotice } from './notices';
 import {
@@ -37,6 +41,8 @@ export interface RunOptions {
   /** Used to check the storage root if there are no rows. */
   readonly etcd?: EtcdReader;
   readonly servedFrom: 'etcd' | 'watchCache' | 'apiServer';
+  /** Counting a snapshot's keys loads no etcd. */
+  readonly isSnapshot?: boolean;
   /** Counts of values that are not objects. The decoder of `store` updates them. */
   readonly nonObjects?: NonObjectCounts;
   /** An earlier read that counted the keys. It comes first in the receipt, as a sample. */
@@ -64,16 +70,29 @@ export async function runList(
     if (notice.kind !== 'forWatchCache' || servedFrom === 'etcd') handlers.notice(notice);
   }
   const paged = { ...list, store, toEnd: list.request.toEnd };
-  const onPage = (page: Page): Promise<void> => handlers.page(page, totals);
+  let pages = 0;
+  const onPage = (page: Page): Promise<void> => {
+    if (++pages === 1) {
+      checkFirstToken(list, totals, handlers);
+      warnOfCounting(list, page, handlers, options);
+    }
+    return handlers.page(page, totals);
+  };
   const storage = new StorageNotes(list.target, wantedForm(list.request.resource, list.target));
-  const hooks = { ...createPageHooks(list, handlers, storage), onPage, signal, measured };
+  const hooks = { ...createPageHooks(list, handlers, storage, totals), onPage, signal, measured };
   let outcome = await readPages(paged, hooks, totals);
+  const readKey = (): Promise<PagesOutcome<StoredValue>> => {
+    const predicate = { ...list.options.predicate, limit: 0n };
+    const options = { ...list.options, recursive: false, predicate };
+    return readPages({ ...paged, options }, hooks, totals);
+  };
   if (mayBeKey(list, outcome)) {
-    const { predicate } = list.options;
-    const singleKey = { ...list.options, recursive: false, predicate: { ...predicate, limit: 0n } };
-    outcome = await readPages({ ...paged, options: singleKey }, hooks, totals);
+    outcome = await readKey();
     if (outcome.rows > 0) handlers.notice({ kind: 'prefixIsKey' });
+  } else if (mayBeGrantedKey(list, outcome)) {
+    outcome = await preferKey(outcome, readKey(), handlers);
   }
+  if (totals.total?.mayHaveSkipped) handlers.notice({ kind: 'mayHaveSkipped' });
   if (servedFrom !== 'apiServer' && !signal.aborted) {
     for (const note of storage.notes()) handlers.notice(note);
   }
@@ -87,10 +106,39 @@ export async function runList(
   return explainEmptyResult(list, outcome, options);
 }
 
+/** Reports a token of another list, or one that lost its key. The page stays Kubernetes' answer. */
+function checkFirstToken(
+  { target, options, keyPrefix }: PreparedList,
+  totals: Totals,
+  { notice }: ListHandlers,
+): void {
+  const token = decodeIfValid(options.predicate.continueToken, keyPrefix);
+  if (token === undefined || !options.recursive) return;
+  const isOfKeys = target.kind === 'values';
+  // Decoding drops a slash at the start. Below a prefix, that slash may be part of the key.
+  if (mayHaveLostBytes(token) || (isOfKeys && token.start.startsWith('/'))) totals.markSkipped();
+  const isAllNamespaces = target.namespaced && options.key === target.path;
+  if (!isOfKeys && !startFitsScope(token.start, isAllNamespaces)) {
+    notice({ kind: 'foreignToken', isAllNamespaces });
+  }
+}
+
+function warnOfCounting(
+  { request }: PreparedList,
+  { receipt }: Page,
+  { notice }: ListHandlers,
+  { etcd, isSnapshot }: RunOptions,
+): void {
+  if (!request.toEnd || isSnapshot || !receipt || !etcd) return;
+  const costly = findCostlyWalk(receipt, request.limit, etcd.byteBudget);
+  if (costly) notice(costly);
+}
+
 function createPageHooks(
   { request, target }: PreparedList,
   handlers: ListHandlers,
   storage: StorageNotes,
+  totals: Totals,
 ): Omit<PageHooks<StoredValue>, 'signal'> {
   const form = wantedForm(request.resource, target);
   const itemNotes = [new MisplacedNotes(target), new UnconvertedNotes(form)];
@@ -114,6 +162,7 @@ function createPageHooks(
     onInexactToken: (key, effect) => {
       const isLoop = effect === 'repeatsKeys' && request.toEnd;
       if (!isLoop) handlers.notice({ kind: 'inexactToken', key, effect });
+      if (request.toEnd && !isLoop) totals.markSkipped();
     },
   };
 }
@@ -125,6 +174,28 @@ function mayBeKey(
 ): boolean {
   if (!isPrefix(request) || options.isRaw || request.resource.endsWith('/')) return false;
   return last?.continueToken === '' && totals.total?.fetched === 0;
+}
+
+/** A role may grant a key without the keys that start with it. */
+function mayBeGrantedKey(
+  { request, options, keyPrefix }: PreparedList,
+  { error, page, rows }: PagesOutcome<StoredValue>,
+): boolean {
+  if (!isPrefix(request) || !isDenied(error) || keyPrefix.length === 0) return false;
+  const isFirstRead = rows === 0 && page.token === '' && options.predicate.continueToken === '';
+  return isFirstRead && (options.isRaw === true || !request.resource.endsWith('/'));
+}
+
+/** The refusal stays unless the key exists: an empty list would hide it. */
+async function preferKey(
+  refused: PagesOutcome<StoredValue>,
+  reading: Promise<PagesOutcome<StoredValue>>,
+  { notice }: ListHandlers,
+): Promise<PagesOutcome<StoredValue>> {
+  const single = await reading;
+  if (!single.totals.total?.fetched) return refused;
+  notice({ kind: 'onlyKeyGranted' });
+  return single;
 }
 
 /** Adds why there are no rows: no such object, or an empty storage root. */

@@ -58,6 +58,11 @@ export class Totals {
     return { ...this.sum, error, ...(resume === '' ? {} : { continueToken: resume }) };
   }
 
+  /** A page began at a token that may have lost its key. */
+  markSkipped(): void {
+    this.sum &&= { ...this.sum, mayHaveSkipped: true };
+  }
+
   private withSamples(total: TotalRecord): TotalRecord {
     const samples = addSamples(sampleCost(this.samples), total.samples);
     return this.samples.reduce(

@@ -4,6 +4,7 @@ import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { keyText } from '#engine/kube/print/keyText';
 import type { Unsearched } from '#engine/kube/search/textSearch';
+import type { CostlyWalk } from '#engine/lists/costlyWalk';
 import type { ListNotice } from '#engine/lists/notices';
 import type { StorageNote } from '#engine/lists/targets/itemNotes';
 import type { LookupNotice, SomeDefinitions } from '#engine/lists/targets/lookupNotice';
@@ -13,6 +14,8 @@ export interface NoticeAdvice {
   readonly addConfig: string;
   /** How to list without a limit, such as `leave out the limit`. */
   readonly dropLimit: string;
+  /** How to choose a page size. By default, the user sets the limit. */
+  readonly setPageSize?: (keys: number) => string;
 }
 
 /** The result contains untrusted text. */
@@ -30,8 +33,16 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return notice.reason;
     case 'inexactToken':
       return `the continue token cannot carry the key ${keyText(notice.key)}, which is not UTF-8 or not a clean path: the next page ${EFFECTS[notice.effect]}`;
+    case 'mayHaveSkipped':
+      return `this list may have skipped keys, because a continue token lost its key: ${USE_RAW_PREFIX}`;
+    case 'foreignToken':
+      return `the continue token seems to be from a list of ${otherScopeText(notice.isAllNamespaces)}, so this page starts at the wrong key, as it would on an API server`;
+    case 'costlyWalk':
+      return costlyWalkText(notice, advice);
     case 'prefixIsKey':
       return 'this prefix is itself a key, and has no keys below it';
+    case 'onlyKeyGranted':
+      return 'only this key was read: etcd refused the keys below it';
     case 'encrypted': {
       const text = `${objectsAre(notice)} ${notice.error.sentence}.`;
       return notice.error.reason === 'noConfig' ? `${text} ${advice.addConfig}` : text;
@@ -55,6 +66,26 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
     default:
       return lookupText(notice);
   }
+}
+
+export const USE_RAW_PREFIX =
+  'to get every key, list the prefix from its start with --prefix, or in double quotes in the panel';
+
+/** The kind of list that made a token that does not fit this one. */
+export const otherScopeText = (isAllNamespaces: boolean): string =>
+  isAllNamespaces ? 'one namespace, or of a resource without namespaces' : 'all namespaces';
+
+function costlyWalkText(
+  { counted: keys, pageSize, canStream }: CostlyWalk,
+  { dropLimit, setPageSize = (size) => `set the limit to ${size}` }: NoticeAdvice,
+): string {
+  const millions = thousands(Math.round(keys / 1e6));
+  const sentences = [
+    `This list will make etcd count about ${millions} million keys, because it counts all remaining keys for every page.`,
+  ];
+  if (pageSize !== undefined) sentences.push(`For fewer pages, ${setPageSize(pageSize)}.`);
+  if (canStream) sentences.push(`For one stream, ${dropLimit}.`);
+  return sentences.join(' ');
 }
 
 const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;

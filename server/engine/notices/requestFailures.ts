@@ -6,6 +6,7 @@ import type { NotFoundError, RequestFault, TokenLoopError } from '#engine/lists/
 import type { TargetError } from '#engine/lists/targets/errors';
 import type { EmptyRoot } from '#engine/lists/targets/storedKeys';
 import { messageText, plainMessage, type FailureText } from './failureText';
+import { USE_RAW_PREFIX } from './noticeText';
 import type { Remedies } from './remedies';
 
 const badRequest = (text: string): FailureText => ({ code: 'badRequest', text });
@@ -80,6 +81,6 @@ export function notFoundFailure(error: NotFoundError, remedies: Remedies): Failu
 
 export function tokenLoopFailure({ key }: TokenLoopError): FailureText {
   return badRequest(
-    `stopped: the continue token does not lead past the key ${keyText(key)}, because tokens can only hold UTF-8 keys without empty or dotted parts; list without a limit to get the rest`,
+    `stopped: the continue token does not lead past the key ${keyText(key)}, because tokens can only hold UTF-8 keys without empty or dotted parts; ${USE_RAW_PREFIX}`,
   );
 }

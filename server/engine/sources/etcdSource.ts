@@ -65,7 +65,8 @@ export function etcdSource(
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
       const config = storeConfig(list, etcd, engine, nonObjects);
       const store = recentLists.track(createStore(config));
-      return Promise.resolve({ store, config, nonObjects, etcd: reader, servedFrom: 'etcd' });
+      const reading = { etcd: reader, isSnapshot: etcd.snapshot !== undefined };
+      return Promise.resolve({ ...reading, store, config, nonObjects, servedFrom: 'etcd' });
     },
     async *watch(list, options) {
       const { watchEtcd } = await import('./etcdWatch');

@@ -6,6 +6,7 @@ import { unescapeBytes } from '#common/rawPrefix';
 import { concatBytes, equalBytes, nextKey, startsWithBytes, utf8, latin1 } from '#common/bytes';
 import { goJsonString } from '#common/goText';
 import { decodeRawUrlBase64, encodeRawUrlBase64 } from './goBase64';
+import type { ListOptions } from './interfaces';
 import { pathClean } from '#common/pathClean';
 import { parseTokenJson, type TokenFields } from './tokenJson';
 
@@ -104,7 +105,7 @@ export function encodeContinue(
 const UNSAFE_IN_TOKEN = /[%\x80-\xff]|(?<=^|[/.])\//g;
 
 /** Our own token for a raw prefix. It can hold any key, because it writes unsafe bytes as `%NN`. */
-export function encodeRawContinue(
+function encodeRawContinue(
   key: Uint8Array,
   keyPrefix: Uint8Array,
   resourceVersion: bigint,
@@ -114,20 +115,45 @@ export function encodeRawContinue(
   return encodeContinue(utf8(`/${start}`), utf8('/'), resourceVersion);
 }
 
-/** The start key of a raw prefix's token. It has that prefix, whatever the token says. */
-export const rawStartKey = ({ start }: DecodedToken, keyPrefix: Uint8Array): Uint8Array =>
-  concatBytes(keyPrefix, unescapeBytes(utf8(start), /%([\da-f]{2})/g));
+/** Ends the JSON of an escaped token that would otherwise look like one of Kubernetes. */
+const ESCAPED_MARK = ',"escaped":true}';
 
-/** Whether the token starts right after `lastKey`. False if JSON could not represent the key. */
-export function tokenCarriesKey(
-  token: string,
-  keyPrefix: Uint8Array,
-  lastKey: Uint8Array,
-): boolean {
+/** Kubernetes' token if that holds the key exactly; otherwise an escaped one, with a mark. */
+function encodeExactContinue(key: Uint8Array, keyPrefix: Uint8Array, revision: bigint): string {
+  const token = encodeContinue(key, keyPrefix, revision);
+  const decoded = decodeIfValid(token, keyPrefix);
+  if (decoded && equalBytes(decoded.key, key) && !mayHaveLostBytes(decoded)) return token;
+  const json = decodeRawUrlBase64(encodeRawContinue(key, keyPrefix, revision));
+  return encodeRawUrlBase64(concatBytes(json.subarray(0, -1), utf8(ESCAPED_MARK)));
+}
+
+type TokenRules = Pick<ListOptions, 'isRaw' | 'isOutsideRoot'>;
+
+/** Chooses the kind of token that a list returns (rule T4). */
+export function tokenEncoder({ isRaw, isOutsideRoot }: TokenRules): typeof encodeContinue {
+  if (isRaw) return encodeRawContinue;
+  return isOutsideRoot ? encodeExactContinue : encodeContinue;
+}
+
+/** Where a valid token starts in a list. The key has the prefix, whatever the token says. */
+export function tokenStartKey(token: string, keyPrefix: Uint8Array, rules: TokenRules): Uint8Array {
+  const { key, start } = decodeContinue(token, keyPrefix);
+  const isEscaped = rules.isRaw === true || (rules.isOutsideRoot === true && hasEscapedMark(token));
+  return isEscaped ? concatBytes(keyPrefix, unescapeBytes(utf8(start), /%([\da-f]{2})/g)) : key;
+}
+
+/** Takes a valid token. */
+export const hasEscapedMark = (token: string): boolean =>
+  latin1(decodeRawUrlBase64(token)).endsWith(ESCAPED_MARK);
+
+/** JSON turns each byte that is not UTF-8 into U+FFFD. */
+export const mayHaveLostBytes = ({ start }: DecodedToken): boolean => start.includes('\ufffd');
+
+export function decodeIfValid(token: string, keyPrefix: Uint8Array): DecodedToken | undefined {
   try {
-    return equalBytes(decodeContinue(token, keyPrefix).key, nextKey(lastKey));
+    return decodeContinue(token, keyPrefix);
   } catch {
-    return false;
+    return undefined;
   }
 }
 

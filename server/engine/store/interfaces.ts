@@ -37,6 +37,8 @@ export interface ListOptions {
   readonly key: string;
   /** The store has a `rawPrefix`, so the tokens are those of `encodeRawContinue`. */
   readonly isRaw?: boolean;
+  /** The prefix is not Kubernetes', so a token may be escaped to hold its key (rule T4). */
+  readonly isOutsideRoot?: boolean;
   /** False reads the single key (rule N2). */
   readonly recursive: boolean;
   readonly resourceVersion: string;
@@ -86,6 +88,8 @@ export interface ListItem<T> {
   readonly modRevision: bigint;
   /** Length of the stored value in bytes. */
   readonly size: number;
+  /** The ID of the key's lease, if it has one. Only for values that were decoded at once. */
+  readonly lease?: bigint;
 }
 
 /** What to do with an object that cannot be read (rule E3). */
@@ -117,7 +121,7 @@ export interface RequestRecord {
   readonly arriving?: Arriving | undefined;
   /** Messages of a stream so far. */
   readonly chunks?: number;
-  /** Pages only: etcd's count of the keys from its start to the end of the range. */
+  /** etcd's count of the keys from `startKey` to `endKey`. A stream has it only at its end. */
   readonly count?: bigint;
   /**
    * etcd answered RangeStream with Unimplemented (rule M2), or a learner refused it, which also
@@ -139,6 +143,8 @@ export interface TotalRecord {
   /** The cost of our size samples. Included in `requests` and `durationMs`, not in `fetched`. */
   readonly samples?: SampleCost;
   readonly fetched: number;
+  /** The sum of etcd's counts, without samples. */
+  readonly counted?: number;
   /** Keys examined, unreadable ones included. */
   readonly examined: number;
   /** Keys decoded and tested. */
@@ -152,6 +158,8 @@ export interface TotalRecord {
   /** How many requests fixed pages of the client's limit would take; null without a limit. */
   readonly naiveRequests: number | null;
   readonly streamed: boolean;
+  /** A page began at a token that may have lost its key. */
+  readonly mayHaveSkipped?: true;
   /** Absent if etcd served the list; `mixed` if the cache served only some of its pages. */
   readonly servedBy?: 'watchcache' | 'mixed';
   readonly largestReplyBytes: number;

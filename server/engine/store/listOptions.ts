@@ -1,6 +1,6 @@
 /** Derives the revision and start key from a client's options (rules O1 to O3). */
 import { badRequestError, plainError } from './errorTexts';
-import { decodeContinue, TokenError, type DecodedToken, rawStartKey } from './continueToken';
+import { decodeContinue, TokenError, type DecodedToken, tokenStartKey } from './continueToken';
 import type { ListOptions } from './interfaces';
 import { parseRequestedVersion } from './resourceVersion';
 
@@ -28,7 +28,7 @@ function positionFromToken(options: ListOptions, keyPrefix: Uint8Array): ReadPos
   const pinned = token.resourceVersion > 0n ? token.resourceVersion : 0n;
   return {
     revision: pinned,
-    continueKey: options.isRaw ? rawStartKey(token, keyPrefix) : token.key,
+    continueKey: tokenStartKey(options.predicate.continueToken, keyPrefix, options),
   };
 }
 

@@ -6,7 +6,7 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { AppendContext, ListProgress } from './appendChunk';
 import type { ReadContext } from './chunks';
-import { encodeContinue, encodeRawContinue } from './continueToken';
+import { tokenEncoder } from './continueToken';
 import { itemErrors, type ItemErrors } from './itemErrors';
 import type {
   FeatureGates,
@@ -97,7 +97,7 @@ export function acceptList<T>(
   const keyPrefix = fullKey(config, options.key, options.recursive);
   const { revision, continueKey } = validateListOptions(keyPrefix, options);
   const resourceKey = prefixStart(fullKey(config, resourcePrefix, false));
-  const encodeToken = options.isRaw ? encodeRawContinue : encodeContinue;
+  const encodeToken = tokenEncoder(options);
   const errors = itemErrors(unreadablePolicy(config.gates, hooks), groupResource);
   const { predicate } = options;
   const shared = { groupResource, metrics, clock, signal: hooks.signal };

@@ -3,6 +3,7 @@
  * from it.
  */
 import type { Clock } from '#common/clock';
+import { sum } from '#common/sum';
 import type { Arriving } from '#common/text/arrivingText';
 import { sampleCost } from '#common/text/ownReads';
 import { errorText, isEtcdError, isLearnerRefusal } from '#engine/etcd/errors';
@@ -21,6 +22,8 @@ export interface RecordedError {
 interface Reply extends Pick<RangeReply, 'bytes' | 'endpoint' | 'serializable'> {
   readonly kvs: readonly KeyValue[];
   readonly count?: bigint | undefined;
+  /** In a stream, only the last message has a revision and a count. */
+  readonly revision?: bigint | undefined;
 }
 
 /** Totals that the receipt adds by itself. */
@@ -89,12 +92,15 @@ export class ReceiptBuilder {
       onBytes: followArrival(elapsed, (arrival) => {
         if (open) update(arrival, 'arriving');
       }),
-      reply: ({ kvs, bytes, endpoint, count, serializable = record.serializable }) => {
+      reply: ({ kvs, bytes, endpoint, count, revision, serializable = record.serializable }) => {
         this.largestReply = Math.max(this.largestReply, bytes);
-        const change = { keys: record.keys + kvs.length, bytes: record.bytes + bytes };
-        const size = streamed
-          ? { chunks: (record.chunks ?? 0) + 1 }
-          : { arriving: undefined, ...(count !== undefined && { count }) };
+        const hasCount = count !== undefined && (!streamed || revision !== undefined);
+        const change = {
+          keys: record.keys + kvs.length,
+          bytes: record.bytes + bytes,
+          ...(hasCount && { count }),
+        };
+        const size = streamed ? { chunks: (record.chunks ?? 0) + 1 } : { arriving: undefined };
         update({ ...change, ...size, endpoint, serializable, durationMs: elapsed() }, 'progress');
       },
       matched: (count) => {
@@ -119,6 +125,7 @@ export class ReceiptBuilder {
     const total: TotalRecord = {
       ...totals,
       requests: this.records.length,
+      counted: sum(this.records.map(({ count = 0n, sample }) => (sample ? 0 : Number(count)))),
       ...(refusedStreams === 0 ? {} : { refusedStreams }),
       ...(samples && { samples }),
       largestReplyBytes: this.largestReply,

@@ -32,6 +32,9 @@ export class StreamRequest implements OpenRequest {
   private current: OpenRequest;
   /** The request that delivered the last message. Its matches may be counted after a restart. */
   private lastReplied: OpenRequest;
+  private keys = 0n;
+  /** The keys of earlier requests, which a resumed stream adds to its count. */
+  private keysBefore = 0n;
 
   constructor(
     private readonly receipt: ReadContext['receipt'],
@@ -43,6 +46,7 @@ export class StreamRequest implements OpenRequest {
 
   restart(change: Partial<RequestStart>): void {
     if (this.current !== this.lastReplied) this.current.done();
+    this.keysBefore = this.keys;
     this.current = this.receipt.begin({ ...this.start, ...change });
   }
 
@@ -51,7 +55,8 @@ export class StreamRequest implements OpenRequest {
   reply(reply: Parameters<OpenRequest['reply']>[0]): void {
     if (this.current !== this.lastReplied) this.lastReplied.done();
     this.lastReplied = this.current;
-    this.current.reply(reply);
+    this.keys += BigInt(reply.kvs.length);
+    this.current.reply({ ...reply, count: reply.count && reply.count - this.keysBefore });
   }
 
   matched(count: number): void {

@@ -209,7 +209,8 @@ function etcdctlCommand(
   { target, options }: CommandParts,
   connection: NamedConnection | undefined,
 ): string {
-  if (options.isRaw && !fitsInArguments(keyPrefixOf(target), options)) return '';
+  const hasAnyBytes = options.isRaw === true || options.isOutsideRoot === true;
+  if (hasAnyBytes && !fitsInArguments(keyPrefixOf(target), options)) return '';
   const { range, limit, revision, note } = firstRead(target, options);
   const flags = [
     ...(limit > 0n ? [`--limit=${limit.toString()}`] : []),

@@ -9,9 +9,7 @@ export function trackRequestDetails(): (record: RequestRecord) => RequestDetails
   return (record) => {
     const before = last?.n === record.n ? last : undefined;
     last = record;
-    if (record.chunks === undefined) {
-      return record.count === undefined ? undefined : { keysInRange: Number(record.count) };
-    }
+    if (record.chunks === undefined) return undefined;
     if (before === undefined) chunkSizes = [];
     const keys = record.keys - (before?.keys ?? 0);
     if (keys > 0) chunkSizes.push({ keys, matched: 0 });

@@ -2,6 +2,8 @@
 import { parseRawPrefix } from '#common/rawPrefix';
 import { equalBytes } from '#common/bytes';
 import { plainMessage } from '#engine/notices/failureText';
+import { otherScopeText } from '#engine/notices/noticeText';
+import { hasEscapedMark } from '#engine/store/continueToken';
 import { hasWebToken } from '#common/webTokens';
 import {
   pastedToken,
@@ -19,14 +21,7 @@ import { badRequest } from '../failures';
 import type { OpenConnection } from '../connections/openConnection';
 import type { Router } from '../router';
 import { hoverToken } from './tokenHover';
-import {
-  fitsScope,
-  listText,
-  otherListWarning,
-  otherScopeText,
-  tokenList,
-  type TokenList,
-} from './tokenList';
+import { fitsScope, listText, otherListWarning, tokenList, type TokenList } from './tokenList';
 import { checkRevision } from './tokenRevision';
 
 export function registerToken(router: Router, holder: ConnectionHolder): void {
@@ -57,8 +52,9 @@ async function decodeToken(
   if (!askEtcd || connection === undefined || resourceVersion < 0n) {
     return { ...facts, ...compareLists(start, list, pasted) };
   }
-  // The start of a raw prefix's token is escaped, so only its revision can be checked.
-  const search = parseRawPrefix(params.resource.trim())
+  // If the start is escaped, only the revision can be checked.
+  const isEscaped = parseRawPrefix(params.resource.trim()) ?? hasEscapedMark(found.token);
+  const search = isEscaped
     ? { prefix: undefined, guess: false }
     : { prefix: (pasted ?? ifFits(start, list))?.prefix, guess: pasted === undefined };
   const { check, guessed } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
@@ -129,5 +125,8 @@ function compareLists(
     return { listed, otherList: otherListWarning(listText(origin), list) };
   }
   if (fitsScope(start, list)) return { listed };
-  return { listed, otherList: otherListWarning(otherScopeText(list), list) };
+  return {
+    listed,
+    otherList: otherListWarning(otherScopeText(list.scope === 'allNamespaces'), list),
+  };
 }

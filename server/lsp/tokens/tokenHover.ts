@@ -1,4 +1,5 @@
 /** The hover of a continue token. */
+import { otherScopeText } from '#engine/notices/noticeText';
 import { findWebTokens, WEB_TOKEN_WARNING } from '#common/webTokens';
 import { findResource } from '#engine/kube/resources/resources';
 import {
@@ -19,13 +20,7 @@ import {
 import * as names from '#protocol/names';
 import type { HoverToken, HoverTokenParams, TokenOrigin } from '#protocol/token';
 import type { OpenConnection } from '../connections/openConnection';
-import {
-  fitsScope,
-  otherListWarning,
-  otherScopeText,
-  tokenList,
-  type TokenList,
-} from './tokenList';
+import { fitsScope, otherListWarning, tokenList, type TokenList } from './tokenList';
 import { checkRevision } from './tokenRevision';
 
 export interface HoveredText extends HoverTokenParams {
@@ -102,7 +97,11 @@ async function explain(
 
 function otherScopeContext({ resource, isScopeKnown }: ListAround, list: TokenList): TokenContext {
   if (isScopeKnown) {
-    return { kind: '', namespace: '', remarks: [otherListWarning(otherScopeText(list), list)] };
+    return {
+      kind: '',
+      namespace: '',
+      remarks: [otherListWarning(otherScopeText(list.scope === 'allNamespaces'), list)],
+    };
   }
   // A PodList may be that of one namespace.
   return {

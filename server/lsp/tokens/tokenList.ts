@@ -3,7 +3,7 @@ import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import { keyPrefixOf } from '#engine/lists/prepare';
 import { StoreError } from '#engine/store/errors';
 import { prefixTarget, type ListTarget } from '#engine/lists/targets/target';
-import { lastKeyOf } from '#engine/lists/targets/tokenOnEtcd';
+import { startFitsScope } from '#engine/lists/targets/tokenOnEtcd';
 import { knownTarget } from '../knownTargets';
 import type { OpenConnection } from '../connections/openConnection';
 
@@ -49,23 +49,12 @@ function listOfTarget(target: ListTarget, namespace: string): TokenList | undefi
   }
 }
 
-/** Only the tokens of a list of all namespaces have a slash: no object's name can. */
-export function fitsScope(start: string, { scope }: TokenList): boolean {
-  const lastKey = lastKeyOf(start);
-  if (lastKey === undefined || scope === 'unknown') return true;
-  return lastKey.includes('/') === (scope === 'allNamespaces');
-}
+export const fitsScope = (start: string, { scope }: TokenList): boolean =>
+  scope === 'unknown' || startFitsScope(start, scope === 'allNamespaces');
 
 export function listText({ name, scope, namespace }: TokenList): string {
   if (scope === 'namespace') return `${name} in namespace ${namespace}`;
   return scope === 'allNamespaces' ? `${name} in all namespaces` : name;
-}
-
-/** The kind of list that made a token that does not fit this one. */
-export function otherScopeText({ scope }: TokenList): string {
-  return scope === 'allNamespaces'
-    ? 'one namespace, or of a resource without namespaces'
-    : 'all namespaces';
 }
 
 /** `origin` completes "a list of". */

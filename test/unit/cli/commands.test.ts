@@ -34,7 +34,10 @@ beforeAll(async () => {
   );
   put('/registry/secrets/ns0/s1', object('ConfigMap', 's1', { data: { password: 'hunter2' } }));
   for (const tail of ['a', 'b', 'c']) {
-    etcd.store.put(concatBytes(utf8('/odd/'), Uint8Array.of(0xff, 0xfe), utf8(tail)), utf8('v'));
+    etcd.store.put(
+      concatBytes(utf8('/registry/odd/'), Uint8Array.of(0xff, 0xfe), utf8(tail)),
+      utf8('v'),
+    );
   }
 });
 
@@ -87,7 +90,7 @@ describe('the totals of a command that failed', () => {
   it('report that paging stopped at a token', async () => {
     const { code, total, said } = await run([
       'get',
-      '/odd/',
+      '/registry/odd/',
       '--limit=2',
       '--follow',
       '--receipt=json',
@@ -244,7 +247,7 @@ describe('messages', () => {
     const { code, said } = await run(['get', 'pods'], { env });
     expect(code).toBe(1);
     expect(said).toContain(
-      `error: The etcd user "x" may not read /registry/pods/… at ${etcd.endpoint}: this needs a role with read access.`,
+      `error: The etcd user "x" may not read /registry/pods/… at ${etcd.endpoint}: this needs a role with read access. If the user may read some prefix, list that one.`,
     );
   });
 

@@ -44,7 +44,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.textbox('labels').fill('app=nginx');
     await says('valid selector');
     await panel.run();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     await says('100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
     const labels = (name: string) => panel.page.locator(`.chart-box .${name}`).allTextContents();
     expect((await labels('size')).join(' ')).toBe('100 200 400 800 1,600 3,200 6,400');
@@ -140,9 +140,9 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('continues from the token for Next page and Fetch all pages', async () => {
     await open();
     await panel.run();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     await panel.button('Next page').click();
-    await says('200 rows · more available');
+    await says('200 rows · more may follow');
     panel.host.list = (_, emit) => {
       emit({ kind: 'rows', rows: data.rows(900, 7) });
       return Promise.resolve(data.done({ total: data.total({ continue: '', returned: 7 }) }));
@@ -210,9 +210,9 @@ describe.skipIf(noBrowser)('the panel', () => {
   it('refuses to continue or open rows from another connection', async () => {
     await open();
     await panel.run();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     panel.host.notify('status', data.connected('staging'));
-    await says('100 rows · more available · from prod');
+    await says('100 rows · more may follow · from prod');
     for (const name of ['Next page', 'Fetch all pages']) {
       expect(await panel.button(name).isDisabled()).toBe(true);
     }
@@ -220,12 +220,12 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('These rows are from "prod". Run again to list from "staging".');
     expect(panel.host.called('openObject')).toEqual([]);
     panel.host.notify('status', data.connected('prod', false, 1));
-    await says('100 rows · more available · from an earlier connection');
+    await says('100 rows · more may follow · from an earlier connection');
     expect(await panel.button('Next page').isDisabled()).toBe(true);
     await panel.run();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     await panel.button('Next page').click();
-    await says('200 rows · more available');
+    await says('200 rows · more may follow');
     expect(lists()).toHaveLength(3);
     await panel.page.locator('.grid-body .row .cell.name').first().click();
     await until(() => panel.host.called('openObject').length === 1);
@@ -409,7 +409,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await logs.count()).toBe(1);
     panel.host.list = data.onePercent;
     await panel.button('Run again').click();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     expect(await panel.page.locator('.banner').count()).toBe(0);
   });
 
@@ -621,7 +621,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.page.keyboard.press('Escape');
     await panel.button('Connect to demo cluster').click();
     await panel.button('List pods').click();
-    await panel.page.getByText('100 rows · more available').waitFor();
+    await panel.page.getByText('100 rows · more may follow').waitFor();
   });
 
   it('does not check a token against etcd while disconnected', async () => {
@@ -766,7 +766,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await tabTo('labels');
     expect(await panel.textbox('labels').inputValue()).toBe('app=nginx');
     await keyboard.press('Enter');
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     await tabTo('Results');
     await keyboard.press('ArrowRight');
     await expect.poll(() => panel.tab('Requests').getAttribute('aria-selected')).toBe('true');
@@ -788,6 +788,6 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(await panel.page.locator(`#${active ?? ''}`).getAttribute('aria-rowindex')).toBe('100');
     await tabTo('Next page');
     await keyboard.press('Enter');
-    await says('200 rows · more available');
+    await says('200 rows · more may follow');
   });
 });

@@ -24,7 +24,7 @@ it.skipIf(noBrowser)("starts in the context's namespace, and offers it after a 4
   await panel.button('List in shop').waitFor();
   panel.host.list = served.servedList(served.forbidden);
   await panel.press('List in shop');
-  await footerSays(panel, 'more available');
+  await footerSays(panel, 'more may follow');
   expect(await namespace.inputValue()).toBe('shop');
   expect(panel.faults).toEqual([]);
 });

@@ -47,7 +47,7 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
   it('keeps the damage and the time with the rows, until another source is listed', async () => {
     const panel = await open();
     await panel.run();
-    await footerSays(panel, 'more available');
+    await footerSays(panel, 'more may follow');
     await panel.host.tell('status', data.connected());
     await footerSays(panel, 'from backup.db');
     expect(await banner(panel).innerText()).toBe(data.damage);
@@ -61,7 +61,7 @@ describe.skipIf(noBrowser)('the panel on a damaged snapshot', () => {
   it('fits a narrow panel, where Tab still leads from Run to the rows', async () => {
     const panel = await open({ width: 360, height: 700 });
     await panel.press('Run');
-    await footerSays(panel, 'more available');
+    await footerSays(panel, 'more may follow');
     const { page } = panel;
     const isInGrid = () => page.evaluate(() => document.activeElement?.role === 'grid');
     for (let step = 0; step < 20 && !(await isInGrid()); step++) await page.keyboard.press('Tab');

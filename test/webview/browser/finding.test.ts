@@ -63,7 +63,7 @@ describe.skipIf(noBrowser)('finding a row', () => {
     panel = await openPanel(browser);
     await panel.textbox('fields').fill('status.phase=Running');
     await panel.run();
-    await panel.says('more available');
+    await panel.says('more may follow');
     expect(await panel.page.locator('.page-start, .coverage').count()).toBe(0);
     await panel.press('Next page');
     await panel.says('200 rows');

@@ -36,7 +36,7 @@ describe.skipIf(noBrowser)('the layout', () => {
       },
     });
     await panel.run();
-    await panel.page.getByText('100 rows · more available').waitFor();
+    await panel.page.getByText('100 rows · more may follow').waitFor();
     await panel.settled();
   };
   const box = async (locator: Locator) => {

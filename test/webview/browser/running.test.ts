@@ -189,9 +189,9 @@ describe.skipIf(noBrowser)('running a list', () => {
 
   describe('Fetch all pages', () => {
     /** The first page has 100 of these keys, of 2 kB each. */
-    const fetchAll = async (keysInRange: number, yes: boolean) => {
+    const fetchAll = async (counted: number, yes: boolean) => {
       await open((_, emit) => {
-        const request = { ...data.request(1, { bytes: 200_000 }), keysInRange };
+        const request = { ...data.request(1, { bytes: 200_000 }), counted };
         emit({ kind: 'request', request, done: true });
         emit({ kind: 'rows', rows: data.rows(0, 1) });
         return Promise.resolve(data.done({ total: data.total({ requests: 1, examined: 100 }) }));
@@ -224,7 +224,7 @@ describe.skipIf(noBrowser)('running a list', () => {
     await panel.textbox('labels').fill('app=nginx');
     await panel.run();
     const footer = panel.page.getByTitle('there is no remainingItemCount');
-    expect(await footer.innerText()).toBe('100 rows · more available');
+    expect(await footer.innerText()).toBe('100 rows · more may follow');
   });
 
   it('stops with Escape, unless that closes a menu', async () => {
@@ -315,7 +315,7 @@ describe.skipIf(noBrowser)('running a list', () => {
     await says('The object at /x cannot be read.');
     panel.host.list = data.onePercent;
     await panel.button('Skip unreadable objects').click();
-    await says('100 rows · more available');
+    await says('100 rows · more may follow');
     await panel.run();
     await until(() => lists().length === 3);
     expect(lists().map(({ query }) => query.skipUnreadable)).toEqual([false, true, false]);
@@ -375,7 +375,7 @@ describe.skipIf(noBrowser)('running a list', () => {
     it.each(['Next page', 'Fetch all pages'])('keeps the focus: %s', async (name) => {
       await open();
       await panel.run();
-      await says('100 rows · more available');
+      await says('100 rows · more may follow');
       panel.host.list = data.untilStopped;
       await panel.press(name);
       await focusOn('Stop');
@@ -392,7 +392,7 @@ describe.skipIf(noBrowser)('running a list', () => {
       await panel.page.keyboard.press('Enter');
       await until(() => ends.length === 1);
       ends[0]?.();
-      await says('7 rows · more available');
+      await says('7 rows · more may follow');
       await panel.press(name);
       await focusOn('Stop');
       await until(() => ends.length === 2);

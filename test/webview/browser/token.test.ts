@@ -192,7 +192,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     });
     panel.host.list = () => Promise.resolve(servedDone({ continue: tokenAfter(1) }));
     await panel.run();
-    await says('more available');
+    await says('more may follow');
     await panel.tab('Token').click();
     await says('How many more objects follow is unknown until the last page is read.');
     await says('starts after web/pod-1, at revision 77. Still valid on prod when checked at');
@@ -213,7 +213,7 @@ describe.skipIf(noBrowser)('the Token tab', () => {
     await panel.run();
     await says('3 rows');
     await panel.tab('Token').click();
-    await says('This list is complete, so it has no continue token.');
+    await says('This list has ended, so it has no continue token.');
     expect(await panel.textbox('Continue token').isVisible()).toBe(true);
   });
 

@@ -48,7 +48,7 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     };
     await panel.textbox('resource').fill(resource);
     await panel.page.keyboard.press('Enter');
-    await panel.says('more available');
+    await panel.says('more may follow');
     await panel.settled();
   };
   const headers = () => panel.page.getByRole('columnheader').allInnerTexts();
@@ -166,6 +166,15 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
     await panel.textbox('Filter').fill('redis');
     await panel.says('No rows match the filter.');
     expect(await panel.button('Search inside objects').count()).toBe(0);
+  });
+
+  it('says what a search misses, on its button and if it finds nothing', async () => {
+    await show('pods', pods);
+    await panel.textbox('Filter').fill('Redis');
+    await panel.page.getByTitle(/Letter case counts/).first().waitFor();
+    panel.host.list = () => Promise.resolve(data.done());
+    await panel.button('Search inside objects').click();
+    await panel.says('No resources found. Letter case counts');
   });
 
   it('searches everything at the revision of the list', async () => {

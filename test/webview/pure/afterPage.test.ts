@@ -92,7 +92,7 @@ it.each([
 });
 
 it('does not take the keys of a narrowed first page for the rest of the list', () => {
-  const requests = [{ ...data.request(1, { keys: 500 }), keysInRange: 900, ended: true }];
+  const requests = [{ ...data.request(1, { keys: 500 }), counted: 900, ended: true }];
   const rest = (fieldSelector: string): string | undefined => {
     const run = firstPage({ examined: 500, remainingItemCount: null }, { fieldSelector });
     return estimateRest({ ...run, requests })?.keys;

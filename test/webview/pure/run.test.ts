@@ -156,18 +156,27 @@ describe('an interrupted list', () => {
   });
 });
 
-it('says "No rows after the continue token" when the list began at a token', () => {
+it('says "No further matches" when the list began at a token', () => {
   const total = data.total({ continue: '' });
   const ended = (continueToken: string): Run =>
     afterDone(freshRun('a', { ...emptyQuery, continueToken }, true), 'a', data.done({ total }));
   expect(rowsText(ended(''))).toBe('No rows');
-  expect(rowsText(ended('T'))).toBe('No rows after the continue token');
+  expect(rowsText(ended('T'))).toBe('No further matches');
+});
+
+it('does not call a run complete if an earlier page may have skipped keys', () => {
+  const skipped = data.total({ counted: 7, mayHaveSkipped: true });
+  const total = addTotals(skipped, data.total({ counted: 2, continue: '' }), '100');
+  const run: Run = { ...fresh(), phase: 'done', rowCount: 3, total };
+  expect(rowsText(run)).toBe('3 rows · some may be missing');
+  expect(rowsText({ ...run, past: true })).toContain('some may be missing');
+  expect(runDetails(run)).toContainEqual(['Counted', '9 keys']);
 });
 
 it('says that a run from history did not reach the end of its list', () => {
   const entry = data.history[0]!;
   const text = (over: Partial<typeof entry>): string => rowsText(pastRun({ ...entry, ...over }));
-  expect(text({})).toBe('3 rows · more available · from history (prod)');
+  expect(text({})).toBe('3 rows · more may follow · from history (prod)');
   expect(text({ failure: { code: 'cancelled', sentence: '' } })).toContain('rows · stopped · from');
   expect(text({ failure: data.expired })).toContain('rows · failed · from');
   expect(text({ total: { ...entry.total, continue: '' } })).toBe('3 rows · from history (prod)');

@@ -21,7 +21,7 @@ export async function firstPage(panel: Panel): Promise<void> {
   await panel.textbox('labels').fill('app=nginx');
   await panel.page.getByText('valid selector').first().waitFor({ state: 'attached' });
   await panel.run();
-  await footerSays(panel, 'more available');
+  await footerSays(panel, 'more may follow');
 }
 
 export async function allPages(panel: Panel): Promise<void> {

@@ -213,9 +213,9 @@ export function pageEvents(pages = 7): ListEvent['body'][] {
       matched: kept,
       bytes: limit * 1950,
       durationMs: 4.2 * 2 ** page,
+      counted: 50_000 - (limit - 100),
     };
-    const details = { keysInRange: 50_000 - (limit - 100) };
-    bodies.push({ kind: 'request', request: request(page + 1, entry), done: true, details });
+    bodies.push({ kind: 'request', request: request(page + 1, entry), done: true });
     if (kept > 0) bodies.push({ kind: 'rows', rows: rows(row * 100, kept) });
     row += kept;
   }

@@ -11,7 +11,7 @@ export interface PageState extends OpenOptions {
 }
 
 const finished = (panel: Panel) =>
-  panel.page.locator('.rows-text', { hasText: 'more available' }).waitFor();
+  panel.page.locator('.rows-text', { hasText: 'more may follow' }).waitFor();
 
 async function runToEnd(panel: Panel): Promise<void> {
   await panel.textbox('labels').fill('app=nginx');

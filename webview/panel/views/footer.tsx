@@ -8,7 +8,7 @@ import type { QueryCommands, ListRow } from '#protocol/model';
 import { canResume, hasNextPage, isElsewhere, type Run } from '../run';
 import { selectorsOf } from '../runPages';
 import { nameOf } from '../state';
-import { rowsText } from '../totalsText';
+import { mayLackRows, rowsText } from '../totalsText';
 import { Button } from '../toolkit';
 import { Menu } from './menu';
 import type { MenuEntry } from './menuList';
@@ -55,7 +55,9 @@ export function Footer({ state, controller, shownRows }: FooterProps): VNode | n
   const elsewhere = isElsewhere(run, status);
   const isLast = !hasNextPage(run, status, watch);
   const isUncounted = !isLast && selectorsOf(run).length > 0;
-  const count = watch.rows ? rowCountText(watch.rows.length, 0, false) : rowsText(run);
+  const count = watch.rows
+    ? rowCountText(watch.rows.length, 0, false, mayLackRows(run))
+    : rowsText(run);
   const copyEntries = (): MenuEntry[] =>
     copies
       .filter(([which]) => hasCommand(run, which))

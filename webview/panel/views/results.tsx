@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted, thousands } from '#common/text/numbers';
+import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { linkTitles } from '#protocol/links';
 import type { ListQuery } from '#protocol/model';
 import { columnText } from '../columns';
@@ -109,7 +110,7 @@ function searchActions(run: Run, grid: Grid, controller: Controller): readonly A
     controller.trail.goTo(query, { follow: run.follow });
     focusFilter();
   };
-  const tooltip = 'List again, and keep the objects that contain this exact text';
+  const tooltip = `List again, and keep the objects that contain this text. ${SEARCH_LIMITS}`;
   return [{ text: 'Search inside objects', tooltip, act }];
 }
 
@@ -140,7 +141,9 @@ function emptyText(run: Run, total: number, isFiltered: boolean): string {
   if (run.past) return 'Rows are not stored. Run the list again to see them.';
   if (isFiltered && total > 0) return 'No rows match the filter.';
   const place = run.damage === undefined ? '' : ' in what is left of the damaged snapshot';
-  if (!run.failure && run.phase !== 'stopped') return `No resources found${place}`;
+  const nothing = run.query.continueToken === '' ? 'No resources found' : 'No further matches';
+  const limits = run.query.contains ? `. ${SEARCH_LIMITS}` : '';
+  if (!run.failure && run.phase !== 'stopped') return nothing + place + limits;
   const matched = run.requests.reduce((sum, request) => sum + request.matched, 0);
   if (matched > 0)
     return `${counted(matched, 'object')} matched, but rows appear only after a page is complete.`;

@@ -41,7 +41,7 @@ export function RunToken({ state, controller }: ViewProps): VNode | null {
     return <p class="quiet">The token of this run was not stored. Run it again for a new one.</p>;
   if (text === undefined)
     return run.phase === 'done' ? (
-      <p class="quiet">This list is complete, so it has no continue token.</p>
+      <p class="quiet">This list has ended, so it has no continue token.</p>
     ) : null;
   const answer = token.ofRun?.token === text ? token.ofRun : null;
   const stepButton = (sign: string, label: string, by: number): VNode => {

@@ -23,7 +23,12 @@ import { builtInColumns } from '#engine/kube/columns/builtInColumns';
 import { customColumns, type ColumnDefinition } from '#engine/kube/columns/customColumns';
 import type { TableColumns } from '#engine/kube/columns/tableColumns';
 import type { WantedForm } from '#engine/kube/convert/convert';
-import { itemTypeOf, type FoundResource } from '#engine/kube/resources/resources';
+import {
+  DEFAULT_ROOT,
+  itemTypeOf,
+  normalizeRoot,
+  type FoundResource,
+} from '#engine/kube/resources/resources';
 import type { FieldTransform } from '#engine/kube/selectors/types';
 import type { GroupResource, InPlaceDecoder, ItemDecoder } from '#engine/store/interfaces';
 import { objectDecoder } from '#engine/store/objectDecoder';
@@ -54,6 +59,8 @@ export interface ListTarget {
   readonly path: string;
   /** If set, the list reads the keys that start with these bytes, and ignores `path`. */
   readonly rawPrefix?: Uint8Array | undefined;
+  /** For a prefix: its keys are not below Kubernetes' storage root. */
+  readonly isOutsideRoot?: boolean;
   readonly namespaced: boolean;
   readonly fieldTransform: FieldTransform;
   readonly decoder: (options: DecoderOptions) => ItemDecoder<StoredValue>;
@@ -91,7 +98,7 @@ export interface DecoderOptions {
 }
 
 /** A list by etcd prefix. Includes values that are not objects. */
-export function prefixTarget(prefix: string): ListTarget {
+export function prefixTarget(prefix: string, storageRoot = DEFAULT_ROOT): ListTarget {
   const fields = metadataFields(true);
   const rawPrefix = parseRawPrefix(prefix);
   return {
@@ -102,6 +109,7 @@ export function prefixTarget(prefix: string): ListTarget {
     root: '/',
     path: prefix,
     rawPrefix,
+    isOutsideRoot: !`${prefix}/`.startsWith(normalizeRoot(storageRoot)),
     namespaced: false,
     fieldTransform: fieldTransformFor({ group: '', resource: '' }, ''),
     decoder: ({ onNonObject }) => ({

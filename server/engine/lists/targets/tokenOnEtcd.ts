@@ -57,6 +57,12 @@ export function lastKeyOf(start: string): string | undefined {
   return start.slice(start.startsWith('/') ? 1 : 0, -1);
 }
 
+/** Only the tokens of a list of all namespaces have a slash: no object's name can. */
+export function startFitsScope(start: string, isAllNamespaces: boolean): boolean {
+  const lastKey = lastKeyOf(start);
+  return lastKey === undefined || lastKey.includes('/') === isAllNamespaces;
+}
+
 export interface KeyLookup {
   readonly root: string;
   /** Revision 0 is the latest. */

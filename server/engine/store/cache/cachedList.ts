@@ -1,7 +1,7 @@
 /** Serves one list from the cache's memory. */
 import { naiveRequests } from '#common/text/addReceipts';
 import { checkListVersion } from '../resourceVersion';
-import { NO_CONTINUE, type PreparedContinue } from '../continueToken';
+import { NO_CONTINUE, tokenEncoder, type PreparedContinue } from '../continueToken';
 import type { ListHooks, ListOptions, ListResult, TotalRecord } from '../interfaces';
 import { fullKey } from '../keys';
 import type { ReceiptBuilder } from '../receipt';
@@ -46,7 +46,8 @@ export async function listFromCache<T>(
   const { fetched, returned, hasMore, lastKey } = progress.selection;
   const revision = BigInt.asIntN(64, range.revision);
   const count = BigInt(range.items.length);
-  const prepared = prepareNext(predicate, key, lastKey, { revision, count, hasMore });
+  const position = { revision, count, hasMore };
+  const prepared = prepareNext(predicate, key, lastKey, position, tokenEncoder(options));
   checkListVersion(range.revision);
   const counts = { fetched, evaluated: 0, returned };
   store.metrics.recordList(groupResource, 'watchcache', range.index, counts);

@@ -2,6 +2,7 @@
  * Reads a list's range from memory, at the revision that the list asks for (rules C2, C4).
  * Upstream: `WaitUntilFreshAndGetList` in `pkg/storage/cacher/watch_cache.go`, in its order.
  */
+import { tokenStartKey } from '../continueToken';
 import { readCurrentRevision } from '../currentRevision';
 import { tooOldResourceVersion } from '../errorTexts';
 import type { ListOptions } from '../interfaces';
@@ -62,7 +63,8 @@ async function readWithoutMatch<T>(
 ): Promise<CachedRange<T>> {
   const { continueToken } = options.predicate;
   if (continueToken !== '') {
-    const { resourceVersion, key: start } = decodeOrRefuse(continueToken, key);
+    const { resourceVersion } = decodeOrRefuse(continueToken, key);
+    const start = tokenStartKey(continueToken, key, options);
     if (resourceVersion > 0n) return readExact(source, key, start, resourceVersion);
     return readLatest(source, options, key, start, await readEtcdRevision(source));
   }

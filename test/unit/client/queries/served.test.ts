@@ -45,7 +45,7 @@ it.each([
   expect(collected.progress).toBe('2 rows · 1 request');
   collected.done(done({ total: { ...total, ...ending } }));
   expect(resultsText([collected], at).trim().split('\n').slice(-5)).toEqual([
-    '2 rows · more available',
+    '2 rows · more may follow',
     ...lines,
     "SIZE is that of the object's JSON, not of the stored value.",
     'continue: eyJ2',

@@ -117,7 +117,7 @@ NAMESPACE  NAME  LABELS      AGE  REVISION    SIZE
 web        a     app=nginx  120m     84213  2.0 kB
 longer     bcd   app=nginx  120m     84213  2.0 kB
 
-2 rows · more available
+2 rows · more may follow
 12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned
 7 requests · 2.5 kB · 312 ms · revision 84213
 fixed pages of 100 would have needed 100 requests

@@ -9,7 +9,7 @@ it('escapes control characters in a key', () => {
 it.each([
   [0, 0, false, 'No rows'],
   [1, 0, false, '1 row · complete'],
-  [100, null, false, '100 rows · more available'],
+  [100, null, false, '100 rows · more may follow'],
   [100, 19_900, false, '100 of 20,000 rows'],
   [5, 0, true, '5 rows after the continue token'],
   [5, 2, true, '5 of 7 rows after the continue token'],

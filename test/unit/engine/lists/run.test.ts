@@ -144,7 +144,10 @@ describe('runList', () => {
   it('says that a token skips keys', async () => {
     const last = concatBytes(prefix, Uint8Array.of(0x80));
     const { notices } = await run([pageTo(last)]);
-    expect(notices).toEqual([{ kind: 'inexactToken', key: last, effect: 'skipsKeys' }]);
+    expect(notices).toEqual([
+      { kind: 'inexactToken', key: last, effect: 'skipsKeys' },
+      { kind: 'mayHaveSkipped' },
+    ]);
   });
 
   it('stops and keeps its totals when the rows handler fails', async () => {
