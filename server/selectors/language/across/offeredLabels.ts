@@ -68,7 +68,7 @@ export function offeredLabels(
     const mayLead = source.isCertain === true && offers.size === 0;
     for (const offer of offersOf(source.labels, context, mayLead))
       if (!offers.has(offer.text))
-        add({ ...offer, fitsRest, detail: cellText(describe(offer, source)) });
+        add({ ...offer, fitsRest, detail: cellText(describe(offer) ?? source.detail) });
   };
   for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
   own.forEach(addFrom);
@@ -159,25 +159,25 @@ function fileOf({ path, folder }: IndexedObject, from: string): string {
   return folder === dirname(from) ? basename(path) : `${basename(folder)}/${basename(path)}`;
 }
 
-/** Says what the selector selects with an offer. Copies of an object count once. */
+/** Says what the selector selects with an offer, if anything. Copies of an object count once. */
 function describer(
   sources: readonly Source[],
   { otherLabels = [], target, selects }: ManifestCompletionContext,
-): (offer: Offer, from: Source) => string {
+): (offer: Offer) => string | undefined {
   const byLabel = new Map<string, Set<Source>>();
   for (const source of sources)
     for (const label of source.labels.labels)
       for (const key of [label[0], label.join('=')]) addTo(byLabel, key, source);
   const noun = NOUNS.get(target.resource) ?? 'objects';
-  return ({ text, asks }, { title, detail }) => {
-    if (title === undefined || selects === 'nothing') return detail;
+  return ({ text, asks }) => {
+    if (selects === 'nothing') return undefined;
     const keys = asks.length > 0 ? asks.map((label) => label.join('=')) : [text];
     const [rarest = []] = keys
       .map((key) => byLabel.get(key) ?? new Set<Source>())
       .sort((a, b) => a.size - b.size);
     const selected = [...rarest].filter((it) => hasLabels(it.labels, [...asks, ...otherLabels]));
     const titles = [...new Set(selected.map((it) => it.title))];
-    if (titles.length <= 1) return selected[0]?.detail ?? detail;
+    if (titles.length <= 1) return selected[0]?.detail;
     const rest = titles.length > MAX_TITLES ? ', …' : '';
     return `${titles.length} ${noun}: ${titles.slice(0, MAX_TITLES).join(', ')}${rest}`;
   };

@@ -1,6 +1,6 @@
 /** Orders the objects that a selector may mean, by what speaks for each. */
 import type { ManifestCompletionContext } from '../manifest/completion';
-import { NAME_KEYS } from '../manifest/ownLabels';
+import { NAME_KEYS, nameWithoutKind } from '../manifest/ownLabels';
 import { isJob } from '../manifest/roles';
 import type { DocumentObject } from '../manifest/summary';
 import type { IndexedObject } from './objectIndex';
@@ -63,7 +63,7 @@ export function rankObjects(search: Search, context: ManifestCompletionContext):
     return {
       fits: hasLabels(object, otherLabels),
       isPolicyTarget: policyLabels !== undefined && hasLabels(object, [...policyLabels]),
-      nameLength: lengthInName(nameWithoutKind(object)),
+      nameLength: lengthInName(nameWithoutKind(object.name ?? '', object.kind)),
       labelLength: Math.max(0, ...values.map(lengthInName)),
       distance: search.distance(entry),
       isJob: isJob(object.kind),
@@ -108,11 +108,4 @@ function selectorOf({ labels, selectorKeys = [] }: DocumentObject): string {
 
 function asWords(name: string): string {
   return `-${name.toLowerCase().replace(/[._]/g, '-')}-`;
-}
-
-/** `web` for the Deployments `web-deployment` and `web-deploy`. */
-function nameWithoutKind({ name = '', kind }: DocumentObject): string {
-  return name.replace(/-([a-z]{3,})$/, (ending, word: string) =>
-    kind.toLowerCase().startsWith(word) ? '' : ending,
-  );
 }

@@ -44,8 +44,6 @@ export interface ManifestCompletionContext extends CompletionContext {
   readonly isAboutOthers?: boolean;
   /** In a peer, the labels of the Pods that the policy applies to. */
   readonly policyLabels?: PodLabels | undefined;
-  /** The labels that the selector already asks for. */
-  readonly otherLabels?: readonly (readonly [key: string, value: string])[];
   /** A chart's helper writes some labels of the selector. */
   readonly hasCall?: boolean;
   /** Set if the selector is still empty. */

@@ -30,6 +30,13 @@ export function isStableLabel(key: string, value: string, name?: string): boolea
   return !CONTROLLER_LABEL.test(key) && !isReleaseLabel(key, value, name);
 }
 
+/** `web` for the Deployments `web-deployment` and `web-deploy`. */
+export function nameWithoutKind(name: string, kind: string): string {
+  return name.replace(/-([a-z]{3,})$/, (ending, word: string) =>
+    kind.toLowerCase().startsWith(word) ? '' : ending,
+  );
+}
+
 /** Undefined if the field of a workload is not about its own Pods. */
 export function ownFieldOf({ path, form, resource, options }: SelectorRule): OwnField | undefined {
   if (resource !== 'pods') return undefined;
@@ -53,8 +60,8 @@ export class OwnLabels {
     if (field === 'placement') return [selector, this.stableAt(pods)].flatMap((it) => it ?? []);
     const metadata = this.stableAt('metadata.labels');
     if (field === 'podLabels' && selector) return metadata ? [selector, metadata] : [selector];
-    const source = (field === 'selector' && this.stableAt(pods)) || metadata || this.fromName();
-    return source ? [source] : [];
+    const source = (field === 'selector' && this.stableAt(pods)) || metadata;
+    return source ? [source] : this.fromName(kind);
   }
 
   /** Undefined if the map has no labels that pass the test. */
@@ -88,10 +95,13 @@ export class OwnLabels {
       : source;
   }
 
-  private fromName(): LabelSource | undefined {
+  /** Without the short name, Enter after `app: web` would turn that into `app: web-deployment`. */
+  private fromName(kind: string): LabelSource[] {
     const name = this.tree.fieldAt(this.object, 'metadata.name');
-    if (name === undefined || stringValue(name) === undefined) return undefined;
-    return { ...this.sourceOf(NAME_KEYS.map((key) => [key, name])), isName: true };
+    if (name === undefined || stringValue(name) === undefined) return [];
+    const full = { ...this.sourceOf(NAME_KEYS.map((key) => [key, name])), isName: true };
+    const short = nameWithoutKind(this.written(name), kind);
+    return [{ ...full, labels: new Map(NAME_KEYS.map((key) => [key, short])) }, full];
   }
 
   private sourceOf(entries: readonly (readonly [string, YamlEntry])[]): LabelSource {

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { TextEdit } from 'vscode-languageserver/node';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
@@ -458,6 +459,14 @@ describe('what an item selects', () => {
     expect(await shown(service(' {app: c, team: |}'))).toBe('red (Deployment c, c.yaml)');
   });
 
+  it('is also said of a selector that is copied from a namesake', async () => {
+    const namesake = { 'app/x.yaml': budget(' {matchLabels: {team: red}}', 'name: x') };
+    const found = await completeAt(named('x'), { files: { ...files, ...namesake } });
+    expect(found.shown[0]).toBe(
+      'team: red (4 workloads: Deployment a, Deployment b, Deployment c, …)',
+    );
+  });
+
   it("is unknown for a label from another policy's peer", async () => {
     const other = { 'a.yaml': policy('podSelector: {matchLabels: {id: dns}}', 'a') };
     const found = await completeAt(policy('podSelector: {matchLabels: {id: |}}'), { files: other });
@@ -483,6 +492,11 @@ describe("a workload's own labels", () => {
     [top(LABELLED, 'id: a', 'id: |'), 'a'],
   ])('come first in %j', async (text, wanted) => {
     expect(await firstIn(text, TWO)).toBe(wanted);
+  });
+
+  it('have the name without its kind too, so that Enter does not lengthen it', async () => {
+    const { labels } = await completeAt(top('name: web-deployment', 'app: web|'));
+    expect(labels).toEqual(['web', 'web-deployment']);
   });
 
   it('put the name under the key that the other workloads use', async () => {
@@ -620,4 +634,19 @@ it('offers no key that a helper in the selector writes already', () => {
   const labels = new Map(Object.entries({ app: 'shop', part: 'web' }));
   const own = [{ labels, selectorKeys: ['app', 'part'], selectorLines: [call, 'part: web'] }];
   expect(offeredLabels({ ...context, own }, []).map((it) => it.text)).toEqual(['part']);
+});
+
+it("fills a workload's selector from the render, if a helper writes its Pod labels", () => {
+  const rendered = (...names: string[]): string[] => {
+    const path = resolve('/shop/templates/a.yaml');
+    const { summary } = new ManifestFile(names.map(app).join('---\n')).analyze();
+    const objects = summary!.objects.map((it) => ({ ...it, anyRelease: 'release' }));
+    const index = new ObjectIndex();
+    index.set(path, { objects, editedKeys: [] });
+    const text = `${head('apps/v1', 'Deployment')}  template:\n    metadata:\n      labels:\n        {{- include "labels" . | nindent 8 }}\n  selector:\n    matchLabels:\n      `;
+    const context = new ManifestFile(text).completionContextAt(text.length)!;
+    return offeredLabels(context, [{ index, path }]).map((it) => it.text);
+  };
+  expect(rendered('shop')).toEqual(['app: shop', 'app']);
+  expect(rendered('shop', 'till')).toEqual([]);
 });
