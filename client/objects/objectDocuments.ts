@@ -209,12 +209,16 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   async open(params: OpenObjectParams, token: CancellationToken): Promise<void> {
     const object = await this.read(params, token);
     if (isOver(token)) return;
-    const shown = this.keep(object, params);
+    const shown = this.keep(object, params, object.found?.isWhole);
     const { uri } = shown;
     try {
       const document = await workspace.openTextDocument(uri);
       if (isOver(token)) return;
-      await window.showTextDocument(document, { viewColumn: ViewColumn.Beside, preview: true });
+      await window.showTextDocument(document, {
+        viewColumn: ViewColumn.Beside,
+        preview: true,
+        ...atFoundField(shown),
+      });
     } catch (error) {
       this.shown.delete(uri.toString());
       throw error;
@@ -338,6 +342,17 @@ function toRecovery(key: string, revision: string, object: OpenedObject): Recove
 function shownText({ object, params, isWhole }: Shown): string {
   const text = isWhole ? (object.wholeText ?? object.text) : object.text;
   return objectText({ ...object, text }, params.reveal);
+}
+
+/** Puts the cursor on the field that a search found. Our comments move the object down. */
+function atFoundField(shown: Shown): TextDocumentShowOptions {
+  const { found } = shown.object;
+  if (found === undefined) return {};
+  const comments = shownText(shown)
+    .split('\n')
+    .findIndex((line) => !line.startsWith('#'));
+  const line = comments + found.line;
+  return { selection: new Range(line, 0, line, 0) };
 }
 
 /** The URI that a lens passes, or else that of the active editor. */

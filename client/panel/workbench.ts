@@ -43,7 +43,10 @@ export function createWorkbench(
         ? confirmed(text, 'Fill the watch cache').finally(afterDialog)
         : largeReads.confirm(text, resource, afterDialog),
     openObject: ({ row, ...params }, token) =>
-      objects.open({ ...params, key: row.key, reveal: false }, token),
+      objects.open(
+        { ...params, key: row.key, reveal: false, ...(row.foundIn && { field: row.foundIn }) },
+        token,
+      ),
     showHistory: (subject) => historyView.show(subject),
     showRecovery: async ({ row, ...params }, token) => {
       const recovery = await objects.recoveryOfRow(

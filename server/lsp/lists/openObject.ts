@@ -24,6 +24,7 @@ import { InvalidParamsError, badRequest } from '../failures';
 import { listedTarget } from '../knownTargets';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
+import { fieldLine } from './fieldLine';
 import { objectLinks } from './objectLinks';
 import { plainDocument } from './plainDocument';
 import type { Router } from '../router';
@@ -144,7 +145,7 @@ function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
 /** Renders the object in the version that `etcd-list get` prints. */
 function renderObject(
   stored: StoredEntry,
-  params: Pick<OpenObjectParams, 'resource' | 'reveal'>,
+  params: Pick<OpenObjectParams, 'resource' | 'reveal' | 'field'>,
   connection: OpenConnection,
 ): ReadObject {
   const title = documentTitle(stored.key);
@@ -159,10 +160,15 @@ function renderObject(
     const { value, warning, damage } = toPrintable(object, options);
     const masked = (isSecret(object) || isMasked(object, key)) && !params.reveal;
     const shown = withoutManagedFields(value);
+    const text = yamlText(shown, 'kubectl');
+    const wholeText = shown === value ? text : yamlText(value, 'kubectl');
+    const { field } = params;
+    const isWhole = field?.startsWith('metadata.managedFields') === true;
     return {
       title: `${title}.yaml`,
-      text: yamlText(shown, 'kubectl'),
-      ...(shown !== value && { wholeText: yamlText(value, 'kubectl') }),
+      text,
+      ...(shown !== value && { wholeText }),
+      ...(field && { found: { isWhole, line: fieldLine(isWhole ? wholeText : text, field) } }),
       warning: [connection.damage, joinWarnings(warning, damage)].filter(Boolean).join('\n'),
       masked,
       // A part of a selector would select too many Pods.

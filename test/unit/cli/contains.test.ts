@@ -53,6 +53,29 @@ describe('get --contains', () => {
     expect(stderr).toContain('no keys below /registry/ with this text found');
   });
 
+  it('says what is not searched, but only if a search finds nothing', async () => {
+    const { get } = await cluster();
+    const says = async (words: string) => (await get(words)).stderr.includes('Letter case counts');
+    expect(await says('configmaps --contains DB.example')).toBe(true);
+    expect(await says('configmaps --contains db.example')).toBe(false);
+    expect(await says('pods')).toBe(false);
+  });
+
+  it('searches the name of a key that holds no object', async () => {
+    const { put, get } = await cluster();
+    put('app/db/host', 'a');
+    put('app/db/name', 'db');
+    put('app/secrets/db', 'db');
+    put('app/web', 'a');
+    const { stdout } = await get('--prefix=app/ --contains db');
+    expect(ends(stdout).slice(1)).toEqual([
+      'app/db/host key',
+      'app/db/name value',
+      'app/secrets/db key',
+    ]);
+    expect((await get('/registry/ --contains configmaps')).stdout).toBe('');
+  });
+
   it.each([
     ['configmaps', ['NAMESPACE FOUND IN', 'shop data.url', 'web data.url']],
     ['configmaps -n web', ['NAME FOUND IN', 'c data.url']],

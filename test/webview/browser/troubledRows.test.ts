@@ -171,7 +171,10 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
   it('says what a search misses, on its button and if it finds nothing', async () => {
     await show('pods', pods);
     await panel.textbox('Filter').fill('Redis');
-    await panel.page.getByTitle(/Letter case counts/).first().waitFor();
+    await panel.page
+      .getByTitle(/Letter case counts/)
+      .first()
+      .waitFor();
     panel.host.list = () => Promise.resolve(data.done());
     await panel.button('Search inside objects').click();
     await panel.says('No resources found. Letter case counts');

@@ -21,35 +21,45 @@ interface Member {
 const NO_SCHEMA: Layout = { names: 'keys' };
 const NUMBERED: Layout = { names: 'numbers' };
 
+/** These repeat other fields, or name their writers. */
+const SECONDARY = ['kubectl.kubernetes.io/last-applied-configuration', 'managedFields'];
+
+type Test = (value: string | number | bigint) => boolean;
+
 /**
- * The path of the first string value or map key that passes `test`, in the order of kubectl's JSON.
- * Without a `shape`, all names below the top are keys, except those of the metadata.
+ * The path of the first string, number or map key that passes `test`, in the order of kubectl's
+ * JSON, but with the `SECONDARY` members last. Without a `shape`, all names below the top are keys,
+ * except those of the metadata.
  */
 export function firstField(
   object: JsonObject,
   shape: Shape | undefined,
-  test: (text: string) => boolean,
+  test: Test,
 ): string | undefined {
-  return pathIn(object, { names: 'root', shape }, test)?.replace(/^\./, '');
+  const find = (skipped: readonly string[]): string | undefined =>
+    pathIn(object, { names: 'root', shape }, test, skipped)?.replace(/^\./, '');
+  const first = find([]);
+  return SECONDARY.some((name) => first?.includes(name)) ? (find(SECONDARY) ?? first) : first;
 }
 
 function pathIn(
   value: JsonValue,
   layout: Layout,
-  test: (text: string) => boolean,
+  test: Test,
+  skipped: readonly string[],
 ): string | undefined {
-  if (typeof value === 'string') return test(value) ? '' : undefined;
+  if (typeof value !== 'object' && typeof value !== 'boolean') return test(value) ? '' : undefined;
   if (Array.isArray(value)) {
     for (const [index, element] of (value as readonly JsonValue[]).entries()) {
-      const rest = pathIn(element, layout, test);
+      const rest = pathIn(element, layout, test, skipped);
       if (rest !== undefined) return `[${index}]${rest}`;
     }
   } else if (isObject(value)) {
     for (const name of jsonNames(value, 'kubectl')) {
       const member = searchedMember(layout, name);
-      if (member === undefined) continue;
+      if (member === undefined || skipped.includes(name)) continue;
       const rest =
-        member.isKey && test(name) ? '' : pathIn(value[name] ?? null, member.layout, test);
+        member.isKey && test(name) ? '' : pathIn(value[name] ?? null, member.layout, test, skipped);
       if (rest !== undefined) return pathStep(name) + rest;
     }
   }
@@ -58,6 +68,12 @@ function pathIn(
 
 const pathStep = (name: string): string =>
   /^[\w-]+$/.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
+
+/** The names and indexes in a path of `firstField`. */
+export const pathSteps = (path: string): string[] =>
+  (path.match(/"(?:[^"\\]|\\.)*"|[\w-]+/g) ?? []).map((step) =>
+    step.startsWith('"') ? (JSON.parse(step) as string) : step,
+  );
 
 const structLayout = (shape: Shape | undefined): Layout =>
   shape === undefined ? NO_SCHEMA : { names: 'fields', shape };

@@ -4,13 +4,16 @@ import type { ItemType } from '../decode/envelope';
 import type { StoredObject } from '../decode/storedObject';
 import { kindShape, type Scalar, type Shape, shapeOf } from '../kinds/shapes';
 
-/** Covers every part of a time or a quantity. Protobuf stores those in another form. */
-const TIME_OR_QUANTITY = /^[-+\d:TZeEinumkKMGP]*(?:\.[\dZeEinumkKMGTP]*)?$/;
+/** Covers every integer, and every part of a time or a quantity. Protobuf stores those in another form. */
+const NUMERIC = /^[-+\d:TZeEinumkKMGP]*(?:\.[\dZeEinumkKMGTP]*)?$/;
 const BASE64 = /^([A-Za-z\d+/]*)={0,2}$/;
 /** U+FFFD is printed for bytes that are not UTF-8. */
 const NEVER_STORED = /[\ufffd\p{Cs}]/u;
 /** JSON may write these with a backslash. Any character may be written with `\u`. */
 const SHORT_ESCAPE = /["\\/\p{Cc}]/u;
+
+/** A number such as `1e3`, which is printed as 1000. */
+const EXPONENT = /[:[,]\s*-?[\d.]+[eE]/;
 
 export const asBuffer = (bytes: Uint8Array, start = 0, end = bytes.length): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start);
@@ -38,6 +41,7 @@ export class StoredText {
     const stored = asBuffer(object.value);
     if (encoding === 'protobuf') return !this.hasSourceIn(stored) && this.isVerbatimIn(object);
     if (stored.includes(this.bytes)) return false;
+    if (NUMERIC.test(this.text) && EXPONENT.test(stored.toString('latin1'))) return false;
     return encoding === 'json' && !stored.includes(this.escape) && this.addsNothing(object);
   }
 
@@ -65,7 +69,7 @@ export class StoredText {
   }
 
   private mayBeEncoded(shape: Shape): boolean {
-    if (TIME_OR_QUANTITY.test(this.text)) return true;
+    if (NUMERIC.test(this.text)) return true;
     const scalars = scalarsIn(shape);
     return scalars.has('rawextension') || scalars.has('json');
   }

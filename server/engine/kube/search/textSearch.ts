@@ -1,4 +1,4 @@
-/** `--contains`: searches objects as they are printed with Secrets masked, and plain values. */
+/** `--contains`: searches objects as they are printed with Secrets masked, and plain keys and values. */
 import type { WantedForm } from '../convert/convert';
 import { detectEncoding } from '../decode/encoding';
 import type { ItemType } from '../decode/envelope';
@@ -68,16 +68,22 @@ export class TextSearch {
   }
 
   private search({ object, value }: SearchedValue, key: Uint8Array): Outcome {
-    if (object === undefined) return this.searchPlain(value, key);
+    if (object === undefined) {
+      const inValue = this.searchPlain(value, key);
+      const isInKey = inValue.field === undefined && asBuffer(key).includes(this.stored.bytes);
+      return isInKey ? { field: 'key' } : inValue;
+    }
     if (object.encoding === 'encrypted') return { unsearched: 'encrypted' };
     const hasMasks = isSecret(object) || isMasked(object, key);
     if (!hasMasks && this.stored.isAbsentFrom(object)) return {};
     const printed = this.print(object, key);
     if (printed === undefined || printed.damage !== undefined) return { unsearched: 'damaged' };
     const shape = kindShape(printed.value['apiVersion'] as string, object.kind);
-    const field = firstField(printed.value, shape, (text) =>
-      (hasMasks && text.endsWith(MASK) ? text.slice(0, -MASK.length) : text).includes(this.text),
-    );
+    const field = firstField(printed.value, shape, (each) => {
+      if (typeof each !== 'string') return String(each) === this.text;
+      const open = hasMasks && each.endsWith(MASK) ? each.slice(0, -MASK.length) : each;
+      return open.includes(this.text);
+    });
     if (field !== undefined) return { field };
     return hasMasks ? { unsearched: 'masked' } : {};
   }

@@ -98,6 +98,15 @@ describe('ObjectDocuments', () => {
     expect(restored.documents.provideTextDocumentContent(first!)).toContain('earlier session');
   });
 
+  it('opens at the field that a search found, below the comments', async () => {
+    const wholeText = 'kind: Pod\nmanagedFields: []\n';
+    const found = { line: 1, isWhole: true };
+    const { documents, open } = setup(() => ({ ...object, wholeText, found, warning: 'a\nb' }));
+    await open();
+    expect(documents.provideTextDocumentContent(opened()[0]!)).toContain(wholeText);
+    expect(vscode.showTextDocument.mock.calls[0]).toMatchObject([{}, { selection: { line: 3 } }]);
+  });
+
   it('offers the links that have a query, but only on the connection that read the object', async () => {
     const query = { ...defaultQuery, resource: 'events' };
     const links = { events: { query }, owner: { whyNot: 'Pod a has no owner.' } };

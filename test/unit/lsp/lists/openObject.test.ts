@@ -35,6 +35,7 @@ async function openedObject(
   key: string,
   object: object,
   revision = '',
+  field?: string,
 ): Promise<OpenedObject> {
   const stored = fakeEtcd(new Map([[key, utf8(JSON.stringify(object))]]));
   const range: typeof stored.range = (request, ...rest) =>
@@ -61,7 +62,13 @@ async function openedObject(
     { fault: () => undefined, failure: () => undefined },
   );
   registerOpenObject(router, { required: () => connection, connectionNumber: 1 });
-  const params = { key: toHex(utf8(key)), revision, resource, reveal: false };
+  const params = {
+    key: toHex(utf8(key)),
+    revision,
+    resource,
+    reveal: false,
+    ...(field && { field }),
+  };
   const answer = await handlers.get('etcdList/openObject')?.(params, CancellationToken.None);
   return answer as OpenedObject;
 }
@@ -123,4 +130,27 @@ it.each([
   const scaler = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata };
   const text = await opened(resource, '/registry/horizontalpodautoscalers/web/a', scaler);
   expect(text).toContain(`apiVersion: ${apiVersion}\n`);
+});
+
+it.each([
+  ['spec.ports[1].port', 'port: 5432'],
+  ['spec.ports[0]', '- name: web'],
+  ['spec.selector["app.io/name"]', 'app.io/name: db'],
+  ['spec.selector.80', '"80": a'],
+  ['spec.ports[7].port', 'ports:'],
+  ['metadata.managedFields[0].manager', '- manager: helm'],
+])('finds the line of the field %s', async (field, line) => {
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { ...metadata, managedFields: [{ manager: 'helm' }] },
+    spec: {
+      ports: [{ name: 'web' }, { name: 'sql', port: 5432 }],
+      selector: { 80: 'a', 'app.io/name': 'db' },
+    },
+  };
+  const key = '/registry/services/specs/web/a';
+  const { text, wholeText, found } = await openedObject('services', key, service, '', field);
+  expect((found!.isWhole ? wholeText! : text).split('\n')[found!.line]?.trim()).toBe(line);
+  expect(found!.isWhole).toBe(field.includes('managedFields'));
 });

@@ -107,7 +107,7 @@ describe('a search', () => {
     expect(foundIn(event, 'Back-off', { group: 'events.k8s.io' })).toBe('note');
   });
 
-  it('matches the keys of maps, but no field names, numbers or field sets', () => {
+  it('matches the keys of maps, but no field names or field sets', () => {
     const [, value] = [...storedPods(1)][0]!;
     expect(foundIn(value, 'io/instance')).toBe('metadata.labels["app.kubernetes.io/instance"]');
     expect(foundIn(value, 'containers')).toBe('');
@@ -115,8 +115,38 @@ describe('a search', () => {
     expect(foundIn(widget('{"hosts":{"db.example":5432}}'), 'db.ex')).toBe(
       'spec.hosts["db.example"]',
     );
-    for (const text of ['5432', 'metadata', 'name', 'kind', '0'])
+    for (const text of ['543', 'metadata', 'name', 'kind', '0'])
       expect(foundIn(widget('5432'), text)).toBe('');
+  });
+
+  it('finds a number that equals the text, however it is stored', () => {
+    const port = pod(field(6, new BinaryWriter().tag(3, WireType.Varint).int32(5432).finish()));
+    expect(foundIn(port, '5432')).toBe('spec.containers[0].ports[0].containerPort');
+    expect(foundIn(port, '543')).toBe('');
+    expect(foundIn(widget('[1, 5.432e3]'), '5432')).toBe('spec[1]');
+    for (const text of ['-7', '0.5', '9007199254740993'])
+      expect(foundIn(widget(text), text)).toBe('spec');
+    expect(foundIn(widget('true'), 'true')).toBe('');
+  });
+
+  it('rules out JSON that lacks a number or a text without printing it', () => {
+    const isAbsent = (spec: string, text: string) =>
+      new StoredText(text, {}).isAbsentFrom(decodeObject(widget(spec), fields));
+    expect([isAbsent('"5e3"', '5000'), isAbsent('5e3', 'redis')]).toEqual([true, true]);
+  });
+
+  it('finds no number in a masked value', () => {
+    const value = utf8('{"apiVersion":"v1","kind":"Secret","data":{"pin":5432},"pin":5432}');
+    const object = decodeObject(value, fields, undefined, 'metadata');
+    expect(new TextSearch('5432', {}).foundIn({ object, value }, KEY)).toBe('');
+  });
+
+  it('names a real field before the last-applied annotation and managedFields', () => {
+    const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': 'old new' };
+    const metadata = { annotations, managedFields: [{ manager: 'helm new' }] };
+    const value = utf8(JSON.stringify({ apiVersion: 'a.io/v1', kind: 'A', metadata, spec: 'new' }));
+    expect(foundIn(value, 'new')).toBe('spec');
+    expect(foundIn(value, 'old')).toContain('last-applied-configuration');
   });
 
   it('skips the field sets of an object that is stored as JSON', () => {
@@ -169,9 +199,10 @@ describe('a search', () => {
   );
 });
 
-/** The string values of the printed JSON, with their paths. */
-function printedStrings(json: unknown, path = ''): (readonly [string, string])[] {
+/** The strings and numbers of the printed JSON, with their paths. */
+function printedStrings(json: unknown, path = ''): (readonly [string, string | number])[] {
   if (/^\.metadata\.resourceVersion$|\.fieldsV1$/.test(path)) return [];
+  if (typeof json === 'number') return [[path.slice(1), json]];
   if (typeof json === 'string') return [[path.slice(1), json.replace(/\(masked\)$/, '')]];
   if (Array.isArray(json)) return json.flatMap((each, i) => printedStrings(each, `${path}[${i}]`));
   return Object.entries(json ?? {}).flatMap(([name, each]) =>
@@ -198,11 +229,17 @@ describe('a search and the printed JSON', () => {
       anyPrinted,
       fc.tuple(fc.nat(), fc.nat(), fc.integer({ min: 1, max: 30 })),
       (own, other, [index, start, length]) => {
-        const texts = own.strings.map(([, text]) => text).filter((text) => text !== '');
+        const texts = own.strings.map(([, text]) => String(text)).filter((text) => text !== '');
         const whole = texts[index % texts.length]!;
         const text = whole.slice(start % whole.length).slice(0, length);
         for (const { value, strings } of [own, other]) {
-          const [inValue] = strings.find(([, each]) => each.includes(text)) ?? [''];
+          const paths = strings
+            .filter(([, each]) =>
+              typeof each === 'string' ? each.includes(text) : String(each) === text,
+            )
+            .map(([path]) => path);
+          const inValue =
+            paths.find((path) => !/managedFields|last-applied/.test(path)) ?? paths[0] ?? '';
           const found = foundIn(value, text);
           if (found === inValue) continue;
           // Otherwise, the text is in a key that comes first.
