@@ -1,7 +1,7 @@
 /** The flags of `get` as data, for `language/`, which may not import the command line. */
 import { Command, type Option } from 'commander';
 import { addFlags, toggle } from '../../server/cli/args/flags';
-import { QUERY_FLAGS } from '../../server/cli/args/get';
+import { FLAGS } from '../../server/cli/args/get';
 import { FILTERS } from '../../server/common/listFilters';
 import { flagsOf, isConnection } from './commands';
 
@@ -20,7 +20,7 @@ function entryOf(option: Option): object {
 export function getFlags(): string {
   // A snapshot is open before a query runs, so a query's flag cannot skip its damage.
   const skipUnreadable = toggle('--skip-unreadable', 'Skip and name unreadable objects');
-  const command = addFlags(new Command(), { ...QUERY_FLAGS, skipUnreadable });
+  const command = addFlags(new Command(), { ...FLAGS, skipUnreadable });
   return [
     '// Generated from cli/args/get.ts by `npm run docs`. Do not edit.',
     '',

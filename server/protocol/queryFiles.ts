@@ -55,4 +55,5 @@ export const MAX_PASTE_LENGTH = 1024 * 1024;
 
 /** A problem is a result, not a failure: failures are logged, and it may quote the pasted text. */
 export type PastedRequest =
-  { readonly query: ListQuery; readonly context?: string } | { readonly problem: string };
+  | { readonly query: ListQuery; readonly context?: string; readonly warnings?: readonly string[] }
+  | { readonly problem: string };

@@ -83,7 +83,7 @@ describe('the command line', () => {
 
   it('warns that explain ignores the --kubeconfig of a file', async () => {
     const { stderr } = await run('explain -', 'kubectl get pods --kubeconfig other');
-    expect(stderr).toContain('ignoring --kubeconfig');
+    expect(stderr).toContain('--kubeconfig has no effect in a query');
     expect(api.requests).toEqual([]);
   });
 

@@ -1,4 +1,5 @@
 /** Fills the query bar from a pasted command, URL or log line, and explains a pasted error. */
+import { cellText } from '#common/text/escape';
 import type { ListQuery } from '#protocol/model';
 import { MAX_PASTE_LENGTH } from '#protocol/queryFiles';
 import type { PanelClient } from '#protocol/panelRpc';
@@ -73,12 +74,13 @@ async function takeText(controller: Controller, rpc: PanelClient, text: string):
   const isFlags = ONLY_FLAGS.test(text);
   const pasted = await (isFlags ? readFlags(rpc, store.state.query, text) : readRequest(rpc, text));
   if ('patch' in pasted) {
-    const { context } = pasted;
+    const { context, warnings } = pasted;
     const intended =
       context === undefined ? null : intendedByPaste(context, store.state.connections);
     // Flags only add to the query, which keeps its source.
     if (intended || !isFlags) store.dispatch({ type: 'intended', intended });
     controller.edit(pasted.patch);
+    if (warnings !== undefined) warnOfFlags(controller, warnings);
     return true;
   }
   const token = mayHaveToken ? await readToken(rpc, text) : '';
@@ -91,6 +93,13 @@ async function takeText(controller: Controller, rpc: PanelClient, text: string):
   return false;
 }
 
+function warnOfFlags({ store }: Controller, warnings: readonly string[]): void {
+  const { status } = store.state;
+  const source = status.state === 'connected' ? ` The panel reads ${cellText(status.name)}.` : '';
+  const sentence = warnings.join(' ') + source;
+  store.dispatch({ type: 'trouble', failure: { code: 'badRequest', sentence } });
+}
+
 /** Empty if the text has no continue token. Other base64 in a longer text may be a credential. */
 async function readToken(rpc: PanelClient, text: string): Promise<string> {
   const params = { text, resource: '', namespace: '', askEtcd: false };
@@ -99,14 +108,16 @@ async function readToken(rpc: PanelClient, text: string): Promise<string> {
 }
 
 type Pasted =
-  | { readonly patch: Partial<ListQuery>; readonly context: string | undefined }
+  | {
+      readonly patch: Partial<ListQuery>;
+      readonly context?: string | undefined;
+      readonly warnings?: readonly string[];
+    }
   | { readonly problem: string };
 
 async function readRequest(rpc: PanelClient, text: string): Promise<Pasted> {
   const pasted = await rpc.call('pastedRequest', { text });
-  return 'query' in pasted
-    ? { patch: { ...emptyQuery, ...pasted.query }, context: pasted.context }
-    : pasted;
+  return 'query' in pasted ? { ...pasted, patch: { ...emptyQuery, ...pasted.query } } : pasted;
 }
 
 /** Changes only what the flags set: the difference between `kubectl get` with and without them. */
@@ -126,5 +137,5 @@ async function readFlags(rpc: PanelClient, query: ListQuery, flags: string): Pro
   const { context } = flagged;
   if (changed.length === 0 && context === undefined)
     return { problem: 'Its flags do not change the list.' };
-  return { patch: Object.fromEntries(changed), context };
+  return { ...flagged, patch: Object.fromEntries(changed) };
 }

@@ -114,8 +114,7 @@ export const LIST_FLAGS = {
   labelColumns: LABEL_COLUMNS,
 };
 
-/** The flags that a `list` query of a query file knows too. */
-export const QUERY_FLAGS = {
+const QUERY_FLAGS = {
   ...grouped('What to list:', {
     ...LIST_FLAGS,
     contains: CONTAINS,
@@ -144,7 +143,8 @@ const PAST_FLAGS = grouped('What to list:', {
   yes: toggle('-y, --yes', 'Do not ask before a watch replays many revisions'),
 });
 
-const FLAGS = { ...QUERY_FLAGS, ...PAST_FLAGS, ...METRICS_FILE_FLAGS };
+/** @internal A `list` query has a rule for each of these. */
+export const FLAGS = { ...QUERY_FLAGS, ...PAST_FLAGS, ...METRICS_FILE_FLAGS };
 
 export type GetFlags = Given<typeof FLAGS>;
 

@@ -59,6 +59,8 @@ function describeParserError(command: Command, error: CommanderError): string {
 
 function unknownFlag(command: Command, given: string): string {
   const flag = given.split('=')[0] ?? given;
+  if (command.name() === 'explain' && flag === '--revision')
+    return 'explain has no --revision: use --resource-version=N --resource-version-match=Exact';
   const known = longFlags(command);
   const hasFlag = ({ options }: Command): boolean =>
     options.some(({ short, long }) => flag === short || flag === long);

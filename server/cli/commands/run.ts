@@ -11,7 +11,7 @@ import { type ExitCode, usageError } from '../exit';
 import { interruptible } from '../interruptible';
 import { readQueryFile, shownName } from '../readText';
 import { selectQueries, type SelectedQuery } from '../run/selectQueries';
-import { ignoredContextFlags, readContextNamespace } from '../run/queryContext';
+import { ignoredContextFlags, readContextNamespace, sourceName } from '../run/queryContext';
 import { QueryRun } from '../run/queryRun';
 import { lintText } from '../lint/text';
 import { diagnosticCount } from '../lint/report';
@@ -34,17 +34,15 @@ async function chooseQueries(
   plan: RunPlan,
   context: Context,
 ): Promise<SelectedQuery[]> {
-  const options = { namespace: plan.namespace, root: plan.connection.root };
+  const source = sourceName(plan.connection);
+  const options = { namespace: plan.namespace, root: plan.connection.root, source };
   const check = (): SelectedQuery[] =>
     checkQueries(openQueries({ uri: plan.file, text }, options), text, plan, context);
   const queries = await interruptible(check, context.signal, text.length);
   const chosen = selectQueries(queries, plan.names, plan.file);
   const clusters = chosen.flatMap(({ request }) => request.cluster ?? []);
   for (const flags of ignoredContextFlags(clusters, plan.connection)) {
-    warn(
-      context,
-      `ignoring ${flags} in the file: all queries run on the cluster that this command names`,
-    );
+    warn(context, `ignoring ${flags} in the file: all queries run on ${source}`);
   }
   return chosen;
 }
@@ -71,6 +69,9 @@ function checkQueries(
   const name = plan.file === '-' ? 'stdin' : plan.file;
   const report = lintText({ name, text, diagnostics, omitted }, minSeverity, context.style);
   if (report !== '') context.notes.line(report.trimEnd());
+  // The report leaves out hints.
+  const idle = diagnostics.filter(({ code }) => code === 'idle-flag');
+  for (const each of new Set(idle.map(({ message }) => message))) warn(context, each);
   const file = shownName(plan.file);
   if (errors > 0) throw usageError(`${file} has ${counted(errors, 'error')}: no query was run`);
   if (!isChecked) throw usageError(`${file} could not be checked completely: no query was run`);

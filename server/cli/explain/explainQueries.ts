@@ -1,6 +1,7 @@
 /** Explains the queries of `explain`: the one in the arguments, or those of a file. */
 import { findFailedChecks } from '#common/findFailedChecks';
 import { maskMessage, maskSecrets } from '#common/maskSecrets';
+import { contains } from '#common/sourceText/span';
 import { mapInTurns } from '#common/turns';
 import { withPlainCharacters } from '#common/typography';
 import { isPrefix, type ListRequest } from '#engine/lists/request';
@@ -26,7 +27,8 @@ import { refusedQuery } from '#explain/answer/refusedQuery';
 import { isCopiedRequest } from '#selectors/language/query/copiedRequest';
 import { MAX_REQUEST_LENGTH } from '#selectors/language/query/options';
 import { openQueries } from '#selectors/language/openDocument';
-import type { Diagnostic } from '#selectors/language/diagnostics';
+import { isIgnoredFlag, type Diagnostic } from '#selectors/language/diagnostics';
+import { RUNS_FIRST_LIST } from '#selectors/language/shell/kubectlFlags';
 import { DIAGNOSTICS } from '#selectors/language/rules';
 import type { Query, QueryDocument, QueryRequest } from '#selectors/language/query/model';
 import { splitShell } from '#common/shell/splitCommand';
@@ -47,7 +49,7 @@ import {
   startsLikeQuery,
 } from '../recognize/pastedText';
 import { requestAdvice } from '../requestAdvice';
-import { ignoredContextFlags, readContextNamespace } from '../run/queryContext';
+import { ignoredContextFlags, readContextNamespace, sourceName } from '../run/queryContext';
 import { findQueryIndexes } from '../run/selectQueries';
 
 export interface Explained {
@@ -87,6 +89,8 @@ export async function explainQueries(
     warnIfFileName(request, context);
     const asked = requireResource(explainRequestOf(request));
     for (const text of requestAdvice(request)) warn(context, text);
+    for (const flag of new Set(words.flatMap((word) => UNUSED_FLAG.exec(word) ?? [])))
+      warn(context, ignoring(flag));
     for (const text of listSurprises(asked, words)) note(context, text);
     return { queries: [explainList(asked, await inputs.facts())], paste: NO_PASTE };
   };
@@ -102,6 +106,8 @@ export async function explainQueries(
   const isShort = file === STDIN && given.length <= MAX_REQUEST_LENGTH;
   if (isShort && !isExplained && isArgumentLine(given, mayBeListName)) {
     const words = wordsOf(given.trim());
+    for (const flag of words.flatMap((word) => /^(?:-o|--output|--feature-gates)/.exec(word) ?? []))
+      warn(context, `ignoring ${flag} in standard input: give it to explain`);
     return explainRequest(listOfWords(words), words);
   }
   const typed = isPaste ? findQueryText(given, paste.errors.length > 0) : given;
@@ -114,7 +120,8 @@ export async function explainQueries(
   const namespace =
     plan.namespace ??
     (plan.connection.context && (await readContextNamespace(await inputs.source())));
-  const options = { namespace, root: plan.connection.root };
+  const source = plan.asksSource ? sourceName(plan.connection) : 'no cluster';
+  const options = { namespace, root: plan.connection.root, source };
   const check = (): ((known: ServerFacts) => Explained)[] => {
     const document = openQueries(
       { uri: isQuery && !(isPaste && isCopiedRequest(text)) ? file : STDIN, text },
@@ -128,12 +135,12 @@ export async function explainQueries(
       );
     const { diagnostics } = document.analyze();
     const clusters = queries.flatMap(({ sent }) => sent?.cluster ?? []);
-    const ignored = ignoredContextFlags(clusters, plan.connection);
-    if (hasLoneKubeconfig(queries, diagnostics, text)) ignored.add('--kubeconfig');
-    for (const flags of ignored) {
+    for (const each of new Set(queries.flatMap((query) => flagWarnings(query, diagnostics))))
+      warn(context, each);
+    for (const flags of ignoredContextFlags(clusters, plan.connection)) {
       warn(
         context,
-        `ignoring ${flags} in ${name}: to ask that cluster, start with explain ${flags}`,
+        `ignoring ${flags} in ${name}, which uses ${source}: to ask that cluster, start with explain ${flags}`,
       );
     }
     for (const each of new Set(queries.flatMap((query) => surprisesOf(query, text))))
@@ -174,18 +181,22 @@ function warnIfFileName({ resource, name = '' }: ListRequest, context: Context):
   warn(context, `taking ${word} for ${kind}: if you meant a file, check its path`);
 }
 
-/** Without `--context`, the flag names no cluster and only has a diagnostic. */
-function hasLoneKubeconfig(
-  queries: readonly Query[],
-  diagnostics: readonly Diagnostic[],
-  text: string,
-): boolean {
-  return diagnostics.some(
-    ({ span: { start } }) =>
-      text.startsWith('--kubeconfig', start) &&
-      queries.some(({ sent, span }) => !sent?.cluster && span.start <= start && start < span.end),
-  );
+/** `explain` shows what kubectl's `--watch` does. */
+function flagWarnings(query: Query, diagnostics: readonly Diagnostic[]): string[] {
+  const { span, sent } = query;
+  const warnings = diagnostics
+    .filter((each) => isIgnoredFlag(each) && contains(span, each.span.start))
+    .map(({ message }) => message)
+    .filter((message) => message !== RUNS_FIRST_LIST || sent?.followedBy !== 'watch');
+  if (sent?.skipUnreadable) warnings.push(ignoring('--skip-unreadable'));
+  return warnings;
 }
+
+/** Flags of `get` that `explain` accepts after a resource, but does not use. */
+const UNUSED_FLAG =
+  /^(?:-L|--(?:label-columns|no-headers|receipt|serve-from|show-\w+|skip-unreadable|watch-cache-limit))/;
+
+const ignoring = (flag: string): string => `ignoring ${flag}: explain runs no list`;
 
 /** Quotes only the name of a check, since the rest of the text may have credentials. */
 function unknownText(text: string): CliError {
@@ -200,7 +211,8 @@ function unknownText(text: string): CliError {
 const wordsOf = (text: string): string[] =>
   splitShell(text, 0, text.length).words.map((word) => word.text.text);
 
-function surprisesOf({ request, anchor, span }: Query, text: string): string[] {
+function surprisesOf({ request: toRun, sent, anchor, span }: Query, text: string): string[] {
+  const request = sent?.followedBy === 'deletes' ? sent : toRun;
   const start = text.lastIndexOf('\n', anchor.start) + 1;
   const [command = ''] = text.slice(start, span.end).split(/ \| | && |; /, 1);
   return request ? listSurprises(explainRequestOfQuery(request), wordsOf(command)) : [];

@@ -2,11 +2,17 @@
 import type { NamedCluster } from '#selectors/language/model';
 import type { Source } from '#engine/sources/source';
 import type { ConnectionPlan } from '../args/connection';
+import { contextLabel } from '../args/contextFlags';
 
 /** The context's namespace, if it sets one. Contacts no server. */
 export async function readContextNamespace(source: Source): Promise<string | undefined> {
   await source.readContext?.();
   return source.contextNamespace;
+}
+
+export function sourceName({ context, snapshot, endpoints }: ConnectionPlan): string {
+  if (context !== undefined) return `the API server of ${contextLabel(context)}`;
+  return snapshot === undefined ? `etcd at ${endpoints.join(', ')}` : `the snapshot ${snapshot}`;
 }
 
 /** The flags of queries that name another cluster. A file must not choose one, nor start a login plugin. */

@@ -1,10 +1,11 @@
 /** Finds the list in a text that the user pasted into the panel. */
 import { maskSecrets } from '#common/maskSecrets';
+import { contains } from '#common/sourceText/span';
 import { OTHER_KUBECONFIG, type FileRequest, type PastedRequest } from '#protocol/queryFiles';
 import type { Router } from '../router';
 import type { DocumentWorker, HeldDocument } from './documentWorker';
 import { fileRequestOf } from './fileQueries';
-import { isError } from '#selectors/language/diagnostics';
+import { isError, isIgnoredFlag } from '#selectors/language/diagnostics';
 
 export function registerPastedRequest(router: Router, worker: DocumentWorker): void {
   let count = 0;
@@ -19,10 +20,16 @@ export function registerPastedRequest(router: Router, worker: DocumentWorker): v
   });
 }
 
-function pasted({ query, context, kubeconfig }: FileRequest): PastedRequest {
+function pasted({ query, context, kubeconfig }: FileRequest, warnings: string[]): PastedRequest {
   if (kubeconfig !== undefined) return { problem: OTHER_KUBECONFIG };
-  return { query, ...(context !== undefined && { context }) };
+  return {
+    query,
+    ...(context !== undefined && { context }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
+
+const NO_FOLLOW = '--follow has no effect in the panel: select Fetch all pages after the first.';
 
 async function firstRequest(
   worker: DocumentWorker,
@@ -30,10 +37,16 @@ async function firstRequest(
   signal: AbortSignal,
 ): Promise<PastedRequest> {
   const queries = await worker.request(document, 'queries', null, signal);
-  const request = queries.answered ? queries.value[0]?.request : undefined;
-  if (request !== undefined) return pasted(fileRequestOf(request));
   const analysis = await worker.request(document, 'analyze', null, signal);
   const diagnostics = analysis.answered ? analysis.value.diagnostics : [];
+  const first = queries.answered ? queries.value[0] : undefined;
+  if (first?.request !== undefined) {
+    const warnings = diagnostics
+      .filter((each) => isIgnoredFlag(each) && contains(first.span, each.span.start))
+      .map(({ message }) => message);
+    if (first.form === 'list' && first.request.paging === 'toEnd') warnings.push(NO_FOLLOW);
+    return pasted(fileRequestOf(first.request), warnings);
+  }
   const reason = diagnostics.find((each) => each.code === 'not-checked' || isError(each));
   return { problem: maskSecrets(reason?.message ?? 'It has no list request.') };
 }

@@ -33,7 +33,7 @@ export interface Diagnostic {
   readonly fixes: readonly CodeAction[];
   /** A sentence to show before the message. */
   readonly advice?: string | undefined;
-  /** For errors that still let the request be explained. */
+  /** For errors that still let the request be explained, and for flags without effect. */
   readonly reason?: ErrorReason;
   /** Other objects that the message names. */
   readonly related?: readonly RelatedPlace[];
@@ -83,7 +83,13 @@ export type ErrorReason =
   /** The objects are not in etcd. */
   | 'notStored'
   /** etcd only counts keys. */
-  | 'countOnly';
+  | 'countOnly'
+  | 'ignoredFlag'
+  /** An ignored flag that only the user who runs the query may give. */
+  | 'callerOnly';
+
+export const isIgnoredFlag = ({ reason }: Diagnostic): boolean =>
+  reason === 'ignoredFlag' || reason === 'callerOnly';
 
 export const withReason = (reason: ErrorReason, found: Diagnostic): Diagnostic => ({
   ...found,

@@ -19,3 +19,11 @@ it('sends bookmarks only to a client that allows them', async () => {
     object: { metadata: { resourceVersion: '9' } },
   });
 });
+
+it('warns that it ignores shardSelector', async () => {
+  const { get } = await serve();
+  const sharded = await get('/api/v1/configmaps?shardSelector=x');
+  expect(sharded.warning).toContain('shardSelector is ignored');
+  expect(sharded.body.items).toHaveLength(3);
+  expect((await get('/api/v1/configmaps?shardSelector=')).warning).toBe('');
+});

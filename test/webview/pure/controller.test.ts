@@ -206,6 +206,15 @@ describe('explaining a text', () => {
     expect(store.state).toMatchObject({ pastedErrors: [error], query, tab: 'explain', run: null });
   });
 
+  it('warns of the ignored flags of a pasted command, and names the source', async () => {
+    const { store, host, explain } = await started(finding([]));
+    const query = { ...emptyQuery, resource: 'secrets' };
+    host.handlers.pastedRequest = () => Promise.resolve({ query, warnings: ['No --yes.'] });
+    await explain('list secrets --yes');
+    expect(store.state.query).toMatchObject(query);
+    expect(store.state.trouble?.sentence).toMatch(/^No --yes\. The panel reads \S/);
+  });
+
   it('does not explain a logged range as a direct read of its keys', async () => {
     const { store, host, explain } = await started(finding([error]));
     const query = { ...emptyQuery, resource: '/registry/secrets/' };

@@ -10,7 +10,9 @@ export class EncryptionConfigError extends Error {
 
 /** Takes YAML and JSON. Throws `EncryptionConfigError`. */
 export function parseEncryptionConfig(text: string): EncryptionConfiguration {
-  const [first, second] = parseDocuments(text);
+  const [first, ...others] = parseDocuments(text);
+  // A final `---` starts an empty document.
+  const second = others.find(({ data }) => data !== null);
   if (second !== undefined) throw errorAt(text, second.document.range[0], 'not valid YAML');
   const problem = configProblem(first?.data);
   if (problem === undefined) return first?.data as EncryptionConfiguration;

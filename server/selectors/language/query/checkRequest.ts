@@ -70,7 +70,10 @@ export function isError({ code }: Diagnostic): boolean {
 
 /** Everything that is wrong with a request, or what the engine takes. */
 export function checkRequest(parsed: ParsedRequest, context: CheckContext): CheckedRequest {
-  const diagnostics = [...parsed.diagnostics];
+  const uses = `The query uses ${context.options.source ?? 'the open connection'}.`;
+  const diagnostics = parsed.diagnostics.map((each) =>
+    each.reason === 'callerOnly' ? { ...each, message: `${each.message} ${uses}` } : each,
+  );
   const target =
     parsed.resource && resolveQueryResource(parsed.resource, context.options, diagnostics);
   const namespace = checkNamespace(parsed, target, context.options, diagnostics);

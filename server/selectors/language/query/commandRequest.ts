@@ -1,7 +1,7 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
 import { FILTERS } from '#common/listFilters';
 import type { Span } from '#engine/kube/selectors/index';
-import { diagnostic, type Diagnostic, type CodeAction, spanFix } from '../diagnostics';
+import { diagnostic, type Diagnostic, type CodeAction, spanFix, withReason } from '../diagnostics';
 import { goParseBool } from '#engine/kube/goNumbers';
 import type { CompletionChoice } from '../model';
 import {
@@ -12,7 +12,7 @@ import {
   type FlagUse,
   type ParsedFlags,
 } from '../shell/flags';
-import { WATCH_FLAGS } from '../shell/kubectlFlags';
+import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
 import { pastedTextDiagnostics } from '../shell/pastedText';
 import { type ShellCommand, type ShellProblemKind, splitShell } from '#common/shell/splitCommand';
 import { wordEncodingOf, wordPart, type ShellWord } from '#common/shell/words';
@@ -245,8 +245,15 @@ export class FlagUses {
       if (use.flag.value === 'switch' && !this.isOn(use.flag.name)) return [];
       const { effect, name, why } = use.flag;
       if (effect === 'refused') return [diagnostic('query', why, use.name)];
+      const fact = `--${name} has no effect in a query.`;
+      if (effect === 'callerOnly')
+        return [withReason('callerOnly', diagnostic('no-effect', fact, use.name))];
       if (effect !== 'noEffect') return [];
-      return [diagnostic(WATCH_FLAGS.includes(name) ? 'no-effect' : 'idle-flag', why, use.name)];
+      const found =
+        why === RUNS_FIRST_LIST
+          ? diagnostic('no-effect', why, use.name)
+          : diagnostic('idle-flag', `${fact} ${why}`, use.name);
+      return [withReason('ignoredFlag', found)];
     });
   }
 }

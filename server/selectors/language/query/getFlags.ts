@@ -269,4 +269,23 @@ export const GET_FLAGS = [
     about: 'Maximum size of an etcd response (default: "512MiB")',
     group: 'connection',
   },
+  {
+    name: 'revision',
+    short: '',
+    value: 'text',
+    about: 'Show the list or object as it was at this etcd revision',
+  },
+  {
+    name: 'yes',
+    short: 'y',
+    value: 'switch',
+    about: 'Do not ask before a watch replays many revisions',
+  },
+  {
+    name: 'metrics',
+    short: '',
+    value: 'text',
+    about:
+      "Write the metrics of the lists to this file, under the API server's names. Replaces only a file that etcd-list wrote",
+  },
 ] as const;

@@ -3,7 +3,7 @@ import { FILTERS } from '#common/listFilters';
 import { nearest } from '#common/nearest';
 import { cellText } from '#common/text/escape';
 import { diagnostic, type Diagnostic } from '../diagnostics';
-import { CONNECTION_HAS_NO_EFFECT, OUTPUT_HAS_NO_EFFECT, type ShellFlag } from '../shell/flags';
+import { OUTPUT_HAS_NO_EFFECT, type ShellFlag } from '../shell/flags';
 import { RUNS_FIRST_LIST } from '../shell/kubectlFlags';
 import { wordPart } from '#common/shell/words';
 import { documentSpan } from '#common/sourceText/mappedText';
@@ -143,8 +143,10 @@ type Rule = Pick<ShellFlag, 'effect'> & Partial<Pick<ShellFlag, 'why' | 'value' 
 
 const GROUP_RULES = {
   filter: { effect: 'request' },
-  connection: { effect: 'noEffect', why: CONNECTION_HAS_NO_EFFECT },
+  connection: { effect: 'callerOnly' },
 } as const;
+
+const ONLY_IN_GET: Rule = { effect: 'noEffect', why: 'Use it with etcd-list get.' };
 
 const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>> = {
   namespace: { effect: 'request', value: 'namespace' },
@@ -157,7 +159,7 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
   prefix: { effect: 'request' },
   watch: { effect: 'noEffect', why: RUNS_FIRST_LIST },
   'watch-only': { effect: 'noEffect', why: RUNS_FIRST_LIST },
-  'output-watch-events': { effect: 'ignored' },
+  'output-watch-events': ONLY_IN_GET,
   follow: { effect: 'request' },
   continue: { effect: 'request', value: 'token' },
   'resource-version': { effect: 'request', value: 'version' },
@@ -172,6 +174,10 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
     value: 'whole',
     why: 'list makes one request: use --limit, and add --follow to read all pages.',
   },
+  revision: {
+    effect: 'refused',
+    why: 'To read at a revision, use --resource-version=N --resource-version-match=Exact.',
+  },
   'serve-from': {
     effect: 'refused',
     why: 'Query files always read etcd: remove this flag, or use etcd-list get or the panel for a watch cache.',
@@ -184,14 +190,16 @@ const RULES: Readonly<Record<Exclude<GetFlag, { group: string }>['name'], Rule>>
   receipt: { effect: 'noEffect', why: OUTPUT_HAS_NO_EFFECT },
   context: { effect: 'request', about: 'Run the query on this kubeconfig context' },
   kubeconfig: GROUP_RULES.connection,
-  'no-headers': { effect: 'ignored' },
-  'show-labels': { effect: 'ignored' },
-  'label-columns': { effect: 'ignored' },
-  'show-secrets': { effect: 'ignored' },
-  'show-storage': { effect: 'ignored' },
-  'show-managed-fields': { effect: 'ignored' },
-  'watch-cache-limit': { effect: 'ignored' },
-  explain: { effect: 'ignored' },
+  'no-headers': ONLY_IN_GET,
+  'show-labels': ONLY_IN_GET,
+  'label-columns': ONLY_IN_GET,
+  'show-secrets': { effect: 'callerOnly' },
+  metrics: { effect: 'callerOnly' },
+  yes: { effect: 'callerOnly' },
+  'show-storage': ONLY_IN_GET,
+  'show-managed-fields': ONLY_IN_GET,
+  'watch-cache-limit': ONLY_IN_GET,
+  explain: ONLY_IN_GET,
 };
 
 const LIST_FLAGS: readonly ShellFlag[] = GET_FLAGS.map((flag) => ({

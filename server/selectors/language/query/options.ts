@@ -22,6 +22,8 @@ export interface QueryFileOptions {
   /** The namespace of all kubectl queries without `-n`. Otherwise that of `context`, or `default`. */
   readonly namespace?: string | undefined;
   readonly context?: OpenContext | undefined;
+  /** What the queries run on, such as `the snapshot a.db`. */
+  readonly source?: string;
   /** Storage root, for prefixes; `/registry` when absent. */
   readonly root?: string;
   /**

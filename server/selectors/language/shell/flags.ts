@@ -10,9 +10,13 @@ import { encodeText } from '#common/sourceText/encodeText';
 import { type MappedText, documentSpan } from '#common/sourceText/mappedText';
 import { wordPart, wordEncodingOf, type ShellWord } from '#common/shell/words';
 
-/** What a flag's value is; `switch` has none, or one behind `=`. An `int` is read by pflag itself. */
+/**
+ * What a flag's value is. A `switch` has none, or a truth behind `=`; `optional` has none, or any
+ * text there. An `int` is read by pflag itself.
+ */
 export type FlagValue =
   | 'switch'
+  | 'optional'
   | 'labels'
   | 'fields'
   | 'namespace'
@@ -34,9 +38,10 @@ export interface ShellFlag {
   readonly about: string;
   /**
    * `request` flags are part of the request. `ignored` ones are accepted silently. `noEffect` and
-   * `refused` ones get a diagnostic with `why`.
+   * `refused` ones get a diagnostic with `why`. A `callerOnly` flag gets a warning and must never
+   * work, since the query may be a stranger's.
    */
-  readonly effect: 'request' | 'ignored' | 'noEffect' | 'refused';
+  readonly effect: 'request' | 'ignored' | 'noEffect' | 'callerOnly' | 'refused';
   /** The message for `noEffect` and `refused`. */
   readonly why: string;
 }
@@ -64,8 +69,7 @@ export function otherFlag(
   return { ...requestFlag(names, value, ''), effect, why };
 }
 
-export const OUTPUT_HAS_NO_EFFECT = 'Has no effect: choose the output where the query runs.';
-export const CONNECTION_HAS_NO_EFFECT = 'Has no effect: the query uses the open connection.';
+export const OUTPUT_HAS_NO_EFFECT = 'The command or view that runs it chooses the output.';
 
 /** Flags to offer: those that are part of a request. */
 export function flagChoices(flags: readonly ShellFlag[]): CompletionChoice[] {
@@ -180,7 +184,7 @@ class FlagReader implements ParsedFlags {
 
   /** The next word is the value, whatever it looks like. */
   private useNextWord(flag: ShellFlag, name: Span, missing: string): void {
-    if (flag.value === 'switch') {
+    if (flag.value === 'switch' || flag.value === 'optional') {
       this.use(flag, name, undefined, undefined);
       return;
     }

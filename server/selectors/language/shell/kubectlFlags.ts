@@ -5,7 +5,6 @@
  * of `cli-runtime/pkg/genericclioptions`, logging and profiling flags of kubectl itself.
  */
 import {
-  CONNECTION_HAS_NO_EFFECT,
   OUTPUT_HAS_NO_EFFECT,
   otherFlag,
   requestFlag,
@@ -14,7 +13,7 @@ import {
   type FlagValue,
 } from './flags';
 
-export const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-events'];
+const WATCH_FLAGS: readonly string[] = ['watch', 'watch-only', 'output-watch-events'];
 
 export const RUNS_FIRST_LIST = 'A query file runs only the first list of a watch.';
 const FILES = 'Files are not supported: name a resource.';
@@ -24,10 +23,10 @@ const ignoredFlag = (names: FlagNames, value: FlagValue): ShellFlag =>
   otherFlag(names, value, 'ignored', '');
 const refusedFlag = (names: FlagNames, value: FlagValue, why: string): ShellFlag =>
   otherFlag(names, value, 'refused', why);
-const outputFlag = (names: FlagNames): ShellFlag =>
-  otherFlag(names, 'text', 'noEffect', OUTPUT_HAS_NO_EFFECT);
+const outputFlag = (names: FlagNames, value: FlagValue = 'text'): ShellFlag =>
+  otherFlag(names, value, 'noEffect', OUTPUT_HAS_NO_EFFECT);
 const connectionFlag = (names: FlagNames, value: FlagValue = 'text'): ShellFlag =>
-  otherFlag(names, value, 'noEffect', CONNECTION_HAS_NO_EFFECT);
+  otherFlag(names, value, 'callerOnly', '');
 
 export const KUBECTL_GET_FLAGS: readonly ShellFlag[] = [
   requestFlag('-n --namespace', 'namespace', 'Namespace'),
@@ -39,17 +38,17 @@ export const KUBECTL_GET_FLAGS: readonly ShellFlag[] = [
   requestFlag('--sort-by', 'text', 'Sort by this field; reads all objects at once'),
   outputFlag('-o --output'),
   outputFlag('--template'),
-  ignoredFlag('-L --label-columns', 'text'),
-  ignoredFlag('--show-labels', 'switch'),
-  ignoredFlag('--show-kind', 'switch'),
-  ignoredFlag('--show-managed-fields', 'switch'),
-  ignoredFlag('--no-headers', 'switch'),
+  outputFlag('-L --label-columns', 'text'),
+  outputFlag('--show-labels', 'switch'),
+  outputFlag('--show-kind', 'switch'),
+  outputFlag('--show-managed-fields', 'switch'),
+  outputFlag('--no-headers', 'switch'),
   ignoredFlag('--allow-missing-template-keys', 'switch'),
   ignoredFlag('--server-print', 'switch'),
   ignoredFlag('--ignore-not-found', 'switch'),
   otherFlag('-w --watch', 'switch', 'noEffect', RUNS_FIRST_LIST),
   otherFlag('--watch-only', 'switch', 'noEffect', RUNS_FIRST_LIST),
-  ignoredFlag('--output-watch-events', 'switch'),
+  outputFlag('--output-watch-events', 'switch'),
   refusedFlag('-f --filename', 'text', FILES),
   refusedFlag('-k --kustomize', 'text', FILES),
   refusedFlag('-R --recursive', 'switch', FILES),
@@ -138,6 +137,6 @@ export const DELETE_FLAGS: readonly ShellFlag[] = [
   ignoredFlag('-i --interactive', 'switch'),
   ignoredFlag('--grace-period', 'text'),
   ignoredFlag('--timeout', 'text'),
-  ignoredFlag('--cascade', 'text'),
-  ignoredFlag('--dry-run', 'text'),
+  ignoredFlag('--cascade', 'optional'),
+  ignoredFlag('--dry-run', 'optional'),
 ];

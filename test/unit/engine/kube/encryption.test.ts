@@ -70,6 +70,16 @@ resources:
   expect(() => Encryption.parse(config.replace('keys:', 'keyz:'))).toThrow('at least one keys');
 });
 
+it('reads a configuration that ends in ---, but none with a second document', () => {
+  const config = `kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+resources: [{ resources: [secrets], providers: [{ identity: {} }] }]
+---
+`;
+  expect(() => Encryption.parse(`${config}# the end\n`)).not.toThrow();
+  expect(() => Encryption.parse(`${config}---\nkind: Pod`)).toThrow('line 5: not valid YAML');
+});
+
 describe('an EncryptionConfiguration that the API server refuses', () => {
   it.each(vectors.refused)('$error', ({ config, error }) => {
     let message = '';

@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { addFlags } from '#cli/args/flags';
-import { getPlan, QUERY_FLAGS } from '#cli/args/get';
+import { getPlan, FLAGS } from '#cli/args/get';
 import { requestArgs, requestFromQuery } from '#cli/run/planForQuery';
 import { FILTERS, type FilterName } from '#common/listFilters';
 import { explainRequestOf } from '#explain/ways/explainRequest';
@@ -26,7 +26,7 @@ const pods = builtInTarget(findResource('pods')!, '/registry');
 
 function fromArgs(args: readonly string[]): ListRequest {
   const command = new Command().argument('[resource]').exitOverride();
-  addFlags(command, QUERY_FLAGS);
+  addFlags(command, FLAGS);
   command.parse(args, { from: 'user' });
   return getPlan(command.args, command.opts(), {}).request;
 }

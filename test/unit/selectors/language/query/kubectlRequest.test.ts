@@ -36,7 +36,7 @@ describe('kubectl get', () => {
     ['kubectl get pods --all-namespaces', { namespace: '' }],
     ['kubectl get pods -A=false -n web', {}],
     ['kubectl get pods --all-namespaces=true', { namespace: '' }],
-    ['kubectl get pods -n web --show-labels --no-headers -v=6', {}],
+    ['kubectl get pods -n web --server-print -v=6', {}],
     ['kubectl get pods -n web --watch=false', {}],
     ['kubectl get deploy -n web', { resource: 'deployments.apps' }],
     [
@@ -242,7 +242,7 @@ describe('kubectl get', () => {
       'kubectl --context prod get pods -A -o wide --kubeconfig=x -l a -l b --chunk-size=-1';
     expect(faults(text).map(([code, at]) => [code, at])).toEqual([
       ['idle-flag', '-o'],
-      ['idle-flag', '--kubeconfig'],
+      ['no-effect', '--kubeconfig'],
       ['no-effect', '-l'],
       ['no-effect', '--chunk-size'],
     ]);

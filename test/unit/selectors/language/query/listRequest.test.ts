@@ -118,7 +118,7 @@ describe('list', () => {
       ['no-effect', '--follow'],
       ['no-effect', '-5'],
       ['idle-flag', '-o'],
-      ['idle-flag', '--endpoints'],
+      ['no-effect', '--endpoints'],
     ]);
     // A limit of 0 is the same as no limit.
     for (const none of ['', ' --limit 0', ' --limit +0']) {
