@@ -29,6 +29,8 @@ export interface StoredNode {
   /** Undefined until it was estimated. */
   bytes?: number;
   readonly namespaced: boolean;
+  /** A role names it, and the levels above it have no rows. */
+  readonly isGrant?: true;
 }
 
 export interface MoreNode {
@@ -140,11 +142,12 @@ export function partialNodes(soFar: readonly StoredResource[]): ExplorerNode[] {
   return [{ kind: 'message', text, isBusy: true }, ...rows];
 }
 
-export function keyNodes({ entries, keysLeft }: KeyLevel, isDamaged: boolean): ExplorerNode[] {
+export function keyNodes(level: KeyLevel, isDamaged: boolean): ExplorerNode[] {
+  const { entries, keysLeft, notes } = level;
   const none = isDamaged
     ? 'The damaged snapshot shows no keys, but it may have lost some.'
     : 'No keys were found.';
-  if (entries.length === 0) return [{ kind: 'message', text: none }];
+  if (entries.length === 0 && !notes) return [{ kind: 'message', text: none }];
   const nodes = entries.map((entry): StoredNode => ({
     ...entry,
     kind: entry.keys === undefined ? 'key' : 'prefix',
@@ -152,6 +155,7 @@ export function keyNodes({ entries, keysLeft }: KeyLevel, isDamaged: boolean): E
     namespace: '',
     namespaced: false,
   }));
+  if (notes) return [...nodes, ...notes.map((text): MessageNode => ({ kind: 'message', text }))];
   const text = `${counted(keysLeft, 'more key')}: a level shows ${MAX_LEVEL_ENTRIES} rows. List the prefix to see all.`;
   return keysLeft === 0 ? nodes : [...nodes, { kind: 'message', text }];
 }
@@ -165,7 +169,7 @@ export function storedTexts(node: StoredNode): { label: string; description: str
   const figures = [keys === undefined ? '?' : thousands(keys)];
   if (bytes !== undefined) figures.push(`~${bytesText(bytes)}`);
   if (kind === 'prefix' || kind === 'key') {
-    const lastPart = node.prefix.replace(/^.+\/(?=.)/, '');
+    const lastPart = node.isGrant ? node.prefix : node.prefix.replace(/^.+\/(?=.)/, '');
     return { label: plainText(lastPart), description: kind === 'key' ? '' : figures.join(' · ') };
   }
   if (kind === 'namespace')

@@ -1,5 +1,6 @@
 /** Requests of the explorer view: what is stored, how many keys and how large. */
 import { parseRawPrefix } from '#common/rawPrefix';
+import { noneIfDenied } from '#engine/etcd/errors';
 import { readKeyLevel } from '#engine/sources/keyLevel';
 import { prefixEnd, utf8, nextKey } from '#common/bytes';
 import { cellText } from '#common/text/escape';
@@ -14,9 +15,12 @@ import type { Notify } from './services';
 
 export function registerExplorer(router: Router, holder: ConnectionHolder, notify: Notify): void {
   const send = (soFar: StoredResource[]): void => notify('etcdList/storedSoFar', soFar);
+  // Without resources the tree asks for the first level of keys, which explains a refusal.
   router.handle('etcdList/storedResources', (_, call) =>
     onConnection(holder.required(), call.signal, (signal, { source }) =>
-      withPartialResults(send, (onPartial) => source.resources(signal, { onPartial })),
+      withPartialResults(send, (onPartial) => source.resources(signal, { onPartial })).catch(
+        noneIfDenied,
+      ),
     ),
   );
   router.handle('etcdList/storedNamespaces', ({ prefix }, call) =>

@@ -1,5 +1,6 @@
 /** Requests for the resources and namespaces that the user can list. */
 import { qualifiedName } from '#common/groupResource';
+import { isEtcdError } from '#engine/etcd/errors';
 import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
 import type { ResourceNames } from '#engine/sources/source';
 import type { ResourceEntry } from '#protocol/model';
@@ -33,8 +34,12 @@ async function readNames(
   onPartial: (soFar: ResourceNames) => void,
 ): Promise<ResourceNames> {
   // The built-in names need no read.
-  onPartial({ stored: new Set(), others: new Map() });
-  const names = await connection.source.resourceNames(signal, onPartial);
+  const builtIn: ResourceNames = { stored: new Set(), others: new Map() };
+  onPartial(builtIn);
+  const names = await connection.source.resourceNames(signal, onPartial).catch((error: unknown) => {
+    if (!isEtcdError(error, 'permissionDenied')) throw error;
+  });
+  if (!names) return builtIn;
   await readDefinitionNames(connection, signal);
   const defined = connection.definitionNames;
   connection.discoveredResources = new Map(

@@ -52,6 +52,8 @@ export interface KeyEntry {
   readonly resource: string;
   /** Absent for a single key. */
   readonly keys?: number;
+  /** A role of the user names it. It may lie several levels deeper. */
+  readonly isGrant?: true;
 }
 
 /** One level of the keys outside the storage root, in key order. */
@@ -59,4 +61,6 @@ export interface KeyLevel {
   readonly entries: readonly KeyEntry[];
   /** The number of keys after the first `MAX_LEVEL_ENTRIES` entries. */
   readonly keysLeft: number;
+  /** Set if the level was refused, so that the entries are only what the user's roles name. */
+  readonly notes?: readonly string[];
 }

@@ -355,6 +355,8 @@ describe('a snapshot with history', () => {
     const from = ['--snapshot=history.db.gz', '-o', 'json'];
     const items = [{ key: 'calico/block-1', modRevision: '11', size: 4, value: 'free' }];
     expect(jsonOf(await run('get', '--prefix=cal', ...from))).toMatchObject({ items });
+    const wide = await run('get', '--prefix=cal', '--snapshot=history.db.gz', '-o', 'wide');
+    expect(wide.stdout.replace(/ +/g, ' ')).toContain(contract.tables.getPrefixWide);
     writeFileSync(join(dir, 'keys.etcdlist'), 'list --prefix cal\n');
     expect(jsonOf(await run('run', 'keys.etcdlist', ...from))).toMatchObject([{ list: { items } }]);
   });

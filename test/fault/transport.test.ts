@@ -311,7 +311,7 @@ for (const version of etcdVersions) {
     });
 
     it('has sent only reads and Authenticate calls', () => {
-      const known = ['Authenticate', 'Range', 'RangeStream', 'Watch'];
+      const known = ['Authenticate', 'UserGet', 'RoleGet', 'Range', 'RangeStream', 'Watch'];
       expect(proxy.methods().filter((name) => !known.includes(name))).toEqual([]);
     });
   });

@@ -95,6 +95,15 @@ for (const version of etcdVersions) {
       });
     });
 
+    it('shows the granted prefix in the tree', async () => {
+      const client = await server.start();
+      await connectAs(client, etcd, 'reader', 'battery');
+      expect(await client.request('etcdList/storedResources', null)).toEqual([]);
+      const { entries, notes } = await client.request('etcdList/keyLevel', { prefix: '' });
+      expect(entries).toEqual([{ resource: '"/registry/pods/"', isGrant: true, keys: pods }]);
+      expect(notes?.[0]).toContain('may not read all keys');
+    });
+
     it('names the key or prefix that the user may not read', async () => {
       const client = await server.start();
       const status = await connectAs(client, etcd, 'reader', 'battery');
@@ -103,7 +112,7 @@ for (const version of etcdVersions) {
       expect((await list(client)).total.returned).toBe(pods);
       const refused = (place: string) => ({
         code: 'etcd',
-        sentence: `The etcd user "reader" may not read ${place} at ${etcd.endpoint}: this needs a role with read access.`,
+        sentence: `The etcd user "reader" may not read ${place} at ${etcd.endpoint}: its roles allow reading the prefix "/registry/pods/".`,
       });
       for (const limit of ['', '10']) {
         const done = await list(client, { resource: 'secrets', limit });

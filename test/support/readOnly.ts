@@ -1,6 +1,8 @@
 /** The etcd methods that the product may call. Deliberately not imported from the product. */
 export const readOnlyMethods: readonly string[] = [
   '/etcdserverpb.Auth/Authenticate',
+  '/etcdserverpb.Auth/RoleGet',
+  '/etcdserverpb.Auth/UserGet',
   '/etcdserverpb.Cluster/MemberList',
   '/etcdserverpb.KV/Range',
   '/etcdserverpb.KV/RangeStream',

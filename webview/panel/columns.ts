@@ -89,6 +89,12 @@ const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = 
 export const withValueColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, valueColumn);
 
+const leaseColumn: GridColumn = { id: 'lease', title: 'LEASE', copy: ({ lease = '' }) => lease };
+
+/** For a list by prefix. Like the storage columns, it is shown only if the user chooses it. */
+export const withLeaseColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
+  columns.toSpliced(before.length, 0, leaseColumn);
+
 const foundInColumn: GridColumn = {
   id: 'found-in',
   title: 'FOUND IN',
@@ -137,7 +143,7 @@ export function wantedColumns(
 ): readonly string[] {
   const saying = ({ copy }: GridColumn): boolean =>
     sample.length === 0 || sample.some((row) => hasValue(copy(row)));
-  const usual = columns.filter((column) => !storageColumns.includes(column));
+  const usual = columns.filter((column) => ![...storageColumns, leaseColumn].includes(column));
   const filled = usual.filter((column) => column.id === 'name' || saying(column));
   const all = filled.map(({ id }) => id);
   const ids = inOneNamespace ? all.filter((id) => id !== 'namespace') : all;

@@ -1,6 +1,7 @@
 /** The table's columns, for Kubernetes objects and for other values. */
 import type { Clock } from '#common/clock';
 import { cellText } from '#common/text/escape';
+import { leaseText } from '#common/text/leaseText';
 import { thousands } from '#common/text/numbers';
 import { printAge } from '#common/text/time';
 import { keyText } from '#engine/kube/print/keyText';
@@ -51,6 +52,7 @@ export function columnsFor(choice: ColumnFlags, clock: Clock): TerminalColumn[] 
       { header: 'KEY', cell: (item) => keyText(item.key) },
       ...shared,
       ...wideOnly(choice, kindColumn),
+      ...wideOnly(choice, { header: 'LEASE', cell: ({ lease }) => leaseText(lease) }),
       ...labelColumns(choice, false),
     ];
   }

@@ -1,6 +1,7 @@
 /** An item as plain data, for the formats that show whole objects. */
 import { utf8Strict } from '#common/bytes';
 import { cellText } from '#common/text/escape';
+import { leaseText } from '#common/text/leaseText';
 import { keyText } from '#engine/kube/print/keyText';
 import type { WantedForm } from '#engine/kube/convert/convert';
 import { DecodeError } from '#engine/kube/decode/errors';
@@ -114,6 +115,7 @@ function plainValue(item: PrintedItem, showSecrets: boolean): JsonObject {
     key: typeof key === 'string' ? key : { hex: key.hex },
     modRevision: item.modRevision.toString(),
     size: item.size,
+    ...(item.lease !== undefined && { lease: leaseText(item.lease) }),
     ...(hidden ? { value: MASK } : valueMembers(value)),
   };
 }

@@ -8,6 +8,9 @@ const readMethods = [
   'status',
   'memberList',
   'authenticate',
+  // Only `grants.ts` calls these two, for the logged-in user and its roles.
+  'userGet',
+  'roleGet',
 ] as const satisfies readonly MethodName[];
 
 export type ReadMethod = (typeof readMethods)[number];

@@ -5,11 +5,13 @@ import { silentLog, type Log } from '#common/log';
 import type { AuthConfig } from './authenticator';
 import { openLane, WINDOW_BYTES, type Keepalive } from './client';
 import { ConnectionConfigError } from './configError';
+import { createThrowDenied } from './denied';
 import { parseEndpoints, type Endpoint, type EndpointSet } from './endpoints';
+import { OwnGrants } from './grants';
 import type { EtcdReader } from './interfaces';
 import { MAX_TIMER_MS } from './limits';
 import { Reader } from './reader';
-import { secureContext, type TlsConfig } from './secureContext';
+import { commonName, secureContext, type TlsConfig } from './secureContext';
 import { Session, type EndpointLanes } from './session';
 
 export interface ConnectionConfig {
@@ -70,12 +72,13 @@ export function connect(config: ConnectionConfig): EtcdReader {
     openSpare: () => lane(endpoint),
   }));
   const session = new Session({ endpoints, auth, clock, log, isDeadlineTotal, ...limits });
+  const grants = new OwnGrants(session, auth?.username ?? commonName(tls), clock);
   return new Reader({
     session,
     endpoints,
     serializable,
     byteBudget: limits.byteBudget,
-    user: auth?.username,
+    throwDenied: createThrowDenied(auth?.username, grants),
     log,
   });
 }

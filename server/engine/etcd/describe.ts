@@ -1,6 +1,7 @@
 /** Transport failures in one sentence for a person: what happened, where, what to do. */
 import { ConnectionConfigError } from './configError';
-import { utf8Lossy } from '#common/bytes';
+import { equalBytes, utf8Lossy } from '#common/bytes';
+import { rawPrefixWord } from '#common/rawPrefix';
 import {
   errorText,
   EtcdError,
@@ -8,6 +9,7 @@ import {
   type ConnectionFault,
   type DeniedRead,
   type EtcdErrorCode,
+  type Grant,
 } from './errors';
 
 /** What happened, and what to do. The advice names no flag or setting. */
@@ -74,7 +76,7 @@ const DESCRIPTIONS: Readonly<Record<EtcdErrorCode, DescribeError>> = {
   authentication: ({ endpoint }) => [`etcd at ${endpoint} refused this user name and password`],
   permissionDenied: ({ endpoint, denied }) => [
     `${whoOf(denied)} may not read ${denied === undefined ? 'this range' : placeOf(denied)} at ${endpoint}`,
-    'this needs a role with read access',
+    grantsText(denied?.grants),
   ],
   userEmpty: ({ endpoint }) => [
     `etcd at ${endpoint} requires a user`,
@@ -121,9 +123,33 @@ function whoOf(denied: DeniedRead | undefined): string {
   return `The etcd user ${JSON.stringify(clean(denied.user))}`;
 }
 
+const MAX_NAMED_GRANTS = 10;
+/** As a key it is the first one, and as a range's end it means no end. */
+const EDGE = Uint8Array.of(0);
+
+/** What a refused user may read instead. */
+export function grantsText(grants: readonly Grant[] | undefined): string {
+  if (grants === undefined)
+    return 'this needs a role with read access. If the user may read some prefix, list that one';
+  if (grants.length === 0) return 'none of its roles allows reading';
+  const names = grants.slice(0, MAX_NAMED_GRANTS).map(grantText);
+  if (grants.length > names.length) names.push(`${grants.length - names.length} more`);
+  return `its roles allow reading ${new Intl.ListFormat('en-GB').format(names)}`;
+}
+
+function grantText(grant: Grant): string {
+  const start = rawPrefixWord(grant.key);
+  if (grant.kind !== 'range') return `the ${grant.kind} ${start}`;
+  const end = equalBytes(grant.rangeEnd, EDGE)
+    ? 'on'
+    : `to before ${rawPrefixWord(grant.rangeEnd)}`;
+  return `the keys from ${start} ${end}`;
+}
+
 /** The key, or the prefix that the range lies in, with dots for what follows. */
 function placeOf({ key, rangeEnd }: DeniedRead): string {
   if (rangeEnd === undefined) return clean(utf8Lossy(key));
+  if (equalBytes(key, EDGE) && equalBytes(rangeEnd, EDGE)) return 'all keys';
   const last = rangeEnd.at(-1) ?? 0;
   const prefix = Uint8Array.of(...rangeEnd.subarray(0, -1), last - 1);
   const within = last > 0 && prefix.every((byte, i) => byte === key[i]);

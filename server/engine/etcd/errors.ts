@@ -79,7 +79,14 @@ export interface DeniedRead {
   readonly key: Uint8Array;
   /** Absent for a single key. */
   readonly rangeEnd: Uint8Array | undefined;
+  /** What the user's roles allow it to read. Undefined if etcd did not tell. */
+  readonly grants?: readonly Grant[] | undefined;
 }
+
+/** Keys that a role may read. It is a hint: only a read shows what etcd allows now. */
+export type Grant =
+  | { readonly kind: 'key' | 'prefix'; readonly key: Uint8Array }
+  | { readonly kind: 'range'; readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
 
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
@@ -120,6 +127,15 @@ export function isLearnerRefusal(error: unknown): boolean {
 
 export function isEtcdError(error: unknown, code?: EtcdErrorCode): error is EtcdError {
   return error instanceof EtcdError && (code === undefined || error.code === code);
+}
+
+/** Whether the error, or one that caused it, is etcd's refusal of a range. */
+export const isDenied = (error: unknown): boolean =>
+  isEtcdError(error, 'permissionDenied') || (error instanceof Error && isDenied(error.cause));
+
+export function noneIfDenied(error: unknown): never[] {
+  if (isEtcdError(error, 'permissionDenied')) return [];
+  throw error;
 }
 
 export const errorText = (error: unknown): string =>

@@ -1,7 +1,7 @@
 /** The read-only interface over a session: plain requests in, plain data out. */
 import type { Log } from '#common/log';
 import type { Attempt } from './attempt';
-import { withDeniedRead } from './denied';
+import type { ThrowDenied } from './denied';
 import type {
   CallOptions,
   ConnectionObserver,
@@ -43,8 +43,7 @@ export interface ReaderOptions {
   readonly endpoints: readonly EndpointLanes[];
   readonly serializable: boolean;
   readonly byteBudget: number;
-  /** The user name for error messages, if any. */
-  readonly user: string | undefined;
+  readonly throwDenied: ThrowDenied;
   readonly log: Log;
 }
 
@@ -57,7 +56,7 @@ interface Reply<T> {
 export class Reader implements EtcdReader {
   readonly #session: Session;
   readonly #lanes: readonly EndpointLanes[];
-  readonly #user: string | undefined;
+  readonly #throwDenied: ThrowDenied;
   readonly #reads: KineReads;
   readonly #queue = new ReadQueue();
   readonly endpoints: readonly string[];
@@ -67,7 +66,7 @@ export class Reader implements EtcdReader {
   constructor(options: ReaderOptions) {
     this.#session = options.session;
     this.#lanes = options.endpoints;
-    this.#user = options.user;
+    this.#throwDenied = options.throwDenied;
     this.#reads = new KineReads({
       read: (request, callOptions) => this.#read(request, callOptions),
       version: async (callOptions) =>
@@ -101,9 +100,7 @@ export class Reader implements EtcdReader {
       plan,
       this.#encodeRange(request, options),
       rangeResponse,
-    ).catch((error: unknown) => {
-      throw withDeniedRead(error, request, this.#user);
-    });
+    ).catch((error: unknown) => this.#throwDenied(error, request, options));
     const { kvs, count, more, header } = message;
     const revision = header?.revision ?? 0n;
     const reply = { kvs, count, more, revision, bytes, endpoint, ...this.#linearized(options) };
@@ -143,7 +140,7 @@ export class Reader implements EtcdReader {
   }
 
   watch(request: WatchRequest, options?: CallOptions): WatchStream {
-    return openWatch(this.#session, request, options, this.#user);
+    return openWatch(this.#session, request, options, this.#throwDenied);
   }
 
   async status(endpoint: string, options?: CallOptions): Promise<MemberStatus> {
@@ -205,9 +202,7 @@ export class Reader implements EtcdReader {
     const encoded = this.#encodeRange(request, options);
     return this.#session
       .run(plan, (attempt) => firstOf(attempt, encoded))
-      .catch((error: unknown) => {
-        throw withDeniedRead(error, request, this.#user);
-      });
+      .catch((error: unknown) => this.#throwDenied(error, request, options));
   }
 
   #encodeRange(request: RangeRequest, options: CallOptions | undefined): Uint8Array {

@@ -1,6 +1,6 @@
 /** Certificates and keys as Node.js takes them. Does not load gRPC. */
-import { createPrivateKey } from 'node:crypto';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { ConnectionConfigError } from './configError';
 import { errorText } from './errors';
 
@@ -39,6 +39,15 @@ export function secureContext(tls: TlsConfig): SecureContext {
   } catch (error) {
     throw unusable(error);
   }
+}
+
+/** The user that etcd assumes without a login. Of several common names, Go takes the last. */
+export function commonName(tls: TlsConfig | undefined): string | undefined {
+  if (tls?.clientCertificate === undefined) return undefined;
+  // Node.js leaves out an empty subject.
+  const certificate = new X509Certificate(tls.clientCertificate);
+  const { subject } = certificate.toLegacyObject() as Partial<PeerCertificate>;
+  return [subject?.CN].flat().at(-1);
 }
 
 function unusable(error: unknown): ConnectionConfigError {

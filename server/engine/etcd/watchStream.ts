@@ -1,7 +1,7 @@
 /** One watch on a duplex call of its own. */
 import { status } from '@grpc/grpc-js';
 import { attemptError, type Attempt } from './attempt';
-import { withDeniedRead } from './denied';
+import type { ThrowDenied } from './denied';
 import { isEtcdError, type EtcdError } from './errors';
 import { followSignal } from './followSignal';
 import type {
@@ -37,7 +37,7 @@ export function openWatch(
   session: Session,
   request: WatchRequest,
   options: CallOptions | undefined,
-  user: string | undefined,
+  throwDenied: ThrowDenied,
 ): WatchStream {
   const stop = new AbortController();
   const release = followSignal(stop, options?.signal);
@@ -52,7 +52,7 @@ export function openWatch(
     .run(plan, (attempt) => acknowledged(attempt, encodeCreate(request)))
     .catch((error: unknown) => {
       stop.abort();
-      throw withDeniedRead(error, request, user);
+      return throwDenied(error, request, options);
     });
   const opened = acknowledgement.then(openedOf);
   // Avoid an unhandled rejection: callers see the failure when they await or iterate.

@@ -179,10 +179,10 @@ function mayBeKey(
 /** A role may grant a key without the keys that start with it. */
 function mayBeGrantedKey(
   { request, options, keyPrefix }: PreparedList,
-  { error, page, rows }: PagesOutcome<StoredValue>,
+  { error, totals }: PagesOutcome<StoredValue>,
 ): boolean {
   if (!isPrefix(request) || !isDenied(error) || keyPrefix.length === 0) return false;
-  const isFirstRead = rows === 0 && page.token === '' && options.predicate.continueToken === '';
+  const isFirstRead = !totals.total?.fetched && options.predicate.continueToken === '';
   return isFirstRead && (options.isRaw === true || !request.resource.endsWith('/'));
 }
 

@@ -2,7 +2,8 @@
 import { prefixEnd, utf8 } from '#common/bytes';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
-import { KNOWN_ROOTS, normalizeRoot } from '#engine/kube/resources/resources';
+import { KNOWN_ROOTS, normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
+import type { StorageRead } from '#engine/lists/targets/definitions';
 
 type Reader = Pick<EtcdReader, 'range'>;
 
@@ -31,6 +32,17 @@ export async function holdsKubernetes(
     if (await hasKey(etcd, range, signal)) return true;
   }
   return false;
+}
+
+/** Reads the root as a single key, which costs etcd nothing. */
+export async function isRootRefused({ etcd, root, signal }: StorageRead): Promise<boolean> {
+  try {
+    await etcd.range({ key: rootBytes(root), countOnly: true }, { signal });
+    return false;
+  } catch (error) {
+    if (isEtcdError(error, 'permissionDenied')) return true;
+    throw error;
+  }
 }
 
 /** False also if the user may not read the range. */

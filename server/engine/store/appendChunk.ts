@@ -118,10 +118,10 @@ function selectedItem<T>(
   object: T,
   unfiltered: boolean,
 ): ListItem<T> {
-  const { key, modRevision } = kv;
-  const size = valueSize(kv);
-  if (unfiltered) return { object, key, modRevision, size };
-  return { object: decoder.detach?.(object) ?? object, key: copyBytes(key), modRevision, size };
+  const { key, modRevision, lease } = kv;
+  const item = { object, key, modRevision, size: valueSize(kv), ...(lease !== 0n && { lease }) };
+  if (unfiltered) return item;
+  return { ...item, object: decoder.detach?.(object) ?? object, key: copyBytes(key) };
 }
 
 /** Whether the prefilter can drop the object without decoding it. */

@@ -9,8 +9,14 @@ export function syncedObject({ key, value, modRevision }: KeyValue): SyncedObjec
 }
 
 export function parseEvent({ type, kv, prevKv }: WatchEvent): WatchChange {
-  const { key, value, createRevision, modRevision: revision } = kv;
-  const change = { key, value, revision, ...(prevKv && { previous: prevKv.value }) };
+  const { key, value, createRevision, modRevision: revision, lease } = kv;
+  const change = {
+    key,
+    value,
+    revision,
+    ...(lease !== 0n && { lease }),
+    ...(prevKv && { previous: prevKv.value }),
+  };
   if (type === 'delete') return { type: 'deleted', ...change };
   return { type: createRevision === revision ? 'created' : 'modified', ...change };
 }

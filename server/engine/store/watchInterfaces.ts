@@ -40,6 +40,8 @@ export interface WatchChange {
   readonly previous?: Uint8Array;
   /** Revision of the change, also of a deletion. */
   readonly revision: bigint;
+  /** The ID of the key's lease after the change, if it has one. */
+  readonly lease?: bigint;
 }
 
 /** Everything up to this revision has been delivered (etcd's progress notification). */

@@ -109,7 +109,13 @@ function itemSelector<T>(
     try {
       const plain = decoder.transform(copyBytes(value), context);
       step = 'decode';
-      const item = { ...context, object: decoder.decode(plain, context), size: value.length };
+      const lease = event.lease !== undefined && { lease: event.lease };
+      const item = {
+        ...context,
+        ...lease,
+        object: decoder.decode(plain, context),
+        size: value.length,
+      };
       // Matching fails only for an object that is still encrypted.
       step = 'transform';
       return unfiltered || selects(selectors, decoder, item) ? item : undefined;

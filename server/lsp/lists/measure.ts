@@ -12,6 +12,7 @@ import type { RequestRecord } from '#engine/store/interfaces';
 import { ReceiptBuilder } from '#engine/store/receipt';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
+import { isDenied } from '#engine/etcd/errors';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { toListRequest, willStream } from './query';
@@ -66,7 +67,12 @@ async function measure(
     clock,
     signal,
   };
-  const reply = await readSample(context, { key: prefixStart(key), rangeEnd: prefixEnd(key) });
+  const range = { key: prefixStart(key), rangeEnd: prefixEnd(key) };
+  const reply = await readSample(context, range).catch((error: unknown) => {
+    if (target.kind !== 'values' || !isDenied(error)) throw error;
+  });
+  // The list reads one granted key, or reports the refusal.
+  if (!reply) return { keys: '0', bytes: 0, budget: -1, streams: false };
   const { count } = reply;
   const bytes = estimatedBytes(reply, count);
   connection.noteMeasured(

@@ -1,6 +1,7 @@
 /** Converts the engine's items to rows of the grid. */
 import { toHex, utf8Strict } from '#common/bytes';
 import { truncate } from '#common/text/escape';
+import { leaseText } from '#common/text/leaseText';
 import { detectEncoding } from '#engine/kube/decode/encoding';
 import { keyText } from '#engine/kube/print/keyText';
 import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kube/print/printable';
@@ -42,7 +43,7 @@ export function createCellReader({ cells }: TableColumns, now: number): CellRead
 
 /** A value that is not an object uses its key as its name. */
 export function toRow(
-  { key, modRevision, size, object: stored }: ListItem<StoredValue>,
+  { key, modRevision, size, lease, object: stored }: ListItem<StoredValue>,
   cells?: CellReader,
   withStorage = false,
 ): ListRow {
@@ -55,6 +56,7 @@ export function toRow(
     size,
     ...cellsField,
     ...storage,
+    ...(lease !== undefined && { lease: leaseText(lease) }),
   };
   if (object === undefined) {
     const value = shownValue(key, stored.value);

@@ -4,6 +4,7 @@ import {
   allColumns,
   layoutColumns,
   wantedColumns,
+  withLeaseColumn,
   withFoundInColumn,
   type GridColumn,
 } from '../../../webview/panel/columns';
@@ -127,4 +128,10 @@ it('copies a table so that a spreadsheet neither runs nor converts its cells', (
   expect(text).toBe("NAME\tREADY\tSTATUS\n'@x\t1/2\t<b>");
   expect(html).toContain(`<td style="mso-number-format:'\\@'" sdnum="1033;0;@">1/2</td>`);
   expect(html).toContain('&#60;b&#62;</td>');
+});
+
+it('offers the lease as a column, but does not show it by default', () => {
+  const columns = withLeaseColumn(allColumns(null));
+  expect(columns.map(({ title }) => title)).toContain('LEASE');
+  expect(wantedColumns(columns, [], false)).not.toContain('lease');
 });

@@ -1,4 +1,5 @@
 /** Which columns the grid has, how wide they are, and the menu that chooses them. */
+import { isKeyPrefix } from '#common/text/keyPrefix';
 import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
 import {
   allColumns,
@@ -7,6 +8,7 @@ import {
   layoutColumns,
   wantedColumns,
   withFoundInColumn,
+  withLeaseColumn,
   withValueColumn,
   type ColumnsLayout,
   type GridColumn,
@@ -88,7 +90,8 @@ export class GridColumns {
     const list = run?.columns ?? (isSameResource ? this.list : null);
     if (run?.served === this.run?.served && isSameList(list, this.list)) return false;
     this.list = list;
-    this.all = allColumns(list, run?.served);
+    const all = allColumns(list, run?.served);
+    this.all = isKeyPrefix(run?.query.resource ?? '') ? withLeaseColumn(all) : all;
     return true;
   }
 

@@ -25,6 +25,10 @@ export const statusRequest = codecOf(rpc.StatusRequestSchema);
 export const statusResponse = codecOf(rpc.StatusResponseSchema);
 export const authenticateRequest = codecOf(rpc.AuthenticateRequestSchema);
 export const authenticateResponse = codecOf(rpc.AuthenticateResponseSchema);
+export const userGetRequest = codecOf(rpc.AuthUserGetRequestSchema);
+export const userGetResponse = codecOf(rpc.AuthUserGetResponseSchema);
+export const roleGetRequest = codecOf(rpc.AuthRoleGetRequestSchema);
+export const roleGetResponse = codecOf(rpc.AuthRoleGetResponseSchema);
 
 export const rangeResponse = withFastPath<RangeResponse>(
   codecOf(rpc.RangeResponseSchema),

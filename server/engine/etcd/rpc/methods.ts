@@ -15,6 +15,8 @@ export const methods = {
   status: pathOf(Maintenance.method.status),
   memberList: pathOf(Cluster.method.memberList),
   authenticate: pathOf(Auth.method.authenticate),
+  userGet: pathOf(Auth.method.userGet),
+  roleGet: pathOf(Auth.method.roleGet),
 } as const;
 
 export type MethodName = keyof typeof methods;

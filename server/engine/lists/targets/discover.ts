@@ -26,6 +26,7 @@ export async function discoverPrefixes(
   signal: AbortSignal,
   onFound?: (soFar: CountedPrefix[]) => void,
   limit = MAX_PREFIXES,
+  within = root,
 ): Promise<CountedPrefix[]> {
   const findSlash = (key: Uint8Array): number => {
     const end = root.length + (prefixOfKey(root, key)?.length ?? 0);
@@ -41,7 +42,7 @@ export async function discoverPrefixes(
         namespaced: utf8Lossy(firstKey.subarray(prefix.length)).includes('/'),
         keys,
       }));
-  const { children } = await walkKeys({ etcd, signal }, root, {
+  const { children } = await walkKeys({ etcd, signal }, within, {
     findSlash,
     // The root itself may be a key.
     limit: limit + 1,

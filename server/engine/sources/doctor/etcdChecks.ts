@@ -4,7 +4,7 @@ import { NEARLY_FULL } from '#common/databaseLimit';
 import { cellText } from '#common/text/escape';
 import { shareText } from '#common/text/figures';
 import { counted } from '#common/text/numbers';
-import { describeEtcdError } from '#engine/etcd/describe';
+import { describeEtcdError, grantsText } from '#engine/etcd/describe';
 import { isEtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
 import type { EtcdReader, MemberStatus, RangeReply } from '#engine/etcd/interfaces';
 import { probeRangeStream } from '#engine/etcd/probe';
@@ -169,8 +169,13 @@ async function permission(
 ): Promise<DoctorFinding> {
   const prefix = cellText(normalizeRoot(root));
   if (isEtcdError(read, 'permissionDenied')) {
-    const text = `this user may not read ${prefix}`;
-    const fix = `Give another user with ${words.user}, or read through the API server. A user with access to ${prefix} can read every Secret, so grant it only to an administrator.`;
+    const grants = read.denied?.grants;
+    if (grants !== undefined && grants.length > 0) {
+      return { text: `${prefix} is refused and not checked; ${grantsText(grants)}`, skipped: true };
+    }
+    const text = `this user may not read ${prefix}${grants ? `: ${grantsText(grants)}` : ''}`;
+    const ask = grants ? 'Give' : 'If this user may read a prefix, list that one. Otherwise give';
+    const fix = `${ask} another user with ${words.user}, or read through the API server. A user with access to ${prefix} can read every Secret, so grant it only to an administrator.`;
     return { text, fix, field: 'user' };
   }
   if (read instanceof Error) {

@@ -1,5 +1,5 @@
 /** Finds out what takes the space in an etcd: its resources, and the data files of its members. */
-import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
+import { prefixEnd, startsWithBytes, utf8, utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
@@ -36,6 +36,8 @@ export interface UsageOptions {
   readonly visit?: () => RangeVisitor;
   /** Returns the start of the resource's keys that are measured, or undefined to skip it. */
   readonly narrow?: (resource: VisitedResource) => string | undefined;
+  /** Set if the user may not read the root. Only keys with this prefix are read. */
+  readonly granted?: Uint8Array | undefined;
 }
 
 export type VisitedResource = Pick<ResourceUsage, 'resource' | 'prefix' | 'namespaced'>;
@@ -44,11 +46,11 @@ const NO_VISITOR: RangeVisitor = { onKey: () => undefined, onValue: () => undefi
 
 /** Reads every key below the root once, at one revision. Throws `EtcdError`. */
 export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage> {
-  const { root, signal, isExact } = options;
+  const { signal, isExact } = options;
   const { databases, silent } = await databasesOf(options.etcd, signal);
   const counting = new CountingReader(options.etcd);
   const etcd = new PinnedReader(counting);
-  const prefixes = await discoverPrefixes(etcd, rootBytes(root), signal);
+  const prefixes = await findPrefixes({ ...options, etcd });
   const parts = prefixes.flatMap((stored) => selectPart({ ...options, etcd }, stored) ?? []);
   const nextBudget = (): ReadBudget | undefined =>
     isExact ? undefined : chooseBudget(databases, counting.cost.bytes);
@@ -82,12 +84,24 @@ export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage
   };
 }
 
+type PinnedOptions = Omit<UsageOptions, 'etcd'> & Pick<MeasuredRange, 'etcd'>;
+
+async function findPrefixes({
+  etcd,
+  root,
+  signal,
+  granted,
+}: PinnedOptions): Promise<StoredPrefix[]> {
+  if (granted && !startsWithBytes(granted, rootBytes(root))) return [];
+  return discoverPrefixes(etcd, rootBytes(root), signal, undefined, undefined, granted);
+}
+
 interface SelectedPart extends VisitedResource {
   readonly range: Omit<MeasuredRange, 'visitor' | 'onProgress'>;
 }
 
 function selectPart(
-  { etcd, root, signal, narrow }: Omit<UsageOptions, 'etcd'> & Pick<MeasuredRange, 'etcd'>,
+  { etcd, root, signal, narrow }: PinnedOptions,
   stored: StoredPrefix,
 ): SelectedPart | undefined {
   const { key: start, rangeEnd: end } = rangeOfPrefix(rootBytes(root), stored);

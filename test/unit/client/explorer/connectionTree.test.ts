@@ -294,3 +294,14 @@ describe('sizes', () => {
     },
   );
 });
+
+it("shows a limited user's grants with their whole names, and what was refused", async () => {
+  const { tree, lsp } = setup(connected);
+  const notes = ['Refused.'];
+  const entries = [{ resource: '"/hr/x"', isGrant: true as const }];
+  lsp.answers['etcdList/keyLevel'] = () => ({ entries, keysLeft: 0, notes });
+  const rows = await tree.getChildren({ kind: 'otherKeys' });
+  expect(rows.map((row) => tree.getTreeItem(row).label)).toEqual(['/hr/x', 'Refused.']);
+  lsp.answers['etcdList/keyLevel'] = () => ({ entries: [], keysLeft: 0, notes });
+  expect(await first(tree, { kind: 'otherKeys' })).toEqual({ kind: 'message', text: 'Refused.' });
+});

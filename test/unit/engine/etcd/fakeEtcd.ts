@@ -20,8 +20,12 @@ import {
   rangeRequest,
   rangeResponse,
   rangeStreamResponse,
+  roleGetRequest,
+  roleGetResponse,
   statusRequest,
   statusResponse,
+  userGetRequest,
+  userGetResponse,
   watchRequest,
   watchResponse,
 } from '#engine/etcd/rpc/codecs';
@@ -41,6 +45,8 @@ export interface Handlers {
     m.PlainMessage<rpc.AuthenticateRequest>,
     m.PlainMessage<rpc.AuthenticateResponse>
   >;
+  userGet?: Unary<m.PlainMessage<rpc.AuthUserGetRequest>, m.PlainMessage<rpc.AuthUserGetResponse>>;
+  roleGet?: Unary<m.PlainMessage<rpc.AuthRoleGetRequest>, m.PlainMessage<rpc.AuthRoleGetResponse>>;
   rangeStream?: (call: StreamCall, request: m.WireRangeRequest, token: string | undefined) => void;
   watch?: (call: WatchCall, token: string | undefined) => void;
 }
@@ -178,6 +184,8 @@ export async function startFakeEtcd(
   unary('status', statusRequest, statusResponse, handlers.status);
   unary('memberList', memberListRequest, memberListResponse, handlers.memberList);
   unary('authenticate', authenticateRequest, authenticateResponse, handlers.authenticate);
+  unary('userGet', userGetRequest, userGetResponse, handlers.userGet);
+  unary('roleGet', roleGetRequest, roleGetResponse, handlers.roleGet);
   const { rangeStream, watch } = handlers;
   if (rangeStream) {
     add(

@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import { ConnectionConfigError } from '#engine/etcd/configError';
 import { utf8 } from '#common/bytes';
-import { withDeniedRead } from '#engine/etcd/denied';
+import { createThrowDenied } from '#engine/etcd/denied';
 import { describeEtcdError } from '#engine/etcd/describe';
 import { EtcdError } from '#engine/etcd/errors';
 import { translateFailure } from '#engine/etcd/translate';
@@ -82,35 +82,38 @@ describe('translateFailure', () => {
 });
 
 describe('a refused read', () => {
-  const denied = (user: string | undefined, key: string, rangeEnd?: string): string =>
-    describeEtcdError(
-      withDeniedRead(
-        translate(status.PERMISSION_DENIED, 'etcdserver: permission denied'),
-        { key: utf8(key), ...(rangeEnd !== undefined && { rangeEnd: utf8(rangeEnd) }) },
-        user,
-      ),
-    );
+  const untold = { read: () => Promise.resolve(undefined) };
+  const denied = (user: string | undefined, key: string, rangeEnd?: string): Promise<string> =>
+    createThrowDenied(user, untold)(
+      translate(status.PERMISSION_DENIED, 'etcdserver: permission denied'),
+      { key: utf8(key), ...(rangeEnd !== undefined && { rangeEnd: utf8(rangeEnd) }) },
+      {},
+    ).catch(describeEtcdError);
 
-  it('names the user and the prefix, wherever in it the read began', () => {
+  it('names the user and the prefix, wherever in it the read began', async () => {
     const sentence =
-      'The etcd user "x" may not read /registry/pods/… at 10.0.0.1:2379: this needs a role with read access.';
-    expect(denied('x', '/registry/pods/', '/registry/pods0')).toBe(sentence);
-    expect(denied('x', '/registry/pods/web/a\0', '/registry/pods0')).toBe(sentence);
+      'The etcd user "x" may not read /registry/pods/… at 10.0.0.1:2379: this needs a role with read access. If the user may read some prefix, list that one.';
+    expect(await denied('x', '/registry/pods/', '/registry/pods0')).toBe(sentence);
+    expect(await denied('x', '/registry/pods/web/a\0', '/registry/pods0')).toBe(sentence);
   });
 
-  it('names a single key, and any range by its start', () => {
-    expect(denied('x', '/registry/pods/web/a')).toContain(' read /registry/pods/web/a at ');
-    expect(denied('x', '/a', '/z')).toContain(' read /a… at ');
-    expect(denied('x', '/a', '\0')).toContain(' read /a… at ');
+  it('names a single key, and any range by its start', async () => {
+    expect(await denied('x', '/registry/pods/web/a')).toContain(' read /registry/pods/web/a at ');
+    expect(await denied('x', '/a', '/z')).toContain(' read /a… at ');
+    expect(await denied('x', '/a', '\0')).toContain(' read /a… at ');
   });
 
-  it('names no user when a certificate is used', () => {
-    expect(denied(undefined, '/a')).toMatch(/^The user of this connection may not read \/a at /);
+  it('names no user when a certificate is used', async () => {
+    expect(await denied(undefined, '/a')).toMatch(
+      /^The user of this connection may not read \/a at /,
+    );
   });
 
-  it('leaves other failures as they are', () => {
+  it('leaves other failures as they are', async () => {
     const other = translate(status.UNAVAILABLE, 'x');
-    expect(withDeniedRead(other, { key: utf8('/a') }, 'x')).toBe(other);
+    await expect(createThrowDenied('x', untold)(other, { key: utf8('/a') }, {})).rejects.toBe(
+      other,
+    );
   });
 });
 

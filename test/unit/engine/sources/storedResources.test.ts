@@ -91,7 +91,8 @@ it('leaves the storage root out of a level of keys', async () => {
   const etcd = countTrips(memoryEtcd([['/app/a'], ['/app/b'], ['/registry/pods/a'], ['key']]));
   const level = (parent: string) => readKeyLevel({ etcd, root: '/registry', signal }, utf8(parent));
   expect(await level('/registry/')).toEqual({ entries: [], keysLeft: 0 });
-  expect(etcd.count.requests).toBe(0);
+  // One read shows that the user may read the root.
+  expect(etcd.count.requests).toBe(1);
   expect((await level('')).entries).toEqual([
     { resource: '"/app/"', keys: 2 },
     { resource: '"key"' },

@@ -36,3 +36,20 @@ it('does not decode a change that the prefilter rejects', async () => {
   expect(first).toMatchObject({ type: 'ADDED', item: { object: { name: 'web' } } });
   expect(decoded).toEqual(['/registry/pods/web']);
 });
+
+it("passes on a changed key's lease", async () => {
+  const event = pod('web', 6n);
+  const leased = { ...event, kv: { ...event.kv, lease: 7n } };
+  const { watch } = scriptedWatches([{ opened: { revision: 5n }, steps: [batch([leased])] }]);
+  const events = watchList(
+    {
+      ...testConfig({ etcd: scriptedEtcd({ watch }).reader }),
+      progressSupport: { supports: () => true },
+    },
+    listOptions(),
+    { afterRevision: 5n, signal: new AbortController().signal },
+  );
+  const { value: first } = await events.next();
+  await events.return();
+  expect(first).toMatchObject({ item: { lease: 7n } });
+});

@@ -20,3 +20,14 @@ it.each([
 it('names the columns that kubectl shows only with -o wide', () => {
   expect(wideHeaders(builtInTarget(findResource('services')!, '/registry'))).toEqual(['SELECTOR']);
 });
+
+it("gives a row its key's lease in hex", () => {
+  const item = {
+    key: utf8('a'),
+    modRevision: 1n,
+    size: 0,
+    object: { object: undefined, value: utf8('') },
+  };
+  expect(toRow({ ...item, lease: 255n }).lease).toBe('00000000000000ff');
+  expect(toRow(item)).not.toHaveProperty('lease');
+});

@@ -1,9 +1,11 @@
 /** Measures an etcd, and adds up what fills it: objects, their history, and their writers. */
+import { prefixEnd, utf8 } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, Member, MemberStatus } from '#engine/etcd/interfaces';
-import { BUILT_IN, normalizeRoot } from '#engine/kube/resources/resources';
+import { BUILT_IN, normalizeRoot, rootBytes } from '#engine/kube/resources/resources';
 import type { ListConnection } from '#engine/lists/prepare';
+import type { StorageRead } from '#engine/lists/targets/definitions';
 import type {
   Cluster,
   ClusterMember,
@@ -16,7 +18,7 @@ import { parseAlarms } from '../alarms';
 import { measureUsage } from '../measureUsage';
 import { chooseBudget } from '../readBudget';
 import { readSizes, type RangeVisitor } from '../readSizes';
-import { holdsKubernetes } from '../../kubernetesRoots';
+import { holdsKubernetes, isRootRefused } from '../../kubernetesRoots';
 import { CountingReader } from '../readers';
 import { openHistory, type HistoryReader } from './historyReader';
 import { Inspector } from './inspector';
@@ -42,10 +44,12 @@ export async function explainUsage(
   const counting = new CountingReader(etcd);
   const past = new PastReader(counting, signal);
   const totals = new UsageTotals(root);
-  const history = await openHistory({ etcd, past, root, totals, selection, signal });
+  const granted = await findGranted({ etcd, root, signal }, selection.prefix);
+  const key = granted ?? rootBytes(root);
+  const history = await openHistory({ etcd, past, key, totals, selection, signal });
   const visit = (): RangeVisitor => startRange(totals, history);
   const narrow = selection.narrow.bind(selection);
-  const measured = await measureUsage({ ...request, etcd, root, visit, narrow });
+  const measured = await measureUsage({ ...request, etcd, root, visit, narrow, granted });
   const ranges = isNarrowed || measured.otherKeys > 0 ? selection.outside(root) : [];
   const isOutsideUnread = !(await readOutside(ranges, { ...request, counting, visit, measured }));
   request.onProgress('history', 0, measured.cost.bytes + counting.cost.bytes);
@@ -80,6 +84,15 @@ export async function explainUsage(
     historyAgeMs,
     cost: addCosts(measured.cost, counting.cost),
   };
+}
+
+/** The selected prefix, if the user may read it but not the root. Throws if both are refused. */
+async function findGranted(from: StorageRead, prefix: string): Promise<Uint8Array | undefined> {
+  if (prefix === '' || !(await isRootRefused(from))) return undefined;
+  const key = utf8(prefix);
+  const range = { key, rangeEnd: prefixEnd(key), countOnly: true };
+  await from.etcd.range(range, { signal: from.signal });
+  return key;
 }
 
 function startRange(totals: UsageTotals, history: HistoryReader): RangeVisitor {

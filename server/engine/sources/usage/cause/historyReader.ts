@@ -1,8 +1,7 @@
 /** Finds the history of a source, in the way that the source allows. */
 import { sum } from '#common/sum';
-import { isEtcdError } from '#engine/etcd/errors';
+import { isEtcdError, noneIfDenied } from '#engine/etcd/errors';
 import type { EtcdReader, KeyValue, OldRevision } from '#engine/etcd/interfaces';
-import { rootBytes } from '#engine/kube/resources/resources';
 import type { DatabaseUsage, HistoryBasis, FamilyOrigin } from '#protocol/etcdUsage';
 import { DeletedObjects } from './deletedObjects';
 import { Heaviest } from '../../history/heaviest';
@@ -34,7 +33,8 @@ export interface HistoryReader {
 export interface HistorySource {
   readonly etcd: EtcdReader;
   readonly past: PastReader;
-  readonly root: string;
+  /** Any key that the user may read. */
+  readonly key: Uint8Array;
   readonly totals: UsageTotals;
   readonly selection: UsageSelection;
   readonly signal: AbortSignal;
@@ -50,20 +50,14 @@ const unknown = (reason: Extract<HistoryBasis, { kind: 'unknown' }>['reason']): 
   basis: { kind: 'unknown', reason },
 });
 
-/** The search counts all keys, which a user with a role for the root alone may not. */
-function noneIfDenied(error: unknown): never[] {
-  if (isEtcdError(error, 'permissionDenied')) return [];
-  throw error;
-}
-
 export async function openHistory(source: HistorySource): Promise<HistoryReader> {
-  const { etcd, past, root, totals, selection, signal } = source;
+  const { etcd, past, key, totals, selection, signal } = source;
   const visitAll = etcd.visitOldRevisions?.bind(etcd);
   if (visitAll !== undefined) {
     const finish = async (): Promise<FoundHistory> => ({
       mostRewritten: await addStoredHistory({
         visitOld: (visit) => visitAll(visit, { signal }),
-        includes: (key) => selection.includes(key, totals.places),
+        includes: (old) => selection.includes(old, totals.places),
         totals,
         top: MAX_REWRITTEN,
       }),
@@ -75,9 +69,9 @@ export async function openHistory(source: HistorySource): Promise<HistoryReader>
     return { finish };
   }
   // The first reply tells whether kine answers.
-  await etcd.range({ key: rootBytes(root), countOnly: true }, { signal });
+  await etcd.range({ key, countOnly: true }, { signal });
   if (etcd.isKine === true) return { finish: () => Promise.resolve(unknown('kine')) };
-  return new LiveReader(source, (await past.window(rootBytes(root))).oldest);
+  return new LiveReader(source, (await past.window(key)).oldest);
 }
 
 class LiveReader implements HistoryReader {
@@ -117,8 +111,8 @@ class LiveReader implements HistoryReader {
   }
 
   private async estimate(databases: readonly DatabaseUsage[]): Promise<FoundHistory> {
-    const { past, root, totals } = this.source;
-    const window = await past.window(rootBytes(root), this.oldest);
+    const { past, key, totals } = this.source;
+    const window = await past.window(key, this.oldest);
     const rewritten = await this.rewritten.estimate(window.oldest);
     const oldWrites = sum(rewritten.map((history) => history.oldWrites));
     const oldBytes = sum(rewritten.map((history) => history.bytes));
@@ -127,6 +121,7 @@ class LiveReader implements HistoryReader {
       databases.length === 0 ? 0 : Math.min(...databases.map((each) => each.inUseBytes));
     const room = inUse / MIN_PAGE_OVERHEAD - totals.total.live.bytes - oldBytes;
     const searches = revisions > 0 && room > MIN_UNEXPLAINED * inUse && !this.rewritten.isPartial;
+    // The search counts all keys, which a user with a limited role may not.
     const deleted = searches
       ? await this.deleted.estimate(window, revisions, room).catch(noneIfDenied)
       : [];

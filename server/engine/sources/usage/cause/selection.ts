@@ -12,7 +12,7 @@ const EDGE = Uint8Array.of(0);
 export class UsageSelection {
   /** An empty prefix or namespace selects all. */
   constructor(
-    private readonly prefix = '',
+    readonly prefix = '',
     readonly namespace = '',
   ) {}
 

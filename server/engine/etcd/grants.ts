@@ -1,0 +1,78 @@
+/** Asks etcd what the logged-in user may read. No other file calls `UserGet` or `RoleGet`. */
+import { compareBytes, equalBytes, prefixEnd, startsWithBytes } from '#common/bytes';
+import type { Clock } from '#common/clock';
+import { isEtcdError, type Grant } from './errors';
+import { decodeReply, type WithHeader } from './replies';
+import type { Codec } from './rpc/codec';
+import { roleGetRequest, roleGetResponse, userGetRequest, userGetResponse } from './rpc/codecs';
+import { Permission_Type, type Permission } from './rpc/generated/rpc_pb';
+import type { PlainMessage } from './rpc/messages';
+import type { CallPlan, Session } from './session';
+import { unaryCall } from './unaryCall';
+
+/** Both calls pass through etcd's raft log, so a run of refusals shares one answer. */
+const KEEP_MS = 10_000;
+/** Without a leader the calls hang, and the refusal must not wait a minute for a hint. */
+const DEADLINE_MS = 10_000;
+
+export class OwnGrants {
+  #known: { readonly at: number; readonly grants: readonly Grant[] | undefined } | undefined;
+
+  /** `user` is the login's name, or else the common name of the client certificate. */
+  constructor(
+    private readonly session: Session,
+    private readonly user: string | undefined,
+    private readonly clock: Clock,
+  ) {}
+
+  /** In key order. Undefined if etcd does not tell. */
+  async read(signal: AbortSignal | undefined): Promise<readonly Grant[] | undefined> {
+    if (this.user === undefined) return undefined;
+    const known = this.#known;
+    if (known && this.clock.monotonic() - known.at < KEEP_MS) return known.grants;
+    const grants = await this.#ask(this.user, signal).catch((error: unknown) => {
+      if (!isEtcdError(error) || error.code === 'cancelled') throw error;
+      return undefined;
+    });
+    this.#known = { at: this.clock.monotonic(), grants };
+    return grants;
+  }
+
+  async #ask(name: string, signal: AbortSignal | undefined): Promise<Grant[]> {
+    const { session } = this;
+    const options = { signal, deadlineMs: DEADLINE_MS };
+    const call = <T extends WithHeader>(
+      method: CallPlan['method'],
+      request: Uint8Array,
+      codec: Codec<T>,
+    ): Promise<T> =>
+      session.run({ method, lane: 'calls', options, only: session.current }, async (attempt) =>
+        decodeReply(codec, await unaryCall(attempt, request), attempt),
+      );
+    const { roles } = await call('userGet', userGetRequest.encode({ name }), userGetResponse);
+    const replies = await Promise.all(
+      roles.map((role) => call('roleGet', roleGetRequest.encode({ role }), roleGetResponse)),
+    );
+    const grants = replies
+      .flatMap(({ perm }) => perm)
+      .filter(({ permType }) => permType !== Permission_Type.WRITE)
+      .map(toGrant)
+      .sort((a, b) => compareBytes(a.key, b.key));
+    // Of two equal grants, the first stays.
+    const isCovered = (grant: Grant, i: number): boolean =>
+      grants.some((other, j) => covers(other, grant) && (j < i || !covers(grant, other)));
+    return grants.filter((grant, i) => !isCovered(grant, i));
+  }
+}
+
+function toGrant({ key, rangeEnd }: PlainMessage<Permission>): Grant {
+  if (rangeEnd.length === 0) return { kind: 'key', key };
+  if (equalBytes(rangeEnd, prefixEnd(key))) return { kind: 'prefix', key };
+  return { kind: 'range', key, rangeEnd };
+}
+
+function covers(outer: Grant, inner: Grant): boolean {
+  if (inner.kind === 'range') return false;
+  if (outer.kind === 'prefix') return startsWithBytes(inner.key, outer.key);
+  return outer.kind === 'key' && inner.kind === 'key' && equalBytes(outer.key, inner.key);
+}
