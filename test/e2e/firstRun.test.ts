@@ -41,7 +41,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
       .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().height));
     expect(heights.slice(1).every((height, i) => height >= heights[i]! + 3)).toBe(true);
     expect(await panel.totalsText()).toMatch(
-      /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
+      /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Counted [\d,]+ keys Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );
     expect(await panel.askedText()).toBe('pods -l app=nginx limit 100 · demo');
     expect(await panel.footer.innerText()).toContain('100 rows · more may follow');
