@@ -55,11 +55,15 @@ export function rankObjects(search: Search, context: ManifestCompletionContext):
   // In a template, only the render shows the name.
   const rendered = search.index.entriesOf(search.path).filter(({ object }) => object.anyRelease);
   const names = ownerName === undefined ? rendered.map(({ object }) => object.name) : [ownerName];
-  const words = names.map((name) => asWords(name ?? '')).join('/');
-  const lengthInName = (text = ''): number => (words.includes(asWords(text)) ? text.length : 0);
+  const words = names.map((name) => asWords(name ?? ''));
+  // The selector may belong to any object of the template.
+  const lengthInName = (text = ''): number =>
+    words.length > 0 && words.every((name) => name.includes(asWords(text))) ? text.length : 0;
+  const isOneName = new Set(words).size === 1;
   const evidenceFor = (entry: IndexedObject): Evidence => {
     const { object } = entry;
-    const values = NAME_KEYS.map((key) => object.labels.get(key));
+    // A label that is inside all of several names is usually just the chart's name.
+    const values = isOneName ? NAME_KEYS.map((key) => object.labels.get(key)) : [];
     return {
       fits: hasLabels(object, otherLabels),
       isPolicyTarget: policyLabels !== undefined && hasLabels(object, [...policyLabels]),

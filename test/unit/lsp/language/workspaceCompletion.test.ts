@@ -636,6 +636,30 @@ it('offers no key that a helper in the selector writes already', () => {
   expect(offeredLabels({ ...context, own }, []).map((it) => it.text)).toEqual(['part']);
 });
 
+it("takes a workload's name as evidence only if all objects of a template have it", () => {
+  const first = (...names: string[]): string | undefined => {
+    const index = new ObjectIndex();
+    const render = (name: string, texts: string[]): string => {
+      const path = resolve('/shop/templates', name);
+      const found = new ManifestFile(texts.join('---\n')).analyze().summary?.objects ?? [];
+      const objects = found.map((it) => ({ ...it, anyRelease: 'release' }));
+      index.set(path, { objects, editedKeys: [] });
+      return path;
+    };
+    render('apps.yaml', [app('checkout'), app('till'), workload('web', 'app: shop')]);
+    const services = names.map((name) => named(name, ' {app: any}'));
+    const path = render('services.yaml', services);
+    const text = named('"{{ .Values.name }}"', '\n    ');
+    const context = new ManifestFile(text).completionContextAt(text.indexOf('\n  ports'))!;
+    return offeredLabels(context, [{ index, path }])[0]?.text;
+  };
+  expect(first('till', 'till-headless')).toBe('app: till');
+  expect(first('checkout', 'till')).toBe('app');
+  expect(first('shop-a')).toBe('app: shop');
+  expect(first('shop-a', 'shop-b')).toBe('app');
+  expect(first()).toBe('app');
+});
+
 it("fills a workload's selector from the render, if a helper writes its Pod labels", () => {
   const rendered = (...names: string[]): string[] => {
     const path = resolve('/shop/templates/a.yaml');
