@@ -122,8 +122,8 @@ for (const version of etcdVersions) {
           error: { code: 'permissionDenied' },
         });
       }
-      expect((await refusalOf(client.request('etcdList/resources', null))).failure).toEqual(
-        refused('/registry/…'),
+      expect(await client.request('etcdList/resources', null)).toContainEqual(
+        expect.objectContaining({ name: 'pods' }),
       );
       expect((await refusalOf(client.request('etcdList/namespaces', null))).failure).toEqual(
         refused('/registry/namespaces/…'),

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { compareOf } from '../../../webview/panel/arrange';
 import {
   allColumns,
+  columnText,
   layoutColumns,
   wantedColumns,
   withLeaseColumn,
@@ -134,4 +135,27 @@ it('offers the lease as a column, but does not show it by default', () => {
   const columns = withLeaseColumn(allColumns(null));
   expect(columns.map(({ title }) => title)).toContain('LEASE');
   expect(wantedColumns(columns, [], false)).not.toContain('lease');
+  const [row] = data.rows(0, 1);
+  const compare = compareOf({ column: 'lease', descending: false });
+  expect(compare({ ...row!, lease: '0a' }, { ...row!, lease: '0b' })).toBeLessThan(0);
+});
+
+describe('a cell that is an age', () => {
+  const lastSeen = allColumns({ resource: 'events', headers: ['LAST SEEN'] }).find(
+    ({ cell }) => cell === 0,
+  )!;
+  const seenAt = (time: string) => data.row(0, { cells: ['0s'], times: [time] });
+  const [older, newer] = [seenAt('2026-06-01T11:55:00Z'), seenAt('2026-06-01T11:59:30Z')];
+  const unknown = data.row(0, { cells: ['<unknown>'], times: [''] });
+
+  it('counts on, and is copied as its time', () => {
+    const texts = [older, newer, unknown].map((row) => columnText(lastSeen, row, data.now));
+    expect(texts).toEqual(['5m', '30s', '<unknown>']);
+    expect(lastSeen.copy(older)).toBe('2026-06-01T11:55:00Z');
+  });
+
+  it('sorts by its time, whenever its text was printed', () => {
+    const compare = compareOf({ column: lastSeen.id, cell: 0, descending: false });
+    expect([unknown, older, newer].toSorted(compare)).toEqual([newer, older, unknown]);
+  });
 });
