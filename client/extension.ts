@@ -91,7 +91,7 @@ export function activate(context: ExtensionContext): void {
     isEncrypted: isEncryptedKey,
   });
   const extension = context.extensionUri;
-  const objects = new ObjectDocuments(lsp);
+  const objects = new ObjectDocuments(lsp, status);
   const historyView = new HistoryView(lsp, status, objects);
   const access = editorAccess(status);
   const comparison = new WaysComparison(extension, { lsp, access });

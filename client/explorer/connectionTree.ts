@@ -240,6 +240,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
         resource,
         namespace,
         keys,
+        countedAt: Date.now(),
         namespaced: true,
         prefix: `${prefix}${namespace}/`,
       }));

@@ -26,6 +26,8 @@ export interface StoredNode {
   readonly prefix: string;
   /** Undefined if the source does not know. */
   readonly keys?: number;
+  /** When `keys` arrived, in milliseconds since 1970. */
+  readonly countedAt?: number;
   /** Undefined until it was estimated. */
   bytes?: number;
   readonly namespaced: boolean;
@@ -62,10 +64,19 @@ export interface MessageNode {
 export type ExplorerNode =
   ConnectionNode | StoredNode | MoreNode | OtherKeysNode | ConnectNode | MessageNode;
 
-/** Resources shown before the rest is folded. */
-const MAX_SHOWN = 12;
+/** Resources shown before the rest is folded, unless the everyday ones need more rows. */
+const USUALLY_SHOWN = 12;
 /** If sizes are known, this many largest resources come before those with the most objects. */
 const MAX_LARGEST = 6;
+/** The largest of the other resources are shown however many everyday ones there are. */
+const MIN_OTHERS = 2;
+
+/** These come first, always in this order. */
+const EVERYDAY = [
+  ...['pods', 'deployments.apps', 'services', 'nodes', 'namespaces', 'events', 'configmaps'],
+  ...['secrets', 'replicasets.apps', 'statefulsets.apps', 'daemonsets.apps', 'jobs.batch'],
+  ...['cronjobs.batch', 'persistentvolumeclaims'],
+];
 
 /** Empty without a connection, so that VS Code shows the welcome view. */
 export function connectionNodes(
@@ -118,6 +129,7 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   const nodes = stored.map((each): StoredNode => ({
     kind: 'resource',
     namespace: '',
+    countedAt: Date.now(),
     ...each,
     ...(!hasKeys && { prefix: '' }),
   }));
@@ -127,15 +139,19 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
     .filter(({ bytes = 0 }) => bytes > 0)
     .sort((a, b) => (b.bytes ?? 0) - (a.bytes ?? 0))
     .slice(0, MAX_LARGEST);
-  const ranked = [...new Set([...largest, ...nodes])];
+  const everyday = EVERYDAY.flatMap(
+    (name) => nodes.find(({ resource }) => resource === name) ?? [],
+  );
+  const ranked = [...new Set([...everyday, ...largest, ...nodes])];
+  const shown = Math.max(USUALLY_SHOWN, everyday.length + MIN_OTHERS);
   const rows: ExplorerNode[] =
-    ranked.length <= MAX_SHOWN + 1
+    ranked.length <= shown + 1
       ? ranked
-      : [...ranked.slice(0, MAX_SHOWN), { kind: 'more', nodes: ranked.slice(MAX_SHOWN) }];
+      : [...ranked.slice(0, shown), { kind: 'more', nodes: ranked.slice(shown) }];
   return isCounted ? rows : [note, ...rows];
 }
 
-/** The largest resources of a read that is still running, below a row that says so. */
+/** The first resources of a read that is still running, below a row that says so. */
 export function partialNodes(soFar: readonly StoredResource[]): ExplorerNode[] {
   const text = `Reading… ${counted(soFar.length, 'resource')} so far`;
   const rows = resourceNodes(soFar, true).filter(({ kind }) => kind === 'resource');
@@ -154,6 +170,7 @@ export function keyNodes(level: KeyLevel, isDamaged: boolean): ExplorerNode[] {
     prefix: withoutQuotes(entry.resource),
     namespace: '',
     namespaced: false,
+    countedAt: Date.now(),
   }));
   if (notes) return [...nodes, ...notes.map((text): MessageNode => ({ kind: 'message', text }))];
   const text = `${counted(keysLeft, 'more key')}: a level shows ${MAX_LEVEL_ENTRIES} rows. List the prefix to see all.`;

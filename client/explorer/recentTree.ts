@@ -51,7 +51,7 @@ export class RecentTree implements TreeDataProvider<HistoryEntry> {
   }
 
   getChildren(entry?: HistoryEntry): HistoryEntry[] {
-    return entry === undefined ? this.history.entries().slice(0, MAX_RUNS) : [];
+    return entry === undefined ? this.history.withoutRepeats().slice(0, MAX_RUNS) : [];
   }
 
   dispose(): void {

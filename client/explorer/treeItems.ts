@@ -2,6 +2,7 @@
 import { ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState } from 'vscode';
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { cellText, plainText } from '#common/text/escape';
+import { timeText } from '#common/text/time';
 import { commands, settingIn } from '#protocol/names';
 import { sourceIcon, sourceKey } from '../connections/knownSource';
 import { storedTexts } from './nodes';
@@ -65,7 +66,7 @@ function storedIcon({ kind, resource }: StoredNode): string {
 }
 
 export function storedItem(node: StoredNode): TreeItem {
-  const { kind, namespaced, prefix, keys } = node;
+  const { kind, namespaced, prefix, keys, countedAt } = node;
   const { label, description } = storedTexts(node);
   const hasChildren = kind === 'prefix' || (kind === 'resource' && namespaced && prefix !== '');
   const item = new TreeItem(label, hasChildren ? Collapsed : None);
@@ -73,6 +74,9 @@ export function storedItem(node: StoredNode): TreeItem {
   const counter = keys === undefined ? 'The count is unknown' : 'Estimated by the API server';
   // Screen readers read it in place of the label.
   item.tooltip = `${label} ${description}\n${plainText(prefix) || counter}`;
+  // The row may stay for days, so the time always has its date.
+  if (keys !== undefined && countedAt !== undefined)
+    item.tooltip += `\nCounted at ${timeText(countedAt, 0)}`;
   item.iconPath = new ThemeIcon(storedIcon(node));
   const withKeys = kind === 'namespace' ? 'stored.keys.namespace' : 'stored.keys';
   item.contextValue = prefix === '' ? 'stored' : withKeys;

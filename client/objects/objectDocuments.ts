@@ -12,6 +12,7 @@ import {
 } from 'vscode';
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
 import type { TextDocumentShowOptions } from 'vscode';
+import { cellText } from '#common/text/escape';
 import type { Change } from '#protocol/history';
 import type { HistorySubject, RecoverySubject } from '#protocol/historyParams';
 import { linkTitles, type LinkName } from '#protocol/links';
@@ -24,8 +25,9 @@ import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
 import type { LspCaller } from '../lsp/lspClient';
 import { failureOfRequest, refused } from '../lsp/failure';
+import type { StatusStore } from '../status/statusStore';
 import { firstChangedLine } from './firstChangedLine';
-import { findKind, objectName, objectPath, objectText, SHOW_RECOVERY } from './objectText';
+import { findKind, objectName, objectPath, objectText, SHOW_RECOVERY, tabName } from './objectText';
 
 const reveal = 'Reveal values';
 
@@ -58,7 +60,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   private readonly linked = new Map<string, Pick<OpenedObject, 'links' | 'connectionNumber'>>();
   private readonly subscriptions;
 
-  constructor(private readonly lsp: LspCaller) {
+  constructor(
+    private readonly lsp: LspCaller,
+    private readonly store: Pick<StatusStore, 'status'>,
+  ) {
     this.subscriptions = [
       this.changed,
       this.lensesChanged,
@@ -134,7 +139,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const links = this.linked.get(document)?.links;
     return (Object.keys(linkTitles) as LinkName[]).flatMap((name) => {
       const link = links?.[name];
-      return link && 'query' in link ? [{ name, query: link.query }] : [];
+      // A lens cannot set the panel's filter.
+      return link && 'query' in link && !link.filter ? [{ name, query: link.query }] : [];
     });
   }
 
@@ -274,8 +280,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     sides: readonly Shown[],
     options: TextDocumentShowOptions,
   ): Promise<void> {
-    const name = objectName(objectPath(sides[0]?.object.title ?? '').slice(1));
-    const title = `${name} (revision ${sides.map(({ params }) => params.revision).join(' ↔ ')})`;
+    const object = sides[0]?.object;
+    const name = tabName(object?.title ?? '');
+    const revisions = sides.map(({ params }) => params.revision).join(' ↔ ');
+    const title = `${name} (${cellText(this.sourceName(object?.connectionNumber))}, revision ${revisions})`;
     const [left, right] = sides.map(({ uri }) => uri);
     const [before = '', after = ''] = sides.map(shownText);
     const line = firstChangedLine(before, after);
@@ -283,13 +291,21 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
       line === undefined ? options : { ...options, selection: new Range(line, 0, line, 0) };
     if (right) await vscodeCommands.executeCommand('vscode.diff', left, right, title, atChange);
     else await vscodeCommands.executeCommand('vscode.open', left, options, title);
-    if (sides.some(({ object }) => object.masked)) void this.offerToReveal(name, sides);
+    if (sides.some((side) => side.object.masked)) void this.offerToReveal(name, sides);
+  }
+
+  /** The history's rows outlast their connection. */
+  private sourceName(readBy: number | undefined): string {
+    const { status } = this.store;
+    const isOpen = status.state === 'connected' && status.connectionNumber === readBy;
+    return isOpen ? status.name : 'earlier connection';
   }
 
   private keep(object: OpenedObject, params: OpenObjectParams, isWhole = false): Shown {
     // Keeps the URI distinct from documents restored from an earlier session.
     const query = randomUUID();
-    const uri = Uri.from({ scheme: objectScheme, path: objectPath(object.title), query });
+    const path = objectPath(object.title, this.sourceName(object.connectionNumber));
+    const uri = Uri.from({ scheme: objectScheme, path, query });
     const shown = { uri, object, params, isWhole };
     this.shown.set(uri.toString(), shown);
     this.offerLenses(uri, object, params);

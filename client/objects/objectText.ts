@@ -30,13 +30,17 @@ export function objectText(
   return `${lines.map((line) => `# ${line}`).join('\n')}\n${text}`;
 }
 
-/** A path whose last segment is what the editor's tab says; titles come out of etcd. */
-export function objectPath(title: string): string {
-  const name = objectName(title)
-    .replace(/[\p{C}\p{Z}\\:?*"<>|#%]+/gu, ' ')
-    .trim();
-  const short = truncate(name, MAX_TITLE_LENGTH);
-  return `/${short.replace(/^\/+/, '') || 'object'}${EXTENSION.exec(title)?.[0] ?? '.yaml'}`;
+const inPath = (text: string): string =>
+  truncate(text.replace(/[\p{C}\p{Z}\\:?*"<>|#%]+/gu, ' ').trim(), MAX_TITLE_LENGTH);
+
+/** The object's name in the title of a tab; titles come out of etcd. */
+export const tabName = (title: string): string =>
+  inPath(objectName(title)).replace(/^\/+/, '') || 'object';
+
+/** A path whose last segment is what the editor's tab says: `web-1 (prod).yaml`. */
+export function objectPath(title: string, source: string): string {
+  const extension = EXTENSION.exec(title)?.[0] ?? '.yaml';
+  return `/${tabName(title)} (${inPath(source.replaceAll('/', ' '))})${extension}`;
 }
 
 export function objectName(title: string): string {

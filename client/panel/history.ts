@@ -1,6 +1,7 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
 import { headAndTail } from '#protocol/keptRequests';
 import { HistoryEntry } from '#protocol/model';
+import { queryText } from '#protocol/queryText';
 import { fits } from '#protocol/schema';
 import type { Memory } from '../common/memory';
 
@@ -9,6 +10,10 @@ export const maxRuns = 50;
 export const maxSize = 512 * 1024;
 
 export const historyKey = 'etcdList.history';
+
+/** Equal for runs of one query on one connection. */
+const repeatKey = ({ connection, query }: HistoryEntry): string =>
+  JSON.stringify([connection, queryText(query), query.readMode]);
 
 export class History {
   constructor(private readonly memory: Memory) {}
@@ -19,6 +24,13 @@ export class History {
     return Array.isArray(kept) ? kept.filter((entry) => fits(HistoryEntry, entry)) : [];
   }
 
+  /** The newest run of each query. */
+  withoutRepeats(): readonly HistoryEntry[] {
+    const entries = this.entries();
+    const keys = entries.map(repeatKey);
+    return entries.filter((entry, index) => keys.indexOf(repeatKey(entry)) === index);
+  }
+
   /** A continued list replaces its earlier entry, which has the same start time. */
   async add(entry: HistoryEntry): Promise<readonly HistoryEntry[]> {
     const others = this.entries().filter(({ at }) => !(entry.isContinued && at === entry.at));
@@ -27,8 +39,9 @@ export class History {
     return entries;
   }
 
+  /** Also removes the query's earlier runs, one of which would take its row in Recent. */
   async remove(entry: HistoryEntry): Promise<void> {
-    const others = this.entries().filter(({ at }) => at !== entry.at);
+    const others = this.entries().filter((each) => repeatKey(each) !== repeatKey(entry));
     await this.memory.update(historyKey, others);
   }
 

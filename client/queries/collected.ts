@@ -66,7 +66,7 @@ export class Collected implements Result {
       case 'columns':
         return;
       case 'notice':
-        if (this.notices.length < MAX_NOTICES) this.notices.push(body.text);
+        if (!body.isProgress && this.notices.length < MAX_NOTICES) this.notices.push(body.text);
     }
   }
 

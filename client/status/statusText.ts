@@ -110,15 +110,15 @@ function longAnswer(answer: RangeStreamAnswer): string {
     case 'notSupported': {
       const who = answer.byProxy
         ? "RangeStream is not supported through etcd's proxy"
-        : 'RangeStream is not supported';
+        : 'RangeStream is not supported (it needs etcd 3.7)';
       const at = answer.retryAt;
       const next = at === undefined ? '' : `; next try at ${timeOfDay(at)}`;
-      return `${who}: lists are read in pages${next}`;
+      return `${who}: a list without a limit arrives as one reply${next}`;
     }
     case 'unknown':
       return `RangeStream support is unknown: ${answer.reason.replace(/\.$/, '')}`;
     case 'gateOff':
-      return 'RangeStream is turned off in this extension: lists are read in pages';
+      return 'RangeStream is turned off in this extension: a list without a limit arrives as one reply';
   }
 }
 

@@ -175,7 +175,6 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
   showDeleted: {
     title: 'Show deleted objects',
     icon: 'history',
-    palette: false,
     menus: [
       onRow('connections', '1_list', KEYS_ROW),
       onRow('connections', '1_read@2', String.raw`viewItem =~ /^(etcd|snapshot|demo)\.open$/`),
@@ -205,7 +204,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
   addConnection: {
     title: 'Add connection…',
     icon: 'add',
-    palette: false,
+    palette: TRUSTED,
     menus: [inViewTitle('connections', 'navigation@1', TRUSTED)],
   },
   importConnection: {
@@ -345,9 +344,9 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     ],
   },
   openSnapshot: {
-    title: 'Open etcd snapshot',
+    title: 'Open etcd snapshot or backup',
     icon: 'archive',
-    palette: false,
+    palette: TRUSTED,
     menus: [
       inViewTitle('connections', '1_add', TRUSTED),
       inMenu('explorer/context', 'navigation@30', DATA_FOLDER),

@@ -12,13 +12,15 @@ interface View {
   readonly container: typeof EXPLORER | typeof PANEL;
   readonly title: string;
   readonly initialSize?: number;
+  /** Until the user opens the view. */
+  readonly visibility?: 'collapsed';
   readonly icon?: string;
   readonly when?: string;
 }
 
 const VIEWS: Readonly<Record<ViewName, View>> = {
   connections: { container: EXPLORER, title: 'Connections', initialSize: 4 },
-  queries: { container: EXPLORER, title: 'Queries', initialSize: 1 },
+  queries: { container: EXPLORER, title: 'Queries', initialSize: 1, visibility: 'collapsed' },
   recent: { container: EXPLORER, title: 'Recent', initialSize: 1 },
   clientLists: {
     container: EXPLORER,

@@ -36,6 +36,13 @@ const STEPS: Readonly<Record<string, Step>> = {
     altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
     completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],
   },
+  own: {
+    title: 'Connect to your own cluster',
+    text: 'A kubeconfig is enough. With etcd or a snapshot, you also see each request of a list. The extension only reads.',
+    buttons: [commandLink('Connect…', 'connect')],
+    altText: 'Three ways to connect: a kubeconfig context, a snapshot or an etcd',
+    completionEvents: ['onContext:etcdList.ownConnected'],
+  },
   token: {
     title: 'Read a continue token',
     text: "A page ends with a token that says where the next page starts, and at which revision. See it in the panel's Token tab, or hover over it in a log.",
@@ -88,13 +95,6 @@ const STEPS: Readonly<Record<string, Step>> = {
     ],
     altText: 'The error "database space exceeded" means that etcd is full',
     completionEvents: ['onCommand:etcdList.explainError'],
-  },
-  own: {
-    title: 'Connect to your own cluster',
-    text: 'A kubeconfig is enough. With etcd or a snapshot, you also see each request of a list. The extension only reads.',
-    buttons: [commandLink('Connect…', 'connect')],
-    altText: 'Three ways to connect: a kubeconfig context, a snapshot or an etcd',
-    completionEvents: ['onContext:etcdList.ownConnected'],
   },
 };
 

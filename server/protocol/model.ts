@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import type { Arriving } from '#common/text/arrivingText';
 import { Failure } from './failure';
-import type { LinkName } from './links';
+import type { LinkName, ObjectProblem } from './links';
 import {
   flag,
   listOf,
@@ -155,6 +155,8 @@ export interface ListRow {
   readonly size: number;
   /** One text for each column header. Sent only if `ListParams.cells` is set. */
   readonly cells?: readonly string[];
+  /** For each cell that is an age, its time in RFC 3339; empty for the other cells. */
+  readonly times?: readonly string[];
   /** The start of a value that is not an object. It may be a password: never store or log it. */
   readonly value?: string;
   /** The stored version and the encryption. Sent with `ListParams.cells`, but not by a context. */
@@ -206,11 +208,15 @@ export const RequestEntry = record({
   revision: text(),
   keys: number,
   matched: number,
+  /** Keys that were fetched but not examined, because the list ended first. Absent if none. */
+  unused: v.exactOptional(number),
   /** etcd's count of the keys from `startKey` to `endKey`. A stream has it only at its end. */
   counted: v.exactOptional(number),
   bytes: number,
   durationMs: number,
   firstByteMs: v.exactOptional(number),
+  /** Time to decode and match a page. Only the panel has it, from `RequestDetails`. */
+  decodeMs: v.exactOptional(number),
   chunks: v.exactOptional(number),
   refused: v.exactOptional(trueOrAbsent),
   /** Our own count or size sample before a list without a limit. */
@@ -219,8 +225,8 @@ export const RequestEntry = record({
 });
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
-/** What the panel's chart needs beyond the receipt. It is not stored. */
-export interface RequestDetails {
+/** What the panel's chart needs beyond the receipt. History does not keep it. */
+export interface RequestDetails extends Pick<RequestEntry, 'decodeMs'> {
   /** For a stream: its chunks, in order. */
   readonly chunkSizes?: readonly { readonly keys: number; readonly matched: number }[];
 }
@@ -289,7 +295,8 @@ export interface ListEvent {
         /** The ends of the pages whose totals these replaced before they were sent. */
         readonly earlierPages?: readonly PageEnd[];
       }
-    | { readonly kind: 'notice'; readonly text: string };
+    // A note of progress says what the list is reading, so it ends with the list.
+    | { readonly kind: 'notice'; readonly text: string; readonly isProgress?: true };
 }
 
 /** The token of a page, and the rows of its list up to there. */
@@ -361,6 +368,8 @@ export const OpenObjectParams = record({
   reveal: flag,
   /** From `ListRow.foundIn`. */
   field: v.exactOptional(text(8192)),
+  /** Return only the `ObjectSummary`, which takes one read. */
+  summaryOnly: v.exactOptional(flag),
   /** Fail if the revision is compacted, rather than return the latest state. */
   needsRevision: v.exactOptional(flag),
   /** The connection that listed the row. Any other refuses the request. */
@@ -369,12 +378,23 @@ export const OpenObjectParams = record({
 export type OpenObjectParams = TypeOf<typeof OpenObjectParams>;
 
 /** A query to run, or a sentence that says why there is nothing to list. */
-export type Link = { readonly query: ListQuery } | { readonly whyNot: string };
+export type Link =
+  /** `filter` is the text for Filter, if the query alone returns too much. */
+  { readonly query: ListQuery; readonly filter?: string } | { readonly whyNot: string };
 
 /** Has only the links that fit the object's kind. */
 export type ObjectLinks = Readonly<Partial<Record<LinkName, Link>>>;
 
-export interface OpenedObject {
+export interface ObjectSummary {
+  /** The revision that was asked for is compacted, so this is the latest state. */
+  readonly isCompacted?: true;
+  /** Absent for a value that is damaged or not an object. */
+  readonly links?: ObjectLinks;
+  /** Only with `summaryOnly`. */
+  readonly problems?: readonly ObjectProblem[];
+}
+
+export interface OpenedObject extends ObjectSummary {
   readonly title: string;
   /** YAML, without `managedFields` as kubectl prints it. */
   readonly text: string;
@@ -387,10 +407,6 @@ export interface OpenedObject {
   readonly masked: boolean;
   /** The object's key in hex; absent if the source has no history. */
   readonly historyKey?: string;
-  /** The revision that was asked for is compacted, so this is the latest state. */
-  readonly isCompacted?: true;
-  /** Absent for a value that is damaged or not an object. */
-  readonly links?: ObjectLinks;
   /** Identifies the connection that read the object. */
   readonly connectionNumber: number;
 }

@@ -3,6 +3,9 @@ import { MAX_NAME_LENGTH, record, text, valueIfValid, type TypeOf } from './sche
 
 export const objectScheme = 'etcd-list';
 
+/** Such a document may be of another cluster or revision than the open connection shows. */
+export const isStoredObjectUri = (uri: string): boolean => uri.startsWith(`${objectScheme}:`);
+
 export const ObjectAddress = record({
   /** The name of the connection. Any other refuses to read the object. */
   cluster: text(),
@@ -15,7 +18,7 @@ export type ObjectAddress = TypeOf<typeof ObjectAddress>;
 
 /** The editor shows the path, which must not look like a file's. The query says what to read. */
 export function objectUri({ cluster, resource, namespace, name }: ObjectAddress): string {
-  const path = [resource, namespace, `${name} (stored).yaml`]
+  const path = [resource, namespace, `${name} (${cluster.replaceAll('/', ' ')}).yaml`]
     .filter(Boolean)
     .map(encodeURIComponent);
   const query = encodeURIComponent(JSON.stringify({ cluster, resource, namespace, name }));

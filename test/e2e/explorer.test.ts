@@ -51,7 +51,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     expect(await code.page.evaluate('toasts')).toEqual([]);
   });
 
-  it('shows what the demo cluster stores, largest first, once it is expanded', async () => {
+  it('shows what the demo cluster stores, once it is expanded', async () => {
     const code = workbench();
     await expand(code, /^Demo cluster/);
     await row(/^pods 20,000 · ~[\d.]+ MB/).waitFor();
@@ -75,6 +75,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
 
   it('shows the queries of the workspace, and runs them', async () => {
     const code = workbench();
+    await code.palette('LIST Explorer: Focus on Queries View');
     await expand(code, /incident\.etcdlist/);
     const panel = await ListPanel.find(code);
     await panel.untilEnded(async () => {

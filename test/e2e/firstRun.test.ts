@@ -68,7 +68,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await cell.click();
     const editor = code.page.locator('.editor-instance .view-lines');
     await editor.filter({ hasText: 'kind: Pod' }).waitFor();
-    await code.page.locator(`.tab.active[data-resource-name="${name}.yaml"]`).waitFor();
+    await code.page.locator(`.tab.active[data-resource-name^="${name} ("]`).waitFor();
     expect((await editor.innerText()).replaceAll('\u00a0', ' ')).toMatch(/labels:\s+app: nginx\n/);
     await code.page.locator('.codelens-decoration', { hasText: 'Show managedFields' }).waitFor();
     await code.screenshot('object');
@@ -105,9 +105,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     const holds = (text: string) =>
       until(`the selector ${text}`, async () => (await labels.inputValue()) === text);
     await fill(labels, 'app=ngnix');
-    await panel.frame
-      .getByText(/No Pod in a sample of 500 has app=ngnix\. Did you mean nginx\?/)
-      .waitFor();
+    await panel.frame.getByText(/No Pod in a sample of 500 has app=ngnix\.$/).waitFor();
     await code.screenshot('typo');
     await keyboard.press('Control+.');
     await holds('app=nginx');

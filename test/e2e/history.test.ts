@@ -69,7 +69,9 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await code.page.locator('.part.panel [role=tree]:focus').waitFor();
       await keyboard.press('Home');
       await keyboard.press('Enter');
-      await code.page.getByRole('tab', { name: /shop\/checkout \(revision 3 ↔ 4\)/ }).waitFor();
+      await code.page
+        .getByRole('tab', { name: /shop\/checkout \(staging, revision 3 ↔ 4\)/ })
+        .waitFor();
       await code.page.locator('.monaco-diff-editor .char-insert').first().waitFor();
       await code.screenshot('history', { x: 352, y: 30, width: 924, height: 660 });
       await keyboard.press('ArrowDown');

@@ -90,7 +90,7 @@ describeVSCode([newestVSCode], { name: 'by keys alone', newWindow: false }, (wor
     const name = await row.getByRole('gridcell').nth(1).innerText();
     await keyboard.press('Enter');
     expect(await editorShows(code, 'kind: Pod')).toContain('generateName: ');
-    await code.page.locator(`.tab.active[data-resource-name="${name}.yaml"]`).waitFor();
+    await code.page.locator(`.tab.active[data-resource-name^="${name} ("]`).waitFor();
 
     await paletteByKeys(code, 'etcd LIST: List resources');
     await panel.focused();

@@ -95,10 +95,14 @@ describeVSCode([newestVSCode], { name: 'recent', settings, newWindow: false }, (
     const code = workbench();
     await code.palette('View: Close All Editors');
     await code.page.keyboard.press('F1');
+    for (const words of ['Connect…', 'Show overview', 'Add connection', 'backup', 'deleted']) {
+      await code.quickBox.fill(`>etcd LIST ${words}`);
+      await code.quickRows
+        .filter({ hasText: new RegExp(`etcd LIST: .*${words}`) })
+        .first()
+        .waitFor();
+    }
     await code.quickBox.fill('>etcd LIST:');
-    for (const title of ['Connect…', 'List resources', 'Show overview'])
-      await code.quickRows.filter({ hasText: `etcd LIST: ${title}` }).waitFor();
-    expect(await code.quickRows.filter({ hasText: 'Add connection' }).count()).toBe(0);
     await code.screenshot('palette');
     await code.page.keyboard.press('Escape');
   });

@@ -188,8 +188,8 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await connectByPalette(code, /^old/);
       await code.statusBarItem(/^etcd old · no RangeStream$/).waitFor();
       await panel.connectedTo('old');
-      expect(await statusTooltip(code, /^etcd old ·/, /in pages\./)).toContain(
-        'RangeStream is not supported: lists are read in pages.',
+      expect(await statusTooltip(code, /^etcd old ·/, /one reply\./)).toContain(
+        'RangeStream is not supported (it needs etcd 3.7): a list without a limit arrives as one reply.',
       );
       await panel.run({ limit: '' });
       const trips = await panel.roundTrips();
@@ -201,7 +201,7 @@ describe.skipIf(etcdMissing('3.4') || etcdMissing('3.7'))('on real etcds', () =>
       await code.screenshot('fallback');
       expect(await statusTooltip(code, /^etcd old ·/, /next try/)).toContainEqual(
         expect.stringMatching(
-          /^RangeStream is not supported: lists are read in pages; next try at \d\d:\d\d\.$/,
+          /^RangeStream is not supported .* arrives as one reply; next try at \d\d:\d\d\.$/,
         ),
       );
     });

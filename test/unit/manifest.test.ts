@@ -19,17 +19,28 @@ const git = spawnSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' }
 const tracked = git.status === 0 ? git.stdout.split('\0').filter(Boolean) : undefined;
 
 describe('package.json', () => {
-  it('has at most 18 commands in the palette, besides those of an open file', () => {
+  it('has at most 21 commands in the palette, besides those of an open file', () => {
     const elsewhere = [false, IN_QUERIES, IN_OBJECT, isManifestContext, isMaskedContext];
     const offered = declaredCommands.filter(({ palette = true }) => !elsewhere.includes(palette));
-    expect(offered.length).toBeLessThanOrEqual(18);
+    expect(offered.length).toBeLessThanOrEqual(21);
     const titles = offered.map(({ title }) => title);
     expect(titles.filter((title) => /^List|sample|demo/.test(title))).toEqual(['List resources']);
     expect(titles.filter((title) => /^(Connect|Add|Import|Open \w+ \w)/.test(title))).toEqual([
       'Connect…',
       'Open kubectl terminal',
+      'Add connection…',
+      'Open etcd snapshot or backup',
     ]);
+    expect(titles).toContain('Show deleted objects');
     expect(titles.filter((title) => title.includes('metrics'))).toHaveLength(1);
+  });
+
+  it("reaches the user's cluster in the third step of the walkthrough, and starts with Queries closed", () => {
+    const { walkthroughs, views } = manifest.contributes;
+    expect(walkthroughs[0]?.steps[2]?.id).toBe('own');
+    expect(views.etcdList).toContainEqual(
+      expect.objectContaining({ id: 'etcdList.queriesView', visibility: 'collapsed' }),
+    );
   });
 
   it('has a menu for each command that the palette hides', () => {

@@ -3,6 +3,8 @@
  * the page for long.
  */
 import type { ListRow } from '#protocol/model';
+import { hasState, isStateWord } from './cellStates';
+import { columnOrder, searchedText, type CompareRows } from './columns';
 
 export interface GridSort {
   /** Name of the column. */
@@ -12,66 +14,20 @@ export interface GridSort {
   readonly descending: boolean;
 }
 
-type Compare = (a: ListRow, b: ListRow) => number;
-
-const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
-/** Digits of any length, by value. */
-const byDigits = (a: string, b: string): number => a.length - b.length || byText(a, b);
-
-function firstLabels(row: ListRow): string {
-  return row.labels.map(([key, value]) => `${key}=${value}`).join(',');
-}
-
-/** Longest first, in seconds. */
-const units: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3600, m: 60, s: 1 };
-
-/** The numeric value of a duration, or of a cell that starts with a number, such as `1/2`. */
-function cellValue(text: string): number | undefined {
-  if (/^(?:\d+[ydhms])+$/.test(text)) {
-    const parts = [...text.matchAll(/(\d+)([ydhms])/g)];
-    return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (units[unit] ?? 0), 0);
-  }
-  const [number] = /^\d+(?:\.\d+)?(?![\w.-])/.exec(text) ?? [];
-  return number === undefined ? undefined : Number(number);
-}
-
-/** Numbers by value, and before texts. */
-function byCell(a: string, b: string): number {
-  const [one = Infinity, two = Infinity] = [cellValue(a), cellValue(b)];
-  return one === two ? byText(a, b) : one - two;
-}
-
-const compares: Readonly<Record<string, Compare>> = {
-  namespace: (a, b) => byText(a.namespace, b.namespace),
-  name: (a, b) => byText(a.name, b.name),
-  labels: (a, b) => byText(firstLabels(a), firstLabels(b)),
-  // The younger has the smaller age.
-  age: (a, b) => byText(b.created, a.created),
-  version: (a, b) => byDigits(a.version, b.version),
-  'stored-as': (a, b) => byText(a.storage?.[0] ?? '', b.storage?.[0] ?? ''),
-  encryption: (a, b) => byText(a.storage?.[1] ?? '', b.storage?.[1] ?? ''),
-  'found-in': (a, b) => byText(a.foundIn ?? '', b.foundIn ?? ''),
-  size: (a, b) => a.size - b.size,
-  value: (a, b) => byCell(a.value ?? '', b.value ?? ''),
-};
-
-export function compareOf({ column, cell }: GridSort): Compare {
-  if (cell === undefined) return compares[column] ?? (() => 0);
-  return (a, b) => byCell(a.cells?.[cell] ?? '', b.cells?.[cell] ?? '');
-}
+export const compareOf = ({ column, cell }: GridSort): CompareRows => columnOrder(column, cell);
 
 /** Whether the row has each word of the filter, and no `!word`, without regard to case. */
 export function matchesFilter(row: ListRow, lowerCaseText: string, withValues: boolean): boolean {
-  const { namespace, name, cells = [], foundIn } = row;
-  const value = withValues ? row.value : '';
-  const text = [namespace, name, ...cells, firstLabels(row), foundIn, value]
-    .join(' ')
-    .toLowerCase();
+  const { cells = [] } = row;
+  const text = searchedText(row, withValues).toLowerCase();
   return lowerCaseText.split(/\s+/).every((word) => {
     // The word after it is not typed yet.
     if (word === '!') return true;
-    return word.startsWith('!') ? !text.includes(word.slice(1)) : text.includes(word);
+    if (!word.startsWith('!')) return text.includes(word);
+    const excluded = word.slice(1);
+    // `!completed` must keep a failing Pod that has the label `completed=false`.
+    if (row.value === undefined && isStateWord(excluded)) return !hasState(cells, excluded);
+    return !text.includes(excluded);
   });
 }
 

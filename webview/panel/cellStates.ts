@@ -36,6 +36,28 @@ const WAITING: ReadonlySet<string> = new Set([
   'Terminating',
 ]);
 
+/** States that get no mark in a STATUS cell. */
+const OTHER_STATES = [
+  ...['Running', 'Completed', 'Succeeded', 'Complete', 'Suspended', 'Unknown'],
+  ...['Active', 'Available', 'Bound', 'Released', 'Ready', 'NotReady', 'Normal', 'Warning'],
+];
+
+const STATE_WORDS: ReadonlySet<string> = new Set(
+  [...FAILING, ...WAITING, ...OTHER_STATES].map((state) => state.toLowerCase()),
+);
+
+export const isStateWord = (lowerCaseWord: string): boolean => STATE_WORDS.has(lowerCaseWord);
+
+/** Whether a cell is this state, alone or as in `Init:Error` and `Ready,SchedulingDisabled`. */
+export const hasState = (cells: readonly string[], lowerCaseState: string): boolean =>
+  cells.some((cell) =>
+    cell
+      .toLowerCase()
+      .replace(/^init:/, '')
+      .split(',')
+      .includes(lowerCaseState),
+  );
+
 function statusState(text: string): CellState | undefined {
   if (/^Init:\d+\/\d+$/.test(text)) return 'waiting';
   // A Node's status may go on: `NotReady,SchedulingDisabled`.

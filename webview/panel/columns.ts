@@ -1,10 +1,13 @@
-/** The grid's columns: what each shows of a row, and which of them there is room for. */
+/** The grid's columns: how each shows, sorts, filters and exports a row, and which of them fit. */
 import { cellText } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { labelsText } from '#common/text/rows';
 import { age } from '#common/text/time';
 import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
+import { byCell, byDigits, byText } from './cellOrder';
 import { cellState, type CellState } from './cellStates';
+
+export type CompareRows = (a: ListRow, b: ListRow) => number;
 
 export interface GridColumn {
   /** The key under which its visibility and width are saved. */
@@ -17,6 +20,12 @@ export interface GridColumn {
   readonly copy: (row: ListRow) => string;
   /** The text to display; defaults to the copied value. */
   readonly text?: (row: ListRow, now: number) => string;
+  /** Defaults to the order of the copied values as texts. */
+  readonly compare?: CompareRows;
+  /** Filter searches its copied value, even while the column is hidden. */
+  readonly isSearched?: true;
+  /** Its name in a file. Absent if every file has the value already, or none may have it. */
+  readonly exportName?: string;
   /** kubectl shows this column of the resource only with `-o wide`. */
   readonly isWide?: boolean;
   readonly state?: (row: ListRow) => CellState | undefined;
@@ -32,8 +41,8 @@ export function columnText({ text, copy }: GridColumn, row: ListRow, now: number
 }
 
 const before: readonly GridColumn[] = [
-  { id: 'namespace', title: 'NAMESPACE', copy: ({ namespace }) => namespace },
-  { id: 'name', title: 'NAME', copy: ({ name }) => name },
+  { id: 'namespace', title: 'NAMESPACE', copy: ({ namespace }) => namespace, isSearched: true },
+  { id: 'name', title: 'NAME', copy: ({ name }) => name, isSearched: true },
 ];
 
 const after: readonly GridColumn[] = [
@@ -42,22 +51,57 @@ const after: readonly GridColumn[] = [
     title: 'AGE',
     copy: ({ created }) => created,
     text: ({ created }, now) => age(created, now),
+    // The younger has the smaller age.
+    compare: (a, b) => byText(b.created, a.created),
   },
   {
     id: 'size',
     title: 'SIZE',
     copy: ({ size }) => String(size),
     text: ({ size }) => bytesText(size),
+    compare: (a, b) => a.size - b.size,
   },
-  { id: 'labels', title: 'LABELS', copy: ({ labels }) => labelsText(labels) },
-  { id: 'version', title: 'REVISION', copy: ({ version }) => version },
+  { id: 'labels', title: 'LABELS', copy: ({ labels }) => labelsText(labels), isSearched: true },
+  {
+    id: 'version',
+    title: 'REVISION',
+    copy: ({ version }) => version,
+    compare: (a, b) => byDigits(a.version, b.version),
+  },
 ];
 
 /** Shown only if the user chooses them, and then beside the name, where they need no scrolling. */
 const storageColumns: readonly GridColumn[] = [
-  { id: 'stored-as', title: 'STORED AS', copy: ({ storage }) => storage?.[0] ?? '' },
-  { id: 'encryption', title: 'ENCRYPTION', copy: ({ storage }) => storage?.[1] ?? '' },
+  {
+    id: 'stored-as',
+    title: 'STORED AS',
+    exportName: 'STORED AS',
+    copy: ({ storage }) => storage?.[0] ?? '',
+  },
+  {
+    id: 'encryption',
+    title: 'ENCRYPTION',
+    exportName: 'ENCRYPTION',
+    copy: ({ storage }) => storage?.[1] ?? '',
+  },
 ];
+
+/** A column of the resource. Where the row has the time behind an age, it behaves like AGE. */
+function cellColumn(
+  cell: number,
+): Required<Pick<GridColumn, 'cell' | 'copy' | 'text' | 'compare'>> {
+  const printed = ({ cells }: ListRow): string => cells?.[cell] ?? '';
+  const time = ({ times }: ListRow): string => times?.[cell] ?? '';
+  return {
+    cell,
+    copy: (row) => time(row) || printed(row),
+    text: (row, now) => (time(row) ? age(time(row), now) : cellText(printed(row))),
+    compare: (a, b) =>
+      time(a) && time(b)
+        ? Date.parse(time(b)) - Date.parse(time(a))
+        : byCell(printed(a), printed(b)),
+  };
+}
 
 /**
  * All that can be shown of a list's rows, in order.
@@ -68,13 +112,13 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   const own = headers.map((header, cell): GridColumn => {
     // A definition may give two columns one name.
     const isAgain = headers.indexOf(header) < cell;
-    const id = isAgain ? `=${header} ${cell}` : `=${header}`;
+    const name = isAgain ? `${header} ${cell}` : header;
     return {
-      id,
+      ...cellColumn(cell),
+      id: `=${name}`,
       title: cellText(header),
-      cell,
+      exportName: name,
       isWide: list?.wide?.includes(header) ?? false,
-      copy: ({ cells = [] }) => cells[cell] ?? '',
       state: ({ cells = [] }) => cellState(header, (name) => cells[headers.indexOf(name)] ?? ''),
     };
   });
@@ -84,12 +128,23 @@ export function allColumns(list: ListColumns | null, isJson = false): readonly G
   return [...before, ...(isJson ? [] : storageColumns), ...own, ...rest];
 }
 
-const valueColumn: GridColumn = { id: 'value', title: 'VALUE', copy: ({ value = '' }) => value };
+/** A value may be a password, so no file gets it. */
+const valueColumn: GridColumn = {
+  id: 'value',
+  title: 'VALUE',
+  copy: ({ value = '' }) => value,
+  compare: (a, b) => byCell(a.value ?? '', b.value ?? ''),
+};
 
 export const withValueColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, valueColumn);
 
-const leaseColumn: GridColumn = { id: 'lease', title: 'LEASE', copy: ({ lease = '' }) => lease };
+const leaseColumn: GridColumn = {
+  id: 'lease',
+  title: 'LEASE',
+  exportName: 'LEASE',
+  copy: ({ lease = '' }) => lease,
+};
 
 /** For a list by prefix. Like the storage columns, it is shown only if the user chooses it. */
 export const withLeaseColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
@@ -98,11 +153,30 @@ export const withLeaseColumn = (columns: readonly GridColumn[]): readonly GridCo
 const foundInColumn: GridColumn = {
   id: 'found-in',
   title: 'FOUND IN',
+  exportName: 'FOUND IN',
+  isSearched: true,
   copy: ({ foundIn = '' }) => foundIn,
 };
 
 export const withFoundInColumn = (columns: readonly GridColumn[]): readonly GridColumn[] =>
   columns.toSpliced(before.length, 0, foundInColumn);
+
+const commonColumns = [...allColumns(null), valueColumn, leaseColumn, foundInColumn];
+const searchedColumns = commonColumns.filter(({ isSearched }) => isSearched);
+
+/** The ascending order of the column with this ID, or of the resource's column at `cell`. */
+export function columnOrder(id: string, cell?: number): CompareRows {
+  if (cell !== undefined) return cellColumn(cell).compare;
+  const column = commonColumns.find((each) => each.id === id);
+  if (!column) return () => 0;
+  return column.compare ?? ((a, b) => byText(column.copy(a), column.copy(b)));
+}
+
+/** What Filter searches. VALUE counts only while it is shown, or a match would give it away. */
+export function searchedText(row: ListRow, withValues: boolean): string {
+  const columns = withValues ? [...searchedColumns, valueColumn] : searchedColumns;
+  return [...columns.map(({ copy }) => copy(row)), ...(row.cells ?? [])].join(' ');
+}
 
 /** The columns that the user has asked for in another way than by the Columns menu. */
 export const askedColumns: readonly string[] = [valueColumn.id, foundInColumn.id];

@@ -3,46 +3,72 @@ import { csvText } from '#common/text/csv';
 import { labelsText } from '#common/text/rows';
 import type { ListTotal, RequestEntry, ListRow } from '#protocol/model';
 import { isServed, type ServedPage } from '#protocol/served';
+import type { GridColumn } from './columns';
 
 const csvColumns = ['namespace', 'name', 'labels', 'created', 'resourceVersion', 'size'] as const;
 
-export function toCsv(rows: Iterable<ListRow>): string {
-  const values = Array.from(rows, ({ namespace, name, labels, created, version, size }) => [
-    namespace,
-    name,
-    labelsText(labels),
-    created,
-    version,
-    size,
+/** The rows and columns that the grid shows. */
+export interface ShownTable {
+  readonly rows: Iterable<ListRow>;
+  readonly columns: readonly GridColumn[];
+}
+
+/** The shown columns follow the fields that every file has. */
+const appended = (columns: readonly GridColumn[]): (readonly [string, GridColumn['copy']])[] =>
+  columns.flatMap(({ exportName, copy }) =>
+    exportName === undefined ? [] : [[exportName, copy] as const],
+  );
+
+export function toCsv(rows: Iterable<ListRow>, columns: readonly GridColumn[] = []): string {
+  const more = appended(columns);
+  const values = Array.from(rows, (row) => [
+    row.namespace,
+    row.name,
+    labelsText(row.labels),
+    row.created,
+    row.version,
+    row.size,
+    ...more.map(([, copy]) => copy(row)),
   ]);
-  return csvText(csvColumns, values, { keepControls: true });
+  return csvText([...csvColumns, ...more.map(([name]) => name)], values, { keepControls: true });
 }
 
 /** A label may be named `__proto__`: `fromEntries` defines it as any other. */
-function plainRow(row: ListRow, hasKeys: boolean): object {
-  const { namespace, name, labels, created, version, size, key } = row;
-  return {
-    namespace,
-    name,
-    labels: Object.fromEntries(labels),
-    created,
-    resourceVersion: version,
-    size,
-    ...(hasKeys && { keyHex: key }),
-  };
+function plainRows(
+  rows: Iterable<ListRow>,
+  hasKeys: boolean,
+  columns: readonly GridColumn[],
+): object[] {
+  const more = appended(columns);
+  return Array.from(rows, (row) => ({
+    namespace: row.namespace,
+    name: row.name,
+    labels: Object.fromEntries(row.labels),
+    created: row.created,
+    resourceVersion: row.version,
+    size: row.size,
+    ...(hasKeys && { keyHex: row.key }),
+    ...Object.fromEntries(more.map(([name, copy]) => [name, copy(row)])),
+  }));
 }
 
 /** `hasKeys` is false for rows of an API server, which does not say where it stores them. */
-export function rowsToJson(rows: Iterable<ListRow>, hasKeys = true): string {
-  return `${JSON.stringify(
-    Array.from(rows, (row) => plainRow(row, hasKeys)),
-    null,
-    2,
-  )}\n`;
+export function rowsToJson(
+  rows: Iterable<ListRow>,
+  hasKeys = true,
+  columns: readonly GridColumn[] = [],
+): string {
+  return `${JSON.stringify(plainRows(rows, hasKeys, columns), null, 2)}\n`;
 }
 
-export function toNdjson(rows: Iterable<ListRow>, hasKeys = true): string {
-  return Array.from(rows, (row) => `${JSON.stringify(plainRow(row, hasKeys))}\n`).join('');
+export function toNdjson(
+  rows: Iterable<ListRow>,
+  hasKeys = true,
+  columns: readonly GridColumn[] = [],
+): string {
+  return plainRows(rows, hasKeys, columns)
+    .map((row) => `${JSON.stringify(row)}\n`)
+    .join('');
 }
 
 /**
@@ -53,7 +79,7 @@ export function toReceipt(
   requests: readonly (RequestEntry | ServedPage)[],
   total: ListTotal | null,
 ): string {
-  const pageOnly = { ended: undefined, arriving: undefined, chunkSizes: undefined };
+  const pageOnly = { ended: undefined, arriving: undefined, chunkSizes: undefined, decodeMs: undefined };
   const lines = requests.map((request) =>
     JSON.stringify({ type: 'operation' in request ? 'request' : 'page', ...request, ...pageOnly }),
   );

@@ -1,8 +1,8 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
-import type { ListQuery, QueryCommands, ListRow } from '#protocol/model';
+import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { ExportFormat } from '#protocol/panel';
 import { attempt, reportOtherConnection } from './failures';
-import { fileName, toCsv, rowsToJson, toNdjson, toReceipt } from './exporters';
+import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/panelRpc';
 import { lacksToken } from './savedRun';
 import type { Store } from './store';
@@ -65,13 +65,13 @@ export class Outputs {
     else this.store.dispatch({ type: 'trouble', failure: noCommand(what) });
   }
 
-  export(format: ExportFormat, rows: Iterable<ListRow>): void {
+  export(format: ExportFormat, { rows, columns }: ShownTable): void {
     const { run, watch } = this.store.state;
     if (!run) return;
     const write = {
-      csv: () => toCsv(rows),
-      json: () => rowsToJson(rows, !run.served),
-      ndjson: () => toNdjson(rows, !run.served),
+      csv: () => toCsv(rows, columns),
+      json: () => rowsToJson(rows, !run.served, columns),
+      ndjson: () => toNdjson(rows, !run.served, columns),
       receipt: () =>
         toReceipt(run.served ? run.pages.filter(({ ended }) => ended) : run.requests, run.total),
     };

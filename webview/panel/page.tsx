@@ -86,7 +86,7 @@ function Panel({ grid, announcer, ...view }: PanelProps): VNode {
           { tab: 'token', title: 'Token', content: <TokenTab {...view} /> },
         ]}
       />
-      <Footer {...view} shownRows={() => grid.shownRows()} />
+      <Footer {...view} shownTable={() => grid.shownTable()} />
       <div class="heard" role="status" aria-live="polite">
         {/* A new element makes a screen reader say the same text again. */}
         <span key={announcer.count}>{announcer.text}</span>

@@ -72,6 +72,8 @@ export interface Run {
   /** As the user wrote it. The next page's token is in `total.continue`. */
   readonly query: ListQuery;
   readonly follow: boolean;
+  /** Why its last list was started; absent for the first. */
+  readonly cause?: RunCause;
   readonly phase: Phase;
   readonly nextSeq: number;
   /** The number of events that never arrived. */
@@ -100,6 +102,8 @@ export interface Run {
   /** The continue token of each page that had one, in order. A past run has only its last. */
   readonly tokens: readonly Resume[];
   readonly notices: readonly string[];
+  /** What the running list reads besides its objects. */
+  readonly progressNote?: string | undefined;
   /** The first of the skipped objects. A past run has only their number. */
   readonly unreadable: readonly UnreadableEntry[];
   readonly skipped: number;
@@ -196,6 +200,7 @@ export function continuedRun(
     ...run,
     listId,
     follow,
+    cause,
     phase: 'running',
     nextSeq: 0,
     requestOffset: requestsOf(run).length,

@@ -62,7 +62,8 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       draft.kind = body.columns.kind ?? null;
       return;
     case 'notice':
-      draft.notices = [...draft.notices, body.text];
+      if (body.isProgress) draft.progressNote = body.text;
+      else draft.notices = [...draft.notices, body.text];
   }
 }
 
@@ -125,6 +126,7 @@ function ended(run: Run, failure: Failure | undefined): Run {
     phase: cancelled ? 'stopped' : failure ? 'failed' : 'done',
     interrupted: failure ? [...run.interrupted, ...afterLastPage(run)] : run.interrupted,
     failure: cancelled ? null : (failure ?? null),
+    progressNote: undefined,
     notices: reason.length > 0 ? [...run.notices, ...reason] : run.notices,
     requests: run.requests.map(asEnded),
     pages: run.pages.map(asEnded),

@@ -1,5 +1,6 @@
 /** Messages that depend on the state. */
 import { truncate } from '#common/text/escape';
+import type { QueryProblem } from '#protocol/check';
 import { CONNECTION_CHANGED } from '#protocol/checkThenList';
 import type { Failure } from '#protocol/errors';
 import type { ListQuery } from '#protocol/model';
@@ -84,3 +85,13 @@ export const connectionChanged: Failure = {
   code: 'cancelled',
   sentence: CONNECTION_CHANGED,
 };
+
+/** The message without its closing "Did you mean…?", if a button beside it asks the same. */
+export function messageBesideFixes({
+  message,
+  fixes = [],
+}: Pick<QueryProblem, 'message' | 'fixes'>): string {
+  const [question] = /Did you mean .*\?$/.exec(message) ?? [];
+  const isRepeated = question && fixes.some(({ title }) => title.startsWith(question));
+  return isRepeated ? message.slice(0, -question.length).trimEnd() : message;
+}

@@ -50,10 +50,10 @@ function answerText(answer: RangeStreamAnswer): string {
     case 'supported':
       return 'RangeStream is supported.';
     case 'notSupported':
-      return 'RangeStream is not supported: lists are read in pages.';
+      return 'RangeStream is not supported: a list without a limit arrives as one reply.';
     case 'unknown':
       return `RangeStream is unknown: ${answer.reason}`;
     case 'gateOff':
-      return 'The gate EtcdRangeStream is off: lists are read in pages.';
+      return 'The gate EtcdRangeStream is off: a list without a limit arrives as one reply.';
   }
 }

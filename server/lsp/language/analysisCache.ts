@@ -1,4 +1,5 @@
 /** The analyses of open documents, one for each version. */
+import { isStoredObjectUri } from '#protocol/storedObject';
 import { checkFile } from '#selectors/checks/checkFile';
 import type { ClusterView } from '#selectors/checks/cluster/clusterView';
 import type { CheckedTemplate } from '#selectors/helm/model';
@@ -69,7 +70,10 @@ export class AnalysisCache {
     if (cached?.version !== version)
       cached = { version, result: this.worker.request(document, 'analyze', null) };
     this.byUri.set(uri, cached);
-    const result = await cached.result;
+    let result = await cached.result;
+    // Without selectors, nothing in the document is counted on the open connection.
+    if (result.answered && isStoredObjectUri(uri))
+      result = { ...result, value: { ...result.value, selectors: [] } };
     if (!result.answered || this.byUri.get(uri) !== cached) return [cached, result];
     cached.place ??= this.objects.setOpen(uri, result.value.summary, document.getText());
     return [cached, result, cached.place];

@@ -20,6 +20,7 @@ import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import type { SelectedObjects } from '#protocol/explorer';
 import type { HoverText } from '#protocol/model';
 import { commands } from '#protocol/names';
+import { isStoredObjectUri } from '#protocol/storedObject';
 import type { AnalysisCache, AnalysisResult } from './analysisCache';
 import { renderedHover } from './chartFeatures';
 import { clusterNote, ownersText } from './clusterFeatures';
@@ -51,6 +52,7 @@ export async function hoverSelector(
 ): Promise<HoverText | null> {
   const { stored, analyses } = parts;
   const { uri, version } = document;
+  if (isStoredObjectUri(uri)) return null;
   const offset = document.offsetAt(position);
   const selector = await countedSelectorAt(parts, document, offset, signal);
   const template = analyses.charts?.templateOf(document);

@@ -119,6 +119,12 @@ function rowReporter(progress: Progress | undefined, clock: Clock) {
   };
 }
 
+const PROGRESS_NOTICES: readonly ListNotice['kind'][] = [
+  'readingDefinition',
+  'searching',
+  'checkingShortName',
+];
+
 /** Rejects only if nothing was read. Later failures are in the result. */
 async function list(
   params: ListParams,
@@ -129,14 +135,17 @@ async function list(
   const { events, progress, clock, served, signal } = running;
   const { query, follow } = params;
   const notice = (listNotice: ListNotice): void =>
-    events.notice(cellText(noticeText(listNotice, noticeAdvice(connection))));
+    events.notice(
+      cellText(noticeText(listNotice, noticeAdvice(connection))),
+      PROGRESS_NOTICES.includes(listNotice.kind),
+    );
   const request = toListRequest(pageQuery(params), follow);
   const needsColumns = params.cells === true;
   const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });
   const opened = await openList(params, prepared, connection, deps, running);
   const unreadable: UnreadableEntry[] = [];
   const columns = sendColumns(params, prepared.target, events);
-  const trackDetails = needsColumns ? trackRequestDetails() : undefined;
+  const trackDetails = needsColumns ? trackRequestDetails(clock) : undefined;
   const withStorage = needsColumns && connection.source.cannot.keys === undefined;
   const reportRows = rowReporter(progress, deps.clock);
   const handlers: ListHandlers = {
@@ -150,7 +159,8 @@ async function list(
       );
     },
     request: (record, state) => {
-      events.request(requestToJson(record, Number), state, trackDetails?.(record), record.arriving);
+      const details = trackDetails?.(record, state);
+      events.request(requestToJson(record, Number), state, details, record.arriving);
       if (state === 'done' && provesRangeStream(record)) connection.noteStream?.('streamed');
     },
     fallback: () => connection.noteStream?.('refused'),

@@ -104,8 +104,8 @@ export class ListEventSender {
     this.push({ kind: 'columns', columns });
   }
 
-  notice(text: string): void {
-    this.push({ kind: 'notice', text });
+  notice(text: string, isProgress = false): void {
+    this.push({ kind: 'notice', text, ...(isProgress && { isProgress }) });
   }
 
   /** Resolves when the client can take more. Rejects with `failure`. */

@@ -17,8 +17,13 @@ import { pluralKind } from '#engine/kube/resources/pluralKind';
 import { findResource } from '#engine/kube/resources/resources';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
 
-/** The table cells of an object. Empty for values that are not objects. */
-export type CellReader = (object: StoredObject) => readonly string[];
+interface RowCells {
+  readonly cells: readonly string[];
+  readonly times?: readonly string[];
+}
+
+/** The table cells of an object. */
+export type CellReader = (object: StoredObject) => RowCells;
 
 /** Longer cells would not fit on a screen. */
 export const MAX_CELL_LENGTH = 1000;
@@ -36,9 +41,12 @@ export function wideHeaders({ printerColumns, groupResource }: ListTarget): stri
   return columns.filter(({ priority = 0 }) => priority > 0).map(({ name }) => name.toUpperCase());
 }
 
-export function createCellReader({ cells }: TableColumns, now: number): CellReader {
+export function createCellReader({ cells, times }: TableColumns, now: number): CellReader {
   const shorten = (text: string): string => truncate(text, MAX_CELL_LENGTH);
-  return (object) => cells(object, now).map(shorten);
+  return (object) => ({
+    cells: cells(object, now).map(shorten),
+    ...(times && { times: times(object) }),
+  });
 }
 
 /** A value that is not an object uses its key as its name. */
@@ -48,7 +56,7 @@ export function toRow(
   withStorage = false,
 ): ListRow {
   const { object } = stored;
-  const cellsField = cells && { cells: object ? shownCells(object, key, cells) : [] };
+  const cellsField = cells && (object ? shownCells(object, key, cells) : { cells: [] });
   const storage = withStorage && { storage: storageCells(stored) };
   const shared = {
     key: toHex(key),
@@ -79,9 +87,13 @@ function shownValue(key: Uint8Array, value: Uint8Array): string {
   return truncate(utf8Strict(value) ?? '(binary)', MAX_CELL_LENGTH);
 }
 
-function shownCells(object: StoredObject, key: Uint8Array, cells: CellReader): readonly string[] {
+function shownCells(object: StoredObject, key: Uint8Array, read: CellReader): RowCells {
   const isHidden = hasMaskedColumns(object, key);
-  return cells(object).map((text) => (isHidden ? MASK : withoutSecretData(text, object, key)));
+  const { cells: printed, times } = read(object);
+  const cells = printed.map((text) => (isHidden ? MASK : withoutSecretData(text, object, key)));
+  // A cell that is masked or `<unknown>` gets no time.
+  const shownTime = (time: string, at: number): string => (/^\d/.test(cells[at] ?? '') ? time : '');
+  return { cells, ...(times && { times: times.map(shownTime) }) };
 }
 
 function shownLabels(object: StoredObject, key: Uint8Array): ListRow['labels'] {

@@ -436,6 +436,8 @@ describe.skipIf(noBrowser)('the panel', () => {
       .split('\n')
       .map((line) => JSON.parse(line) as ListRow);
     expect(new Set(exported.map(({ namespace }) => namespace))).toEqual(new Set(['kube-system']));
+    expect(exported[0]).toHaveProperty('STATUS');
+    expect(exported[0]).not.toHaveProperty('NOMINATED NODE');
   });
 
   it('shows and runs a query that the host sends', async () => {

@@ -16,7 +16,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
     return { labels: panel.textbox('labels'), keyboard: panel.page.keyboard, host: panel.host };
   };
   const option = (name: RegExp) => panel.page.getByRole('option', { name });
-  const warning = () => panel.page.getByText('No Pod has app=ngnix. Did you mean nginx?');
+  const warning = () => panel.page.getByText('No Pod has app=ngnix.', { exact: true });
   const listed = () =>
     (panel.host.called('list') as ListParams[]).map(({ query }) => query.labelSelector);
   const holds = (name: string, text: string) =>

@@ -35,6 +35,29 @@ describe('the order of rows', () => {
     expect([...arranged(rows, filter, null).order!]).toEqual(kept);
   });
 
+  it.each([
+    ['!Running !Completed', [1, 2, 3, 4, 5]],
+    ['!error', [0, 1, 4, 5]],
+    ['!ready', [0, 1, 2, 3, 5]],
+    ['!import', [0, 1, 3, 4, 5]],
+    ['completed', [1]],
+  ])('excludes a state only by the cells that have it: "%s"', (filter, kept) => {
+    const rows = [
+      data.row(0, { cells: ['Running'] }),
+      data.row(1, { cells: ['ImagePullBackOff'], labels: [['completed', 'false']] }),
+      data.row(2, { cells: ['Error', 'running-node'], name: 'long-running-import' }),
+      data.row(3, { cells: ['Init:Error'] }),
+      data.row(4, { cells: ['Ready,SchedulingDisabled'] }),
+      data.row(5, { cells: ['NotReady'] }),
+    ];
+    expect([...arranged(rows, filter, null).order!]).toEqual(kept);
+  });
+
+  it('excludes a plain key by any word, since it has no state', () => {
+    const rows = [data.row(0, { name: '/jobs/running/1', cells: [], value: '' })];
+    expect(arranged(rows, '!running', null).order).toHaveLength(0);
+  });
+
   it('matches a stable sort by any column', () => {
     const columns = ['namespace', 'name', 'labels', 'age', 'version', 'size'] as const;
     fc.assert(
@@ -83,6 +106,8 @@ describe('the order of rows', () => {
     };
     expect(sorted(['10 (2d ago)', '9', '<none>'])).toEqual(['9', '10 (2d ago)', '<none>']);
     expect(sorted(['3d4h', '12m', '45s', '2y'])).toEqual(['45s', '12m', '3d4h', '2y']);
+    const sizes = ['900', '1k', '1Ki', '500Mi', '1G', '1Gi', '1.5Gi', '20Gi', '1Ti', '<unset>'];
+    expect(sorted(sizes.toReversed())).toEqual(sizes);
     expect(sorted(['10/12', '9/12'])).toEqual(['9/12', '10/12']);
     expect(sorted(['10.0.9.1', '10.0.10.1'])).toEqual(['10.0.10.1', '10.0.9.1']);
   });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { allColumns, withValueColumn } from '../../../webview/panel/columns';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt } from '../../../webview/panel/exporters';
 import { freshRun } from '../../../webview/panel/run';
 import { afterEvents } from '../../../webview/panel/runEvents';
@@ -54,6 +55,29 @@ describe('JSON', () => {
       data.rows(0, 3).map(({ name }) => name),
     );
     expect(toNdjson([])).toBe('');
+  });
+});
+
+describe('the shown columns', () => {
+  const all = allColumns(
+    { resource: 'events', headers: ['TYPE', 'MESSAGE', 'MESSAGE', '=A1'] },
+    true,
+  );
+  const shown = withValueColumn(all.filter(({ id }) => id !== '=TYPE'));
+  const rows = [data.row(3, { cells: ['Warning', 'no room', '@x', '=1+1'], value: 'hunter2' })];
+
+  it('follow the fixed columns of a CSV file, without formulas, hidden columns and values', () => {
+    const [header, line] = toCsv(rows).split('\r\n');
+    expect(toCsv(rows, shown)).toBe(
+      `${header},MESSAGE,MESSAGE 2,'=A1\r\n${line},no room,'@x,'=1+1\r\n`,
+    );
+  });
+
+  it('follow the fixed fields of JSON', () => {
+    const fixed = JSON.parse(toNdjson(rows)) as object;
+    const whole = { ...fixed, MESSAGE: 'no room', 'MESSAGE 2': '@x', '=A1': '=1+1' };
+    expect(toNdjson(rows, true, shown)).toBe(`${JSON.stringify(whole)}\n`);
+    expect(JSON.parse(rowsToJson(rows, true, shown))).toEqual([whole]);
   });
 });
 

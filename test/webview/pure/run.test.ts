@@ -482,3 +482,13 @@ describe('the state', () => {
     expect(state.run).toMatchObject({ past: true, rowCount: 0, total: entry.total });
   });
 });
+
+it('drops a note of progress when the list ends, and keeps the other notes', () => {
+  const run = afterEvents(fresh(), [
+    event(0, { kind: 'notice', text: 'reading', isProgress: true }),
+    event(1, { kind: 'notice', text: 'found' }),
+  ]);
+  expect(run).toMatchObject({ progressNote: 'reading', notices: ['found'] });
+  const ended = afterRefusal(run, 'a', { code: 'etcd', sentence: 'Gone.' });
+  expect(ended).toMatchObject({ progressNote: undefined, notices: ['found'] });
+});

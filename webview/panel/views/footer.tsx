@@ -4,7 +4,8 @@ import { UNCOUNTED_REST } from '#common/text/laterPages';
 import { rowCountText } from '#common/text/rows';
 import { asSentence } from '#common/text/sentences';
 import type { ExportFormat, PanelTab } from '#protocol/panel';
-import type { QueryCommands, ListRow } from '#protocol/model';
+import type { QueryCommands } from '#protocol/model';
+import type { ShownTable } from '../exporters';
 import { canResume, hasNextPage, isElsewhere, type Run } from '../run';
 import { selectorsOf } from '../runPages';
 import { nameOf } from '../state';
@@ -45,10 +46,10 @@ function hasCommand(run: Run, which: keyof QueryCommands): boolean {
 const ofLists: ReadonlySet<PanelTab> = new Set<PanelTab>(['rows', 'roundTrips']);
 
 interface FooterProps extends ViewProps {
-  readonly shownRows: () => Iterable<ListRow>;
+  readonly shownTable: () => ShownTable;
 }
 
-export function Footer({ state, controller, shownRows }: FooterProps): VNode | null {
+export function Footer({ state, controller, shownTable }: FooterProps): VNode | null {
   const { run, tab, status, watch } = state;
   if (run === null) return null;
   const { outputs } = controller;
@@ -68,7 +69,7 @@ export function Footer({ state, controller, shownRows }: FooterProps): VNode | n
       .map(([format, text, detail]) => ({
         text,
         detail,
-        act: () => outputs.export(format, shownRows()),
+        act: () => outputs.export(format, shownTable()),
       }));
   return (
     <section class="footer" aria-label="Row count and actions" hidden={!ofLists.has(tab)}>

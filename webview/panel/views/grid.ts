@@ -5,8 +5,10 @@ import { arrange, type GridSort } from '../arrange';
 import type { GridColumn } from '../columns';
 import { h, setAttribute } from '../dom';
 import type { Controller } from '../controller';
+import type { ShownTable } from '../exporters';
 import { RowModel, type GridItem } from '../rowModel';
 import { hasEnded, type Run } from '../run';
+import { startRow } from '../startRow';
 import { copiedTable } from '../tableText';
 import { GridColumns } from './gridColumns';
 import { GridHead } from './gridHead';
@@ -50,6 +52,8 @@ export class Grid {
   private arranging = 0;
   private isArranging = false;
   private watch = noWatch;
+  /** The rows that Next page brought, until the first of them is shown. */
+  private newRows: ReadonlySet<ListRow> | undefined;
   private filterTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly controller: Controller) {
@@ -107,8 +111,8 @@ export class Grid {
   }
 
   /** The rows as filtered and sorted. */
-  shownRows(): Iterable<ListRow> {
-    return this.model.shown();
+  shownTable(): ShownTable {
+    return { rows: this.model.shown(), columns: this.columns.exported() };
   }
 
   update({ run, watch, tab, columnChoices }: PanelState): void {
@@ -118,11 +122,30 @@ export class Grid {
     this.watch = watch;
     this.look = { ...this.look, isWatching: isOn(watch) };
     const isListed = run?.rowsBefore === 0 && hasEnded(run, this.run);
+    const isPaged = run?.cause === 'nextPage' && !run.follow && hasEnded(run, this.run);
     if (run !== this.run) this.takeRun(run);
+    if (isPaged && tab === 'rows') this.newRows = new Set(this.model.rows.slice(run.rowsBefore));
     this.takeWatchedRows();
     this.refresh();
     const step = isListed ? this.controller.trail.stepOf(run.query) : undefined;
-    if (step) this.keys.start(step.selected);
+    if (step)
+      this.keys.start(
+        step.selected ?? startRow([...this.model.shown()], run?.columns ?? null)?.key,
+      );
+  }
+
+  /** Waits for the order, since a sorted page is spread among the earlier rows. */
+  private showFirstNewRow(): void {
+    const { newRows, rows } = this;
+    if (!newRows || !rows || this.isArranging) return;
+    this.newRows = undefined;
+    for (let position = 0; position < this.model.length; position++) {
+      const item = this.model.at(position);
+      if (item?.kind !== 'row' || !newRows.has(item.row)) continue;
+      rows.top = position;
+      this.keys.go(position, -1, false);
+      return;
+    }
   }
 
   private takeRun(run: Run | null): void {
@@ -273,6 +296,7 @@ export class Grid {
     setAttribute(this.element, 'aria-rowcount', this.model.length + 1);
     this.element.style.setProperty('--rows', String(this.model.length + 1));
     this.rows?.refresh();
+    this.showFirstNewRow();
     this.onChange?.();
   }
 }

@@ -29,6 +29,8 @@ const arrowPx = 14;
 /** The mark before a failing, waiting or unready state. */
 const markPx = 16;
 
+const ONE_OBJECT = /^involvedObject\.kind=[^,]+,involvedObject\.name=/;
+
 const noChoice: ColumnChoice = { widths: [] };
 
 export class GridColumns {
@@ -151,19 +153,30 @@ export class GridColumns {
     return [...items, null, reset];
   }
 
+  /** Export is also offered on another tab, where the grid has no width. */
+  exported(): readonly GridColumn[] {
+    return this.layoutAt(this.grid.clientWidth || document.documentElement.clientWidth).columns;
+  }
+
   private layOut(): void {
     const { clientWidth } = this.grid;
-    if (clientWidth === 0) return;
+    if (clientWidth > 0) this.take(this.layoutAt(clientWidth));
+  }
+
+  private layoutAt(width: number): ColumnsLayout {
     const { sample, run, choice } = this;
     const listed = run?.query.contains ? withFoundInColumn(this.all) : this.all;
     const all = this.showsValues ? withValueColumn(listed) : listed;
     const wanted = wantedColumns(all, sample, (run?.query.namespace ?? '') !== '');
     const room = {
-      width: clientWidth,
+      width,
       isNarrow: isNarrow(),
       needs: (column: GridColumn) => this.needOf(column),
     };
-    this.take(layoutColumns(all, wanted, choice, room));
+    // The Events of one object would all repeat its name.
+    const isOneObject = !choice?.shown && ONE_OBJECT.test(run?.query.fieldSelector ?? '');
+    const offered = isOneObject ? all.filter(({ id }) => id !== '=OBJECT') : all;
+    return layoutColumns(offered, wanted, choice, room);
   }
 
   private take({ columns, tracks, width }: ColumnsLayout): void {

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import type { QueryField, QueryFix, QueryProblem } from '#protocol/check';
 import { sameSelection } from '../query';
-import { shortExcerpt } from '../texts';
+import { messageBesideFixes, shortExcerpt } from '../texts';
 import type { FieldProblem } from '../toolkit';
 import type { PanelState } from '../panelState';
 
@@ -52,7 +52,7 @@ export function Problems({ state, fields, onFix }: ProblemsProps): VNode {
             {after}
           </code>
         )}
-        <span class="message">{message}</span>
+        <span class="message">{messageBesideFixes({ message, fixes })}</span>
         {fixes.map((fix) => (
           <button
             type="button"

@@ -6,7 +6,7 @@ import { queryText } from '#protocol/queryText';
 import { isServed } from '#protocol/served';
 import { serverCountsText, uncountedText } from '#protocol/servedText';
 import type { Controller } from '../controller';
-import { canPin, isPinned, oldFiguresText } from '../pinnedRun';
+import { oldFiguresText } from '../pinnedRun';
 import { isElsewhere, isRunning, progressOf, type Run } from '../run';
 import { runDetails } from '../runDetails';
 import { useRunningSeconds } from '../runningSeconds';
@@ -67,8 +67,8 @@ function Sentence({ run }: { readonly run: Run }): VNode {
 }
 
 function Figures({ state, controller, run }: ViewProps & { readonly run: Run }): VNode {
-  const { store, outputs } = controller;
-  const { counting, tab, detailsOpen, pinned } = state;
+  const { store } = controller;
+  const { counting, tab, detailsOpen } = state;
   const source = sourceText(run, state);
   const explain = (): void => {
     store.dispatch({ type: 'tab', tab: 'explain' });
@@ -83,35 +83,6 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
         {(isRunning(run) || counting) && <ProgressRing />}
         <button type="button" class="menu-button why" hidden={tab === 'explain'} onClick={explain}>
           Why?
-        </button>
-        <button
-          type="button"
-          class="menu-button"
-          aria-expanded={detailsOpen}
-          onClick={() => store.dispatch({ type: 'details', open: !store.state.detailsOpen })}
-        >
-          Details
-          <span class="chevron" aria-hidden="true" />
-        </button>
-        <button
-          type="button"
-          id="pin"
-          class="menu-button"
-          title="Keep the figures of this run, to compare the next ones with it"
-          hidden={!canPin(run)}
-          aria-pressed={isPinned(run, pinned)}
-          onClick={() => store.dispatch({ type: 'pin', isOn: !isPinned(run, pinned) })}
-        >
-          Pin
-        </button>
-        <button
-          type="button"
-          class="menu-button"
-          title="Append this list to a query file"
-          hidden={!canPin(run)}
-          onClick={() => void outputs.saveQuery()}
-        >
-          Save as query
         </button>
       </div>
       {source !== '' && (
@@ -150,11 +121,15 @@ function readNothing(run: Run): boolean {
   return bytes === 0 && fetched === 0;
 }
 
-function notesOf({ notices, lost, unreadable, skipped }: Run, controller: Controller): VNode {
+function notesOf(
+  { notices, progressNote, lost, unreadable, skipped }: Run,
+  controller: Controller,
+): VNode {
   const skippedText = `Skipped ${counted(skipped, 'unreadable object')}`;
   const unnamed = skipped - unreadable.length;
   return (
     <>
+      {progressNote && <p>{progressNote}</p>}
       {notices.flatMap((text) => [
         <p>{text}</p>,
         <Buttons actions={settingActions(controller, text)} />,

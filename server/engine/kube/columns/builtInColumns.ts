@@ -46,12 +46,20 @@ export function builtInColumns(resource: GroupResource): TableColumns | undefine
   const found = findColumns(resource);
   if (found === undefined) return undefined;
   const readObject = cellReader(resource);
+  const names = cellNames(found);
+  const { times } = found;
   return {
-    headers: cellNames(found).map((header) => header.toUpperCase()),
+    headers: names.map((header) => header.toUpperCase()),
     cells: (object, now) => {
       const read = readObject(object);
       return read === undefined ? [] : found.cells(read, now).map(cellText);
     },
+    ...(times && {
+      times: (object) => {
+        const byName = times(readObject(object) ?? {});
+        return names.map((name) => byName[name] ?? '');
+      },
+    }),
   };
 }
 

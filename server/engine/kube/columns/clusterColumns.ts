@@ -67,16 +67,13 @@ function eitherAt(event: JsonObject, ...paths: readonly string[]): string {
   return paths.map((path) => printedTextAt(event, path)).find((text) => text !== '') ?? '';
 }
 
-function eventTimes(event: JsonObject, now: number): readonly [last: string, first: string] {
-  const since = (...paths: readonly string[]): string => {
-    const path = paths.find((one) => printedTextAt(event, one) !== '');
-    return path === undefined ? UNKNOWN_VALUE : sinceAt(event, path, now);
-  };
-  const first = since('firstTimestamp', 'deprecatedFirstTimestamp', 'eventTime');
-  if (printedValueAt(event, 'series') !== undefined)
-    return [since('series.lastObservedTime'), first];
-  const last = since('lastTimestamp', 'deprecatedLastTimestamp');
-  return [last === UNKNOWN_VALUE ? first : last, first];
+function eventTimes(event: JsonObject): Record<'Last Seen' | 'First Seen', string> {
+  const first = eitherAt(event, 'firstTimestamp', 'deprecatedFirstTimestamp', 'eventTime');
+  const last =
+    printedValueAt(event, 'series') === undefined
+      ? eitherAt(event, 'lastTimestamp', 'deprecatedLastTimestamp') || first
+      : printedTextAt(event, 'series.lastObservedTime');
+  return { 'Last Seen': last, 'First Seen': first };
 }
 
 function eventCount(event: JsonObject): number {
@@ -105,19 +102,20 @@ function eventObject(event: JsonObject): string {
 const eventColumns = columns(
   'Last Seen|Type|Reason|Object|Subobject+|Source+|Message|First Seen+|Count+|Name+',
   (event, now) => {
-    const [last, first] = eventTimes(event, now);
+    const times = eventTimes(event);
     return [
-      last,
+      sinceAt(times, 'Last Seen', now),
       printedTextAt(event, 'type'),
       printedTextAt(event, 'reason'),
       eventObject(event),
       eitherAt(event, 'involvedObject.fieldPath', 'regarding.fieldPath'),
       eventSource(event),
       eitherAt(event, 'message', 'note').trim(),
-      first,
+      sinceAt(times, 'First Seen', now),
       eventCount(event),
     ];
   },
+  eventTimes,
 );
 
 export const clusterColumns: ColumnTable = {

@@ -37,6 +37,14 @@ export function customColumns(definitions: readonly ColumnDefinition[]): TableCo
       const object = readableMembers(stored);
       return object === undefined ? [] : columns.map((column) => cellOf(object, column, now));
     },
+    ...(columns.some(({ type }) => type === 'date') && {
+      times: (stored) => {
+        const object = readableMembers(stored) ?? {};
+        return columns.map(({ type, path }) =>
+          type === 'date' ? textOf(firstValue(object, path) ?? '') : '',
+        );
+      },
+    }),
   };
 }
 

@@ -8,14 +8,20 @@ export interface ResourceColumns {
   readonly layout: string;
   /** Without the name, the age and the time of creation. */
   readonly cells: Cells;
+  /** The times behind the columns that show an age, by their names in the layout. */
+  readonly times?: (object: JsonObject) => Readonly<Record<string, string>>;
 }
 
 /**
  * `layout` has the API server's columns, as in `Ready:integer|Age|Node Selector+`. The default type is
  * `string`, and `+` marks a column of `-o wide`. `Name` comes first unless it is listed.
  */
-export function columns(layout: string, cells: Cells): ResourceColumns {
-  return { layout, cells };
+export function columns(
+  layout: string,
+  cells: Cells,
+  times?: ResourceColumns['times'],
+): ResourceColumns {
+  return { layout, cells, ...(times && { times }) };
 }
 
 export function parseLayout(layout: string): ServedColumn[] {

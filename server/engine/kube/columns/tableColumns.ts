@@ -7,6 +7,8 @@ export interface TableColumns {
   readonly headers: readonly string[];
   /** A text for each header, empty where the object has no such value. Untrusted. */
   readonly cells: (object: StoredObject, now: number) => readonly string[];
+  /** For each cell that is an age, the time that it counts from. Absent if no column has one. */
+  readonly times?: (object: StoredObject) => readonly string[];
 }
 
 /** A column of the API's `Table`. kubectl shows a priority above 0 only with `-o wide`. */

@@ -157,6 +157,7 @@ export const workloadColumns: ColumnTable = {
       ...containerCells(printedValueAt(object, 'spec.jobTemplate.spec.template.spec')),
       selectorAt(object, 'spec.jobTemplate.spec.selector'),
     ],
+    (object) => ({ 'Last Schedule': printedTextAt(object, 'status.lastScheduleTime') }),
   ),
   'horizontalpodautoscalers.autoscaling': scalerColumns,
   'poddisruptionbudgets.policy': columns(

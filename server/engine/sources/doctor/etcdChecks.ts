@@ -202,7 +202,10 @@ async function rangeStream(
   const probe = await probeRangeStream(reader, rootBytes(root), { signal });
   signal.throwIfAborted();
   if (probe.answer === 'supported') return { text: 'supported' };
-  const result = probe.answer === 'notSupported' ? 'Lists are read in pages' : 'Support is unknown';
+  const result =
+    probe.answer === 'notSupported'
+      ? 'A list without a limit arrives as one reply'
+      : 'Support is unknown';
   return { text: `${cellText(probe.reason).replace(/\.$/, '')}. ${result}.`, skipped: true };
 }
 

@@ -1,7 +1,7 @@
 import { setImmediate as settle } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { ConnectionTree } from '#client/explorer/connectionTree';
-import type { ExplorerNode } from '#client/explorer/nodes';
+import type { ExplorerNode, StoredNode } from '#client/explorer/nodes';
 import { Emitter } from '#client/common/emitter';
 import type { StatusFacts } from '#client/status/statusText';
 import type { StoredResource } from '#protocol/explorer';
@@ -120,6 +120,11 @@ it('reads nothing before the open connection is expanded, then counts, sizes and
   expect(namespace).toMatchObject({ namespace: 'web', prefix: '/registry/pods/web/' });
   expect(tree.getTreeItem(resource).contextValue).toBe('stored.keys');
   expect(tree.getTreeItem(namespace).contextValue).toBe('stored.keys.namespace');
+  const [prefix] = await tree.getChildren({ kind: 'otherKeys' });
+  for (const node of [resource, namespace, prefix!])
+    expect(tree.getTreeItem(node).tooltip).toMatch(/\nCounted at \d{4}-\d\d-\d\d \d\d:\d\d$/);
+  const unknown = { ...(resource as StoredNode), keys: undefined as never };
+  expect(tree.getTreeItem(unknown).tooltip).not.toContain('Counted');
   // The resources are cached for this connection.
   expect(await first(tree, await first(tree))).toBe(resource);
 });

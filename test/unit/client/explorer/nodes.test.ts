@@ -61,7 +61,7 @@ describe('connectionNodes', () => {
 
 describe('resources', () => {
   it('fold after the twelve largest', () => {
-    const many = Array.from({ length: 20 }, () => pods);
+    const many = Array.from({ length: 20 }, (_, i) => ({ ...pods, resource: `r${i}` }));
     const nodes = resourceNodes(many, true);
     expect(nodes).toHaveLength(13);
     expect(nodes.at(-1)).toMatchObject({ kind: 'more', nodes: { length: 8 } });
@@ -78,6 +78,19 @@ describe('resources', () => {
     );
     expect(nodes.slice(0, 2)).toMatchObject([{ resource: 'big' }, { resource: 'r0' }]);
     expect(nodes.at(-1)).toMatchObject({ kind: 'more', nodes: { length: 9 } });
+  });
+
+  it('begin with the everyday ones in a fixed order, and still show the two largest others', () => {
+    const everyday = `pods deployments.apps services nodes namespaces events configmaps secrets
+      replicasets.apps statefulsets.apps daemonsets.apps jobs.batch`.split(/\s+/);
+    const stored = ['a', 'b', 'c', 'd', ...everyday.toReversed()].map((resource) => ({
+      ...pods,
+      resource,
+    }));
+    expect(resourceNodes(stored, true)).toMatchObject([
+      ...[...everyday, 'a', 'b'].map((resource) => ({ resource })),
+      { kind: 'more', nodes: { length: 2 } },
+    ]);
   });
 
   it('show counts, then sizes', () => {

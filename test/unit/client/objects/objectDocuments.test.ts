@@ -4,7 +4,7 @@ import { ObjectDocuments } from '#client/objects/objectDocuments';
 import { FailureError } from '#protocol/errors';
 import { defaultQuery } from '#protocol/model';
 import { eventually } from '../../../support/eventually';
-import { FakeServer, FakeSource } from '../support';
+import { connected, FakeServer, FakeSource } from '../support';
 
 const vscode = vi.hoisted(() => ({
   openTextDocument: vi.fn<(uri: unknown) => Promise<unknown>>(),
@@ -72,7 +72,7 @@ const object = {
 function setup(answer: (params: never, token: FakeSource['token']) => unknown = () => object) {
   const server = new FakeServer({ 'etcdList/openObject': answer });
   const source = new FakeSource();
-  const documents = new ObjectDocuments(server);
+  const documents = new ObjectDocuments(server, { status: { ...connected, connectionNumber: 4 } });
   const open = () => documents.open(params, source.token);
   return { documents, source, open };
 }
@@ -98,6 +98,15 @@ describe('ObjectDocuments', () => {
     expect(restored.documents.provideTextDocumentContent(first!)).toContain('earlier session');
   });
 
+  it('names the source in the title, and never a connection that did not read the object', async () => {
+    await setup().open();
+    await setup(() => ({ ...object, connectionNumber: 3 })).open();
+    expect(opened().map(({ path }) => path)).toEqual([
+      '/web/a (prod).yaml',
+      '/web/a (earlier connection).yaml',
+    ]);
+  });
+
   it('opens at the field that a search found, below the comments', async () => {
     const wholeText = 'kind: Pod\nmanagedFields: []\n';
     const found = { line: 1, isWhole: true };
@@ -109,7 +118,11 @@ describe('ObjectDocuments', () => {
 
   it('offers the links that have a query, but only on the connection that read the object', async () => {
     const query = { ...defaultQuery, resource: 'events' };
-    const links = { events: { query }, owner: { whyNot: 'Pod a has no owner.' } };
+    const links = {
+      pods: { query, filter: 'a' },
+      events: { query },
+      owner: { whyNot: 'Pod a has no owner.' },
+    };
     const { documents, open } = setup(() => ({ ...object, links }));
     await open();
     const uri = opened()[0]!;
@@ -300,7 +313,7 @@ describe('comparing two revisions', () => {
       ...object,
       text: `tick: ${revision}`,
     }));
-    expect([title, ...texts()]).toEqual(['web/a (revision 8 ↔ 9)', 'tick: 8', 'tick: 9']);
+    expect([title, ...texts()]).toEqual(['web/a (prod, revision 8 ↔ 9)', 'tick: 8', 'tick: 9']);
   });
 
   it.each([

@@ -11,14 +11,15 @@ it('puts warnings and the masking note above the text, as comments', () => {
 });
 
 it.each([
-  ['pods/default/web-1', '/pods/default/web-1.yaml'],
-  ['/registry/pods/a', '/registry/pods/a.yaml'],
-  ['web/tls.yaml', '/web/tls.yaml'],
-  ['a?b#c%2e\u0000\n<img>', '/a b c 2e img.yaml'],
-  ['', '/object.yaml'],
+  ['pods/default/web-1', '/pods/default/web-1 (prod).yaml'],
+  ['/registry/pods/a', '/registry/pods/a (prod).yaml'],
+  ['web/tls.yaml', '/web/tls (prod).yaml'],
+  ['a?b#c%2e\u0000\n<img>', '/a b c 2e img (prod).yaml'],
+  ['', '/object (prod).yaml'],
 ])('makes a document path from %j', (title, path) => {
-  expect(objectPath(title)).toBe(path);
-  expect(objectPath('x'.repeat(500)).length).toBeLessThan(140);
+  expect(objectPath(title, 'prod')).toBe(path);
+  expect(objectPath('a', 'arn:cluster/shop')).toBe('/a (arn cluster shop).yaml');
+  expect(objectPath('x'.repeat(500), 'prod').length).toBeLessThan(140);
 });
 
 it('inspects the argument, else the selection, else a clipboard that holds a token', async () => {

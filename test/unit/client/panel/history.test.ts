@@ -36,11 +36,14 @@ describe('History', () => {
     expect([times[0], times.at(-1)]).toEqual([maxRuns + 4, 5]);
   });
 
-  it('removes one run, and all runs', async () => {
+  it('shows only the newest run of a query in Recent, and removes its runs together', async () => {
     const history = new History(new FakeMemory());
-    for (const at of [1, 2, 3]) await history.add(entry(at));
-    await history.remove(entry(2));
-    expect(history.entries().map(({ at }) => at)).toEqual([3, 1]);
+    const elsewhere = { ...entry(2), connection: 'dev' };
+    const other = { ...entry(3), query: { ...query, namespace: 'mill' } };
+    for (const each of [entry(1), elsewhere, other, entry(4)]) await history.add(each);
+    expect(history.withoutRepeats().map(({ at }) => at)).toEqual([4, 3, 2]);
+    await history.remove(entry(4));
+    expect(history.entries().map(({ at }) => at)).toEqual([3, 2]);
     await history.clear();
     expect(history.entries()).toEqual([]);
   });

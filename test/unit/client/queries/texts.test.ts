@@ -154,6 +154,7 @@ continue: eyJ2
     const { all, text } = collected('Query 1 · a\u202eb');
     all.take({ kind: 'rows', rows: [row('n\u202e\nm', ''), row(`${'x'.repeat(5000)}y`, '')] });
     all.take({ kind: 'notice', text: 'read by pages\n' });
+    all.take({ kind: 'notice', text: 'reading a definition', isProgress: true });
     all.done(done({ unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');

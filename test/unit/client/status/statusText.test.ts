@@ -23,6 +23,12 @@ describe('statusView', () => {
     expect(answered(answer).text).toBe(text);
   });
 
+  it('says how a list arrives without RangeStream, and which etcd has it', () => {
+    expect(answered({ answer: 'notSupported' }).label).toBe(
+      'etcd prod: RangeStream is not supported (it needs etcd 3.7): a list without a limit arrives as one reply',
+    );
+  });
+
   it('shows the evidence for RangeStream and the time of the check for a context', () => {
     const status: ConnectionStatus = {
       ...connected,

@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { findResource } from '#engine/kube/resources/resources';
 import { builtInTarget } from '#engine/lists/targets/target';
-import { toRow, wideHeaders } from '#lsp/lists/rows';
+import { customColumns } from '#engine/kube/columns/customColumns';
+import { decodeObject } from '#engine/kube/decode/object';
+import { metadataFields } from '#engine/kube/fields/selectableFields';
+import { createCellReader, toRow, wideHeaders } from '#lsp/lists/rows';
 
 it.each([
   ['config/text', utf8('on'), 'on'],
@@ -30,4 +33,36 @@ it("gives a row its key's lease in hex", () => {
   };
   expect(toRow({ ...item, lease: 255n }).lease).toBe('00000000000000ff');
   expect(toRow(item)).not.toHaveProperty('lease');
+});
+
+const [FIRST, LAST] = ['2026-03-01T10:00:00Z', '2026-03-01T11:00:00Z'];
+const columnsOf = (name: string) => builtInTarget(findResource(name)!, '/registry').columns!;
+const renewed = customColumns([
+  { name: 'Count', type: 'string', jsonPath: '.count' },
+  { name: 'Renewed', type: 'date', jsonPath: '.renewed' },
+]);
+
+it.each([
+  [
+    columnsOf('events'),
+    { firstTimestamp: FIRST, lastTimestamp: LAST },
+    { 'LAST SEEN': LAST, 'FIRST SEEN': FIRST },
+  ],
+  [
+    columnsOf('events'),
+    { eventTime: FIRST, series: { lastObservedTime: LAST } },
+    { 'LAST SEEN': LAST, 'FIRST SEEN': FIRST },
+  ],
+  [columnsOf('cronjobs'), { status: { lastScheduleTime: LAST } }, { 'LAST SCHEDULE': LAST }],
+  [renewed, { count: '3', renewed: LAST }, { RENEWED: LAST }],
+  [renewed, { renewed: 'soon' }, {}],
+])('gives a row the times behind its ages (%#)', (columns, fields, wanted) => {
+  const value = utf8(
+    JSON.stringify({ apiVersion: 'v1', kind: 'X', metadata: { name: 'x' }, ...fields }),
+  );
+  const object = { object: decodeObject(value, metadataFields(true)), value };
+  const item = { key: utf8('/registry/x/x'), modRevision: 1n, size: 1, object };
+  const { times = [] } = toRow(item, createCellReader(columns, Date.parse(LAST)));
+  const named = times.flatMap((time, at) => (time ? [[columns.headers[at], time] as const] : []));
+  expect(Object.fromEntries(named)).toEqual(wanted);
 });

@@ -95,7 +95,7 @@ describe('a diagnosis without TLS', () => {
     expect(textOf(found, 'Permission')).toBe('may read /registry/ (1,234 keys)');
     expect(textOf(found, 'Version')).toBe('etcd 3.6.4');
     expect(textOf(found, 'RangeStream')).toBe(
-      `The etcd at ${found.endpoint} has no RangeStream (etcd 3.7 and later have it). Lists are read in pages.`,
+      `The etcd at ${found.endpoint} has no RangeStream (etcd 3.7 and later have it). A list without a limit arrives as one reply.`,
     );
   });
 

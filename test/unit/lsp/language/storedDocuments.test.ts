@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { MatchCounts } from '#lsp/language/matchCounts';
+import { hoverSelector, selectorLenses } from '#lsp/language/selectorFeatures';
+import { objectUri } from '#protocol/storedObject';
+import { indexOf } from '../../selectors/language/stored/support';
+import { documentOf, inProcessWorker, storedIn } from './support';
+
+const SERVICE = 'apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec:\n  selector: {app: a}\n';
+const stored = objectUri({ cluster: 'x/prod', resource: 'services', namespace: '', name: 'a' });
+
+it('names the cluster in the title of a stored object', () => {
+  expect(decodeURIComponent(stored)).toContain('/services/a (x prod).yaml?');
+});
+
+it.each([
+  ['file:///a.yaml', true],
+  [stored, false],
+])(
+  'counts the Pods of a selector in a file, but not in a stored object: %s',
+  async (uri, counts) => {
+    const parts = {
+      ...inProcessWorker(),
+      stored: storedIn(indexOf([])),
+      counts: new MatchCounts(),
+    };
+    const document = documentOf(SERVICE, uri);
+    expect(await selectorLenses(parts, document)).toHaveLength(counts ? 1 : 0);
+    const { signal } = new AbortController();
+    const hover = await hoverSelector(parts, document, { line: 4, character: 14 }, signal);
+    expect(hover !== null).toBe(counts);
+  },
+);

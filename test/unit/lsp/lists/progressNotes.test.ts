@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { list, useServer } from '../../../lsp/client';
+
+const server = useServer();
+
+it('marks the note about reading a definition as progress', async () => {
+  const client = await server.start();
+  await client.request('etcdList/connectDemo', { pods: 10 });
+  await list(client, { resource: 'widgets.example.com' }, { cells: true });
+  expect(client.events.map(({ body }) => body)).toContainEqual({
+    kind: 'notice',
+    text: 'reading the definition of widgets.example.com',
+    isProgress: true,
+  });
+});

@@ -1,0 +1,28 @@
+/** Orders the texts of cells by what they mean. */
+
+export const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+/** Digits of any length, by value. */
+export const byDigits = (a: string, b: string): number => a.length - b.length || byText(a, b);
+
+/** In seconds. */
+const units: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3600, m: 60, s: 1 };
+
+/** The value of a duration, of a quantity such as `5Gi`, or of the number that starts `1/2`. */
+function cellValue(text: string): number | undefined {
+  if (/^(?:\d+[ydhms])+$/.test(text)) {
+    const parts = [...text.matchAll(/(\d+)([ydhms])/g)];
+    return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (units[unit] ?? 0), 0);
+  }
+  const [, number, prefix, binary] =
+    /^(\d+(?:\.\d+)?)(?:([kKMGTPE])(i)?)?(?![\w.-])/.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  const power = prefix ? 'KMGTPE'.indexOf(prefix.toUpperCase()) + 1 : 0;
+  return Number(number) * (binary ? 1024 : 1000) ** power;
+}
+
+/** Numbers by value, and before texts. */
+export function byCell(a: string, b: string): number {
+  const [one = Infinity, two = Infinity] = [cellValue(a), cellValue(b)];
+  return one === two ? byText(a, b) : one - two;
+}
