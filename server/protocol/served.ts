@@ -78,6 +78,6 @@ export const isServed = (
   total: { readonly servedBy?: string } | null | undefined,
 ): total is ServedTotal => total?.servedBy === 'apiServer';
 
-/** Whether a page began at a token that may have lost its key. */
+/** Whether the list may have left out keys. */
 export const hasSkipped = (total: object | null): boolean =>
   total !== null && 'mayHaveSkipped' in total;

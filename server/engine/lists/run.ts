@@ -81,6 +81,7 @@ export async function runList(
   const storage = new StorageNotes(list.target, wantedForm(list.request.resource, list.target));
   const hooks = { ...createPageHooks(list, handlers, storage, totals), onPage, signal, measured };
   let outcome = await readPages(paged, hooks, totals);
+  if (totals.total?.mayHaveSkipped) handlers.notice({ kind: 'mayHaveSkipped' });
   const readKey = (): Promise<PagesOutcome<StoredValue>> => {
     const predicate = { ...list.options.predicate, limit: 0n };
     const options = { ...list.options, recursive: false, predicate };
@@ -92,7 +93,6 @@ export async function runList(
   } else if (mayBeGrantedKey(list, outcome)) {
     outcome = await preferKey(outcome, readKey(), handlers);
   }
-  if (totals.total?.mayHaveSkipped) handlers.notice({ kind: 'mayHaveSkipped' });
   if (servedFrom !== 'apiServer' && !signal.aborted) {
     for (const note of storage.notes()) handlers.notice(note);
   }
@@ -195,6 +195,7 @@ async function preferKey(
   const single = await reading;
   if (!single.totals.total?.fetched) return refused;
   notice({ kind: 'onlyKeyGranted' });
+  single.totals.markSkipped();
   return single;
 }
 

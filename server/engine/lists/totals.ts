@@ -58,7 +58,7 @@ export class Totals {
     return { ...this.sum, error, ...(resume === '' ? {} : { continueToken: resume }) };
   }
 
-  /** A page began at a token that may have lost its key. */
+  /** A token may have lost its key, or etcd refused the keys below a granted one. */
   markSkipped(): void {
     this.sum &&= { ...this.sum, mayHaveSkipped: true };
   }

@@ -112,6 +112,8 @@ export interface RequestRecord {
   readonly revision: bigint;
   readonly keys: number;
   readonly matched: number;
+  /** Keys that were fetched but not examined, because the list ended first. Absent if none. */
+  readonly unused?: number;
   /** Size of the reply messages as received, without gRPC frames. */
   readonly bytes: number;
   readonly durationMs: number;
@@ -158,7 +160,7 @@ export interface TotalRecord {
   /** How many requests fixed pages of the client's limit would take; null without a limit. */
   readonly naiveRequests: number | null;
   readonly streamed: boolean;
-  /** A page began at a token that may have lost its key. */
+  /** A token may have lost its key, or etcd refused the keys below a granted one. */
   readonly mayHaveSkipped?: true;
   /** Absent if etcd served the list; `mixed` if the cache served only some of its pages. */
   readonly servedBy?: 'watchcache' | 'mixed';

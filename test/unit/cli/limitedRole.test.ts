@@ -218,6 +218,12 @@ describe('a granted key', () => {
     expect(said).toContain('only this key was read: etcd refused the keys below it');
   });
 
+  it('does not pass for a complete list', async () => {
+    const { code, said } = await (await limited()).run('get', '/hr/x', '--receipt=json');
+    expect([code, said]).toEqual([0, expect.stringContaining('"mayHaveSkipped":true')]);
+    expect(said).not.toContain('lost its key');
+  });
+
   it.each(['/hr/x/', '/hr/gone', '/log/a'])('does not hide the refusal of %s', async (word) => {
     const { run } = await limited({ ...ROLES, gone: [['/hr/gone', '']] });
     const { code, out, said } = await run('get', word, '-o', 'name');
