@@ -327,7 +327,9 @@ describe('keys that are not UTF-8', () => {
   it('stops paging when a token points backwards', async () => {
     const { code, stderr } = await get('/registry/odd/255/', '--chunk-size=1', '--receipt=json');
     expect(code).toBe(1);
-    expect(stderr).toContain('does not lead past the key /registry/odd/255/\\xffa');
+    expect(stderr).toContain(
+      'stopped: the continue token cannot carry the key /registry/odd/255/\\xffa',
+    );
     const second = await get('/registry/odd/255/', '--chunk-size=0', '--receipt=json');
     expect(receiptOf(second.stderr).total).toMatchObject({ returned: 3 });
   });

@@ -49,7 +49,7 @@ export class NotFoundError extends Error {
   }
 }
 
-/** Following a continue token would read the same keys for ever. */
+/** Following a continue token would read the same keys for ever, or hide keys from a watch. */
 export class TokenLoopError extends Error {
   override readonly name = 'TokenLoopError';
   constructor(readonly key: Uint8Array) {

@@ -12,6 +12,7 @@ import type { ListItem } from '#engine/store/interfaces';
 import { Backoff, systemTiming, type RetryTiming } from '#engine/store/watchBackoff';
 import type { Interruption } from '#engine/store/watchInterfaces';
 import type { ListChange, ListWatchEvent, ListWatchOptions } from '#engine/store/watchList';
+import { TokenLoopError } from './errors';
 import type { ListNotice } from './notices';
 import { nextOptions } from './pages';
 import type { ListEngine, PreparedList } from './prepare';
@@ -192,6 +193,8 @@ class Follower {
       request: () => undefined,
       notice: (notice) => {
         if (notice.kind === 'unsearched') this.countUnsearched(notice);
+        // Skipped keys would pass for deleted ones.
+        if (notice.kind === 'inexactToken') throw new TokenLoopError(notice.key);
       },
       page: ({ unreadable }) => {
         for (const object of unreadable) handlers.skipped?.(object);

@@ -81,6 +81,6 @@ export function notFoundFailure(error: NotFoundError, remedies: Remedies): Failu
 
 export function tokenLoopFailure({ key }: TokenLoopError): FailureText {
   return badRequest(
-    `stopped: the continue token does not lead past the key ${keyText(key)}, because tokens can only hold UTF-8 keys without empty or dotted parts; ${USE_RAW_PREFIX}`,
+    `stopped: the continue token cannot carry the key ${keyText(key)}, because tokens can only hold UTF-8 keys without empty or dotted parts; ${USE_RAW_PREFIX}`,
   );
 }

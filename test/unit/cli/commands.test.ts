@@ -98,7 +98,7 @@ describe('the totals of a command that failed', () => {
     expect(code).toBe(1);
     expect(total?.['error']).toMatchObject({
       code: 'tokenLeadsBack',
-      message: expect.stringContaining('stopped: the continue token does not lead past') as string,
+      message: expect.stringContaining('stopped: the continue token cannot carry') as string,
     });
     expect(said).toContain('error: stopped: the continue token');
   });

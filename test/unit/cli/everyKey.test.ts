@@ -1,9 +1,16 @@
 /** Whether `get` reads every key, and what it says if it may not have. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
+import { connect } from '#engine/etcd/connect';
+import { createFeatureChecker } from '#engine/etcd/features';
+import { TokenLoopError } from '#engine/lists/errors';
+import { followList } from '#engine/lists/followList';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { etcdSource } from '#engine/sources/etcdSource';
+import { toListRequest } from '#lsp/lists/query';
+import { defaultQuery } from '#protocol/model';
 import { longDialTimeout } from '../../support/longDialTimeout';
 import { keptContext } from './support';
 
@@ -82,6 +89,25 @@ describe('a prefix inside the root', () => {
   it('only warns after a first page, which has skipped nothing', async () => {
     const { code, said } = await get('/registry/ids', '--limit=1');
     expect([code, said]).toEqual([0, expect.stringContaining('the next page may skip keys')]);
+  });
+
+  it('ends a watch whose own list would skip keys', async () => {
+    const reader = connect({ endpoints: [etcd.endpoint], connectTimeoutMs: 60_000 });
+    onTestFinished(() => reader.close());
+    const features = createFeatureChecker(systemClock);
+    const source = etcdSource({ reader, root: '/registry', encryption: undefined, features });
+    const stop = new AbortController();
+    const { signal } = stop;
+    const request = toListRequest(
+      { ...defaultQuery, resource: '/registry/ids', limit: '1' },
+      false,
+    );
+    const list = await source.prepare(request, { signal, notice() {} });
+    const state = ({ kind }: { kind: string }) => (kind === 'listed' ? stop.abort() : undefined);
+    const handlers = { change() {}, rows() {}, state };
+    await expect(followList(source, list, handlers, { revision: 0n, signal })).rejects.toThrow(
+      TokenLoopError,
+    );
   });
 
   it('ignores the mark of a token, as Kubernetes does', async () => {
