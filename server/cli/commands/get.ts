@@ -1,5 +1,6 @@
 /** `get`: one page of a list, a list to its end, or one object. */
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
+import { latin1 } from '#common/bytes';
 import { counted, thousands } from '#common/text/numbers';
 import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { keyText } from '#engine/kube/print/keyText';
@@ -151,13 +152,24 @@ interface Listing {
   readonly serverReceipt: ServerReceipt;
 }
 
+interface PrintedList extends ListOutcome {
+  /** etcd refused the keys below the one that was read. */
+  readonly isOnlyKey: boolean;
+}
+
 /** Writes the rows and the receipt. Throws what the list failed with. */
-async function printList(listing: Listing, writer: RowWriter): Promise<ListOutcome> {
+async function printList(listing: Listing, writer: RowWriter): Promise<PrintedList> {
   const { served, list, context, reporter, serverReceipt } = listing;
   const { signal } = context;
   const skipped = new SkippedObjects((text) => warn(context, text));
   const events = listHandlers(writer, skipped, reporter, context);
-  const outcome = await runList(list, events, { ...served, signal });
+  let isOnlyKey = false;
+  const notice: ListHandlers['notice'] = (one) => {
+    isOnlyKey ||= one.kind === 'onlyKeyGranted';
+    events.notice(one);
+  };
+  const read = await runList(list, { ...events, notice }, { ...served, signal });
+  const outcome = { ...read, isOnlyKey };
   skipped.end();
   try {
     signal.throwIfAborted();
@@ -254,14 +266,16 @@ function isResumable(error: unknown): boolean {
 
 /** Says if nothing was found, and prints the command for the next page. */
 function printFooter(
-  { last, rows, skipped, emptyRoot }: ListOutcome,
-  { source, list: { target, keyPrefix, options }, plan: { request, receipt }, context }: Listing,
+  { last, rows, skipped, emptyRoot, totals, isOnlyKey }: PrintedList,
+  { source, list, plan: { request, receipt }, context }: Listing,
 ): void {
+  const { target, keyPrefix, options } = list;
   if (last === undefined) return;
   const isEmptyEnd = rows + skipped === 0 && request.continueToken !== '' && !last.continueToken;
   if (isEmptyEnd && source.snapshot?.damage === undefined) context.notes.line('no further matches');
   else if (rows === 0) {
-    const listed = target.kind === 'values' ? `keys below ${keyText(keyPrefix)}` : target.name;
+    const keys = isOnlyKey ? 'readable keys' : `keys below ${keyText(keyPrefix)}`;
+    const listed = target.kind === 'values' ? keys : target.name;
     const what = request.contains ? `${listed} with this text` : listed;
     context.notes.line(
       skipped === 0
@@ -270,11 +284,24 @@ function printFooter(
     );
     if (request.contains) context.notes.line(SEARCH_LIMITS);
     if (emptyRoot !== undefined) context.notes.line(emptyRootAdvice(emptyRoot));
+    const advice = totals.total?.fetched === 0 && receipt === 'text' && emptyPrefixAdvice(list);
+    if (advice) context.notes.line(advice);
   }
   if (last.continueToken === '' || receipt === 'json') return;
   // With a selector, the remaining keys may hold no match.
   const more = isUnfiltered(options.predicate) ? 'more follow' : 'more may follow';
   for (const line of continueLines(more, last, source, context)) context.notes.line(line);
+}
+
+/** How to list the keys that the user may have meant. */
+function emptyPrefixAdvice({ request, options, keyPrefix }: PreparedList): string | undefined {
+  if (!isPrefix(request)) return undefined;
+  // An escape that stayed text, or U+FFFD, which Node.js puts in place of an argument's odd byte.
+  if (/\\x[\da-f]{2}|\xef\xbf\xbd/i.test(latin1(keyPrefix))) {
+    return 'To name a byte, leave out --prefix and pass the prefix with double quotes: "id\\xff"';
+  }
+  if (options.isRaw || request.resource.endsWith('/')) return undefined;
+  return 'To list every key that starts with this prefix, also without the slash, use --prefix.';
 }
 
 /** This reads more, so it is only for a person at a terminal, and for a whole list of the present. */
