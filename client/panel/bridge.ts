@@ -187,6 +187,10 @@ export class Bridge {
       <M extends LspRequest>(method: M) =>
       (params: LspRequests[M]['params'], token: CancellationToken) =>
         lsp.request(method, params, token);
+    const summary: PanelHandlers['summary'] = ({ row, ...params }, token) => {
+      const object = { ...params, key: row.key, reveal: false, summaryOnly: true };
+      return lsp.request('etcdList/openObject', object, token);
+    };
     return {
       ready: () => this.start(interrupted),
       connect: ({ source, root }) => connections.open(source, root),
@@ -221,10 +225,8 @@ export class Bridge {
       showHistory: (subject) => workbench.showHistory(subject).then(nothing),
       showRecovery: (params, token) => workbench.showRecovery(params, token).then(nothing),
       openObject: (params, token) => workbench.openObject(params, token).then(nothing),
-      links: async ({ row, ...params }, token) => {
-        const object = { ...params, key: row.key, reveal: false };
-        return (await lsp.request('etcdList/openObject', object, token)).links ?? {};
-      },
+      links: async (params, token) => (await summary(params, token)).links ?? {},
+      summary,
       decodeToken: ask('etcdList/decodeToken'),
       encodeToken: ask('etcdList/encodeToken'),
       compare: (query) => workbench.compare(query).then(nothing),

@@ -2,9 +2,18 @@
 export const linkTitles = {
   pods: 'Show Pods',
   replicaSets: 'Show ReplicaSets',
+  claims: 'Show claims',
   events: 'Show Events',
   owner: 'Show owner',
   object: 'Show object',
 } as const;
 
 export type LinkName = keyof typeof linkTitles;
+
+/** What an object says is wrong with it. Both texts are escaped. */
+export interface ObjectProblem {
+  /** Such as `Ready=False`. */
+  readonly subject: string;
+  /** The object's own words; may be empty. */
+  readonly text: string;
+}

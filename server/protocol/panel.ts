@@ -16,6 +16,7 @@ import type {
   ListQuery,
   Measure,
   ObjectLinks,
+  ObjectSummary,
   QueryCommands,
   ResourceEntry,
   Taken,
@@ -120,6 +121,7 @@ export interface PanelRequests {
   };
   /** Reads the object of a row, and returns the queries that it leads to. */
   links: { params: PanelRequests['openObject']['params']; result: ObjectLinks };
+  summary: { params: PanelRequests['openObject']['params']; result: ObjectSummary };
   showRecovery: PanelRequests['openObject'];
   showHistory: { params: HistorySubject; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };

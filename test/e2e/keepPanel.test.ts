@@ -45,7 +45,7 @@ describeVSCode([newestVSCode], { name: 'keep the panel', files, settings }, (wor
     await (await code.panelFrame(overview)).getByText(/^Read at /).waitFor();
     const panel = await ListPanel.open(code);
     await panel.run({ labels: 'app=nginx', limit: '5' });
-    await panel.button('Pin').click();
+    await panel.pressInMore('Pin');
 
     await code.openFile('pods.etcdlist');
     const run = code.page.locator('.codelens-decoration a').filter({ hasText: /^Run$/ });

@@ -224,7 +224,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
   it('shows a pinned run beside a cheaper one', async () => {
     const code = workbench();
     const panel = await ListPanel.find(code);
-    await panel.frame.getByRole('button', { name: 'Pin' }).press('Enter');
+    await panel.pressInMore('Pin');
     await panel.run({ namespace: 'checkout-prod' });
     await panel.frame.getByRole('row', { name: /^Difference/ }).waitFor();
     await crop(code, 'pinned', [tabs(code), panel.tab('Results')]);

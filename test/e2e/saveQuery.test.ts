@@ -14,7 +14,7 @@ const settings = { 'etcdList.demoPods': 2000, 'files.autoSave': 'off' };
 const labels = 'app in (nginx, redis),!canary';
 const saved = `### pods -l ${labels}\nlist pods -A -l '${labels}' --limit=7\n`;
 
-const save = (panel: ListPanel): Promise<void> => panel.button('Save as query').click();
+const save = (panel: ListPanel): Promise<void> => panel.pressInMore('Save as query');
 
 const runAtCursor = (code: Workbench): Promise<void> => code.palette('etcd LIST: Run query');
 

@@ -31,6 +31,7 @@ import {
   type RunCause,
   type Continuation,
 } from './run';
+import { RowSummaries } from './rowSummaries';
 import { lacksToken } from './savedRun';
 import { SelectorHelp } from './selectorHelp';
 import { hidesRun } from './state';
@@ -55,6 +56,7 @@ export class Controller {
   readonly names: NameSuggestions;
   readonly outputs: Outputs;
   readonly selectors: SelectorHelp;
+  readonly summaries: RowSummaries;
   readonly trail: Trail;
   readonly watcher: Watcher;
   private readonly checks: Latest<ListQuery, CheckResult>;
@@ -80,6 +82,7 @@ export class Controller {
     this.selectors = new SelectorHelp(store, rpc);
     this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
     this.trail = new Trail(store, rpc, (query, follow) => this.runGiven(query, follow));
+    this.summaries = new RowSummaries(rpc);
     this.outputs = new Outputs(store, rpc);
     this.inspector = new TokenInspector(store, rpc, debounceMs);
     this.explainer = new Explainer(store, rpc, debounceMs);
@@ -301,6 +304,7 @@ export class Controller {
     // A Deployment gives its Pods the labels that it selects, so they cannot be misspelled.
     const isOfDeployment = this.trail.stepOf(query)?.next?.name === 'replicaSets';
     if (!failure && run?.rowCount === 0 && !isOfDeployment) this.selectors.checkMatches(true);
+    if (run?.phase === 'done' && this.trail.takeWatch(run.query)) void this.watcher.start();
   }
 
   /** Acknowledges a batch. The server pauses a list when the page falls behind. */
@@ -423,6 +427,11 @@ export class Controller {
   async followLink(name: LinkName, row: WatchedRow): Promise<void> {
     const object = this.listedObject(row);
     if (object) await this.trail.follow(name, object);
+  }
+
+  summarize(row: WatchedRow, isAsked = false): void {
+    const object = this.listedObject(row);
+    if (object) this.summaries.select(object, isAsked);
   }
 
   /** Shows an error and returns undefined if the row came from another connection. */

@@ -20,8 +20,10 @@ export interface TrailStep {
   readonly query: ListQuery;
   readonly follow: boolean;
   readonly filter: string;
-  /** The key of the row to select. Defaults to the first row. */
+  /** The key of the row to select. Defaults to the `startRow`. */
   readonly selected?: string | undefined;
+  /** Watch was on when a link left this list. */
+  readonly wasWatched?: boolean;
   /** A link filled in the selectors. */
   readonly isLink?: boolean;
   /** The link to offer if the list is empty. */

@@ -1,7 +1,7 @@
 /** Follows a row's links to other lists, and goes back. */
 import { selectorFields } from '#protocol/check';
 import { linkTitles, type LinkName } from '#protocol/links';
-import type { ListQuery, ListRow } from '#protocol/model';
+import type { ListQuery, ListRow, ObjectLinks } from '#protocol/model';
 import type { PanelRequests } from '#protocol/panel';
 import type { PanelClient } from '#protocol/panelRpc';
 import { attempt } from './failures';
@@ -9,6 +9,7 @@ import type { TrailStep } from './panelState';
 import { sameSelection } from './query';
 import { isElsewhere } from './run';
 import type { Store } from './store';
+import { isOn } from './watchState';
 
 const MAX_STEPS = 50;
 
@@ -37,21 +38,32 @@ export class Trail {
     const links = await attempt(store, () => this.rpc.call('links', object));
     const hasMovedOn =
       store.state.run?.query !== run?.query || store.state.connectionNumber !== connectionNumber;
-    if (!links || hasMovedOn) return;
+    if (links && !hasMovedOn) this.followLink(name, links);
+  }
+
+  followLink(name: LinkName, links: ObjectLinks): void {
     const link = links[name] ?? { whyNot: `${linkTitles[name]} is not available for this object.` };
     // If Pods were never created, an Event of their owner says why.
     const nextName = links.replicaSets ? 'replicaSets' : 'events';
     const next = name === 'pods' ? links[nextName] : undefined;
     const offer = next && 'query' in next ? ({ name: nextName, ...next } as const) : undefined;
-    if ('query' in link) this.goTo(link.query, { isLink: true, next: offer });
+    if ('query' in link)
+      this.goTo(link.query, { isLink: true, next: offer, filter: link.filter ?? '' });
     else
-      store.dispatch({ type: 'trouble', failure: { code: 'badRequest', sentence: link.whyNot } });
+      this.store.dispatch({
+        type: 'trouble',
+        failure: { code: 'badRequest', sentence: link.whyNot },
+      });
   }
 
   goTo(query: ListQuery, how: Partial<TrailStep> = { isLink: true }): void {
-    const { run, status, trail } = this.store.state;
+    const { run, status, trail, watch } = this.store.state;
     const { grid } = this;
-    const place = { filter: grid?.typedFilter ?? '', selected: grid?.keys.activeRow?.key };
+    const place = {
+      filter: grid?.typedFilter ?? '',
+      selected: grid?.keys.activeRow?.key,
+      wasWatched: isOn(watch),
+    };
     const steps = [...trail];
     // After a list that the user declined, the run that is still shown has its step already.
     if (run && !isElsewhere(run, status) && trail.at(-1)?.query !== run.query)
@@ -62,6 +74,14 @@ export class Trail {
   /** Undefined unless a link or Back led to this query. */
   stepOf(query: ListQuery): TrailStep | undefined {
     return this.last && sameSelection(this.last.query, query) ? this.last : undefined;
+  }
+
+  /** True once, after Back has returned to a list that was watched. */
+  takeWatch(query: ListQuery): boolean {
+    const step = this.stepOf(query);
+    if (!step?.wasWatched) return false;
+    this.last = { ...step, wasWatched: false };
+    return true;
   }
 
   /** A query that the user chose in another way ends the trail: Back would skip a list. */

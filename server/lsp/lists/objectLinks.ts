@@ -1,4 +1,4 @@
-/** Works out the queries that an object leads to: its Pods, its Events and its owner. */
+/** Works out the queries that an object leads to: its Pods, claims, Events and owner. */
 import { qualifiedName } from '#common/groupResource';
 import { cellText } from '#common/text/escape';
 import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
@@ -26,10 +26,17 @@ const describe = ({ kind, name }: Reference): string => cellText(`${kind} ${name
 const isNode = (apiVersion: string, kind: string): boolean =>
   apiVersion === 'v1' && kind === 'Node';
 
+const isCronJob = (apiVersion: string, kind: string): boolean =>
+  apiVersion.startsWith('batch/') && kind === 'CronJob';
+
 /** Whether the objects of a list may lead to Pods. */
 export function leadsToPods({ groupResource: { group } }: ListTarget, kind: string): boolean {
   const apiVersion = group === '' ? 'v1' : `${group}/v1`;
-  return isNode(apiVersion, kind) || findPodRule(apiVersion, kind) !== undefined;
+  return (
+    isNode(apiVersion, kind) ||
+    isCronJob(apiVersion, kind) ||
+    findPodRule(apiVersion, kind) !== undefined
+  );
 }
 
 export function objectLinks(object: JsonObject): ObjectLinks {
@@ -47,8 +54,10 @@ export function objectLinks(object: JsonObject): ObjectLinks {
   const pods = podsLink(object, self);
   // If a quota or a webhook refuses a Deployment's Pods, only its ReplicaSet has the Event.
   const hasReplicaSets = self.kind === 'Deployment' && pods && 'query' in pods;
+  const claims = claimsLink(object, self, pods);
   return {
     ...(pods && { pods }),
+    ...(claims && { claims }),
     ...(hasReplicaSets && { replicaSets: linkTo({ ...pods.query, resource: 'replicasets.apps' }) }),
     events: eventsLink(self),
     owner: ownerLink(object, self),
@@ -67,6 +76,15 @@ function readReference(value: JsonValue | undefined): Reference {
 function podsLink(object: JsonObject, self: Reference): Link | undefined {
   if (isNode(self.apiVersion, self.kind))
     return linkTo({ resource: 'pods', fieldSelector: field('spec.nodeName', self.name) });
+  // A CronJob has no selector. Only the names of its Jobs lead to its Pods.
+  if (isCronJob(self.apiVersion, self.kind)) {
+    const jobPods = linkTo({
+      resource: 'pods',
+      namespace: self.namespace,
+      labelSelector: 'job-name',
+    });
+    return { ...jobPods, filter: `job-name=${self.name}-` };
+  }
   const rule = findPodRule(self.apiVersion, self.kind);
   if (!rule) return undefined;
   const pods = selectedPods(object, rule);
@@ -75,6 +93,16 @@ function podsLink(object: JsonObject, self: Reference): Link | undefined {
   if (pods === 'unlistable')
     return { whyNot: `No single list returns the Pods of ${describe(self)}. Open it to see why.` };
   return linkTo({ resource: 'pods', ...pods });
+}
+
+function claimsLink(object: JsonObject, self: Reference, pods: Link | undefined): Link | undefined {
+  if (self.kind !== 'StatefulSet' || !pods || !('query' in pods)) return undefined;
+  if (listAt(object, 'spec', 'volumeClaimTemplates').length === 0)
+    return { whyNot: `${describe(self)} has no claim templates.` };
+  // The controller copies only the selector's `matchLabels` to each claim.
+  if (listAt(object, 'spec', 'selector', 'matchExpressions').length > 0)
+    return { whyNot: `The selector of ${describe(self)} does not fit its claims.` };
+  return linkTo({ ...pods.query, resource: 'persistentvolumeclaims' });
 }
 
 /** Leaves out the UID: the kubelet's Events have another one for a Node and for a static Pod. */

@@ -26,6 +26,7 @@ import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { fieldLine } from './fieldLine';
 import { objectLinks } from './objectLinks';
+import { objectProblems } from './objectProblems';
 import { plainDocument } from './plainDocument';
 import type { Router } from '../router';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
@@ -76,6 +77,7 @@ export function registerOpenObject(router: Router, holder: Holder): void {
       connectionNumber,
     };
     if (revision === 0n || params.needsRevision === true) return object;
+    if (params.summaryOnly) return { ...object, text: '', ...(compacted && { isCompacted: true }) };
     const note = compacted
       ? `Revision ${String(revision)} is compacted: this is the latest state.`
       : changedSince(stored, (await readAt(0n)).stored);
@@ -145,7 +147,7 @@ function decode({ key, value }: StoredEntry, { etcd }: Source): StoredObject {
 /** Renders the object in the version that `etcd-list get` prints. */
 function renderObject(
   stored: StoredEntry,
-  params: Pick<OpenObjectParams, 'resource' | 'reveal' | 'field'>,
+  params: Pick<OpenObjectParams, 'resource' | 'reveal' | 'field' | 'summaryOnly'>,
   connection: OpenConnection,
 ): ReadObject {
   const title = documentTitle(stored.key);
@@ -159,6 +161,10 @@ function renderObject(
     const options = { key, modRevision, reveal: params.reveal, asStored, ...form };
     const { value, warning, damage } = toPrintable(object, options);
     const masked = (isSecret(object) || isMasked(object, key)) && !params.reveal;
+    // A part of a selector would select too many Pods.
+    const links = damage === undefined && { links: objectLinks(value) };
+    if (params.summaryOnly)
+      return { title, text: '', warning: '', masked, ...links, problems: objectProblems(value) };
     const shown = withoutManagedFields(value);
     const text = yamlText(shown, 'kubectl');
     const wholeText = shown === value ? text : yamlText(value, 'kubectl');
@@ -171,8 +177,7 @@ function renderObject(
       ...(field && { found: { isWhole, line: fieldLine(isWhole ? wholeText : text, field) } }),
       warning: [connection.damage, joinWarnings(warning, damage)].filter(Boolean).join('\n'),
       masked,
-      // A part of a selector would select too many Pods.
-      ...(damage === undefined && { links: objectLinks(value) }),
+      ...links,
     };
   } catch (error) {
     if (!(error instanceof DecodeError || error instanceof TransformError)) throw error;

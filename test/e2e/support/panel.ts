@@ -109,8 +109,8 @@ export class ListPanel {
 
   /** The sentence and the details of the run, on one line. */
   async totalsText(): Promise<string> {
-    const button = this.button('Details');
-    if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+    const isOpen = (await this.frame.locator('#details').getAttribute('aria-expanded')) === 'true';
+    if (!isOpen) await this.pressInMore('Details');
     const details = this.totals.locator('.details');
     // They unfold at the next frame, and a hidden element's text has no spaces between its parts.
     await details.waitFor();
@@ -138,6 +138,15 @@ export class ListPanel {
     this.frame.getByRole('tab', { name, exact: true });
 
   region = (name: string): Locator => this.frame.getByRole('region', { name, exact: true });
+
+  /** Presses a button under ⋯. Closes ⋯ again if it was closed, unless a dialog takes the focus. */
+  async pressInMore(name: 'Details' | 'Pin' | 'Save as query'): Promise<void> {
+    const more = this.button('More');
+    const isFolded = (await more.getAttribute('aria-expanded')) !== 'true';
+    if (isFolded) await more.click();
+    await this.button(name).click();
+    if (isFolded && name !== 'Save as query') await more.click();
+  }
 
   /** Expands the options under ⋯. */
   async more(): Promise<void> {

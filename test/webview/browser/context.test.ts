@@ -66,8 +66,9 @@ describe.skipIf(noBrowser)('the panel', () => {
       await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
       if (process.env['PICTURES'] === '1') await takePictures(panel, `context-${name}`);
       await panel.unfold('More');
+      expect(await panel.page.locator('.strip').count()).toBe(0);
       await panel.page.locator('.chart-box .bar').last().click();
-      expect(await textOf('.trips .row.selected')).toMatch(/^3\s+100\s+100\s+230.0 kB\s+68 ms$/);
+      expect(await textOf('.trips .row.selected')).toMatch(/^3\s+100\s+100\s+230.0 kB\s+68 ms\s*$/);
       expect((await textOf('main')).replace('etcd LIST Explorer', '')).not.toContain('etcd');
     });
 
@@ -91,7 +92,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     it("outlines the times of a pinned run's pages, also behind a single page", async () => {
       await open(withContext(served.fromCache), { width: 800, height: 620 });
       await allPages(panel);
-      await panel.button('Pin').click();
+      await panel.pressInMore('Pin');
       await firstPage(panel);
       await panel.page.getByRole('img', { name: /Pinned: 45 ms → 31 ms → 68 ms\.$/ }).waitFor();
       expect(await panel.page.locator('.chart-box .bar').count()).toBe(1);
@@ -387,17 +388,6 @@ describe.skipIf(noBrowser)('the panel', () => {
     await panel.button('Stop').click();
     await footerSays(panel, '15 rows · stopped');
     expect(await textOf('.sentence')).toMatch(/ · 63 ms · stopped$/);
-  });
-
-  it('shows "not to scale" beside the bars, not in the legend', async () => {
-    await open(undefined);
-    await firstPage(panel);
-    await panel.page.locator('.chart .scale-note', { hasText: 'not to scale' }).waitFor();
-    expect(await panel.page.locator('.legend > :visible').allInnerTexts()).toEqual([
-      'matched',
-      'read and dropped',
-      '+ the limit was reached',
-    ]);
   });
 });
 

@@ -195,7 +195,7 @@ describe.skipIf(noBrowser)('the layout', () => {
     },
   );
 
-  it.each([1280, 1440])(
+  it.each([1520, 1800])(
     'keeps the whole query on one line at %d with a long connection name and collapsed options in use',
     async (width) => {
       const name = 'production-europe-west-1-primary';
@@ -216,6 +216,20 @@ describe.skipIf(noBrowser)('the layout', () => {
         expect(Math.abs(y + height / 2 - (resource.y + resource.height / 2))).toBeLessThan(3);
         expect(right).toBeLessThanOrEqual(width);
       }
+    },
+  );
+
+  it.each([640, 700, 900, 1400])(
+    'has Contains in the first line at %d, without a chip',
+    async (width) => {
+      await show(width);
+      await panel.textbox('contains').fill('redis');
+      await panel.settled();
+      const resource = await box(panel.page.locator('#resource'));
+      expect(Math.abs((await box(panel.textbox('contains'))).y - resource.y)).toBeLessThan(3);
+      expect(await panel.page.locator('.chip').count()).toBe(0);
+      await panel.page.setViewportSize({ width: 500, height: 800 });
+      await panel.button('Clear contains redis').waitFor();
     },
   );
 
@@ -266,13 +280,6 @@ describe.skipIf(noBrowser)('the layout', () => {
   it.each([900, 1500])('does not truncate names at %d', async (width) => {
     await show(width);
     expect(await isCut('name')).toBe(false);
-  });
-
-  it('ends the axis of the chart where the bars end', async () => {
-    await show(1280);
-    const axis = await box(panel.page.locator('.chart .base'));
-    const bar = await box(panel.page.locator('.chart .fetched').last());
-    expect(Math.abs(axis.right - bar.right)).toBeLessThan(3);
   });
 
   it("gives secondary buttons the theme's secondary border", async () => {

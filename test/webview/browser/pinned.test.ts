@@ -22,6 +22,7 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     const { keyboard } = panel.page;
     await keyboard.type('app=nginx');
     await keyboard.press('Enter');
+    await panel.press('More');
     await panel.button('Pin').waitFor();
     while (!(await panel.page.evaluate(() => document.activeElement?.id === 'pin')))
       await keyboard.press('Tab');
@@ -83,10 +84,10 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     expect(panel.faults).toEqual([]);
   });
 
-  it('goes away with its button, which leaves the focus on Pin', async () => {
+  it('goes away with its button, which leaves the focus on ⋯', async () => {
     const panel = await pinFirstRun();
     await panel.press('Unpin');
     await panel.page.locator('.pinned-runs').waitFor({ state: 'detached' });
-    expect(await panel.page.evaluate(() => document.activeElement?.id)).toBe('pin');
+    expect(await panel.page.evaluate(() => document.activeElement?.id)).toBe('more-button');
   });
 });

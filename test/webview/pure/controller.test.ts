@@ -87,6 +87,30 @@ describe('links', () => {
     expect(store.state).toMatchObject({ query, trail: [] });
   });
 
+  it.each([true, false])('restores Watch once after Back, if it was on: %s', async (wasOn) => {
+    const { controller, store, lists } = await listed();
+    const start = vi.spyOn(controller.watcher, 'start').mockResolvedValue();
+    const ended = async (count: number) => {
+      await lists(count);
+      await waitFor(() => store.state.run?.phase === 'done', { what: 'the end of the list' });
+    };
+    if (wasOn) store.dispatch({ type: 'watch', patch: { status: { kind: 'starting' } } });
+    controller.trail.goTo(events);
+    await ended(2);
+    expect(start).not.toHaveBeenCalled();
+    controller.trail.back();
+    await ended(3);
+    await controller.run();
+    expect(start).toHaveBeenCalledTimes(wasOn ? 1 : 0);
+  });
+
+  it('sets the filter of a link', async () => {
+    const { controller, lists } = await listed();
+    controller.trail.followLink('pods', { pods: { query: events, filter: 'job-name=a-' } });
+    await lists(2);
+    expect(controller.trail.stepOf(events)?.filter).toBe('job-name=a-');
+  });
+
   it('ends the trail at a typed query, but not when the same list runs again', async () => {
     const { controller, store, lists } = await listed();
     controller.trail.goTo(events);

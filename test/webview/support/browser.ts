@@ -87,8 +87,18 @@ export class Panel {
 
   /** Expands the options under ⋯, or the details of a run. */
   async unfold(name: 'More' | 'Details'): Promise<void> {
+    if (name === 'Details') return this.pressInMore(name);
     const button = this.button(name);
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+  }
+
+  /** Presses a button under ⋯, and leaves ⋯ as it was. */
+  async pressInMore(name: string): Promise<void> {
+    const more = this.button('More');
+    const isFolded = (await more.getAttribute('aria-expanded')) !== 'true';
+    if (isFolded) await more.click();
+    await this.button(name).click();
+    if (isFolded) await more.click();
   }
 
   /** Tries until it works: the library's buttons take the focus only a frame after they are enabled. */

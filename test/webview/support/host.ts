@@ -69,6 +69,7 @@ export class ScriptedHost {
       showRecovery: nothing,
       openObject: nothing,
       links: () => Promise.resolve({}),
+      summary: () => Promise.resolve({}),
       compare: nothing,
       decodeToken: ({ text }) => Promise.resolve(data.tokenFacts(text)),
       encodeToken: ({ start }) => Promise.resolve(data.tokenFacts(start)),

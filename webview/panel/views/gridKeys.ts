@@ -98,7 +98,7 @@ export class GridKeys {
     });
   }
 
-  private go(position: number, cell: number, reveal = true, modifiers?: Modifiers): void {
+  go(position: number, cell: number, reveal = true, modifiers?: Modifiers): void {
     const last = this.model.length - 1;
     if (last < 0) return;
     this.position = Math.max(0, Math.min(position, last));

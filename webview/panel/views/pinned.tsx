@@ -9,7 +9,7 @@ export function Pinned({ state: { pinned, run }, controller: { store } }: ViewPr
   const ended = canPin(run) ? now : undefined;
   const unpin = (): void => {
     store.dispatch({ type: 'pin', isOn: false });
-    focusById('pin');
+    focusById('more-button');
   };
   const row = (name: string, query: string, figures: readonly string[], button?: VNode): VNode => (
     <tr class={name.toLowerCase()}>

@@ -5,6 +5,7 @@ import type { QueryField, QueryFix } from '#protocol/check';
 import { queryFilters } from '#protocol/model';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
+import { canPin, isPinned } from '../pinnedRun';
 import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../query';
 import { isRunning } from '../run';
 import { whyNoRun } from '../texts';
@@ -35,6 +36,7 @@ const SOURCES = [
 ] as const;
 
 const ROOM_FOR_FIELDS = '(min-width: 720px)';
+const ROOM_FOR_CONTAINS = '(min-width: 640px)';
 
 function useMediaQuery(query: string): boolean {
   const [matches, setMatches] = useState(() => matchMedia(query).matches);
@@ -51,6 +53,8 @@ export function QueryBar(view: ViewProps): VNode {
   const { state, controller } = view;
   const { store } = controller;
   const showsFields = useMediaQuery(ROOM_FOR_FIELDS);
+  const showsContains = useMediaQuery(ROOM_FOR_CONTAINS);
+  const room = { showsFields, showsContains };
   const fix = (field: QueryField, chosen: QueryFix): void => {
     controller.edit(fixEdit(field, chosen));
     focusField(chosen.fieldSelector === undefined ? field : 'fieldSelector', controller);
@@ -86,6 +90,7 @@ export function QueryBar(view: ViewProps): VNode {
         <Connection {...view} />
         {nameInput('resource', 'pods')}
         {nameInput('namespace', 'all namespaces', 'in')}
+        {showsContains && containsField(view)}
         <div class="query-run">
           <SelectorInput {...view} {...queryFilters[0]} />
           {showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
@@ -107,8 +112,9 @@ export function QueryBar(view: ViewProps): VNode {
           </Button>
           <button
             type="button"
+            id="more-button"
             class="menu-button more-button"
-            title="More options, and history"
+            title="More options, details, Pin and history"
             aria-label="More"
             aria-expanded={state.moreOpen}
             aria-controls="more"
@@ -120,8 +126,8 @@ export function QueryBar(view: ViewProps): VNode {
       </div>
       {problems('resource', 'namespace')}
       {problems('labelSelector', 'limit')}
-      <Chips {...view} showsFields={showsFields} />
-      <MoreOptions {...view} showsFields={showsFields} />
+      <Chips {...view} {...room} />
+      <MoreOptions {...view} {...room} />
       {problems('fieldSelector')}
       <PhaseHint state={state} />
       {problems('resourceVersion', 'resourceVersionMatch', 'continueToken')}
@@ -146,11 +152,17 @@ const namespacesOf = ({ namespaces }: PanelState): Suggestion[] => [
 interface OptionsProps extends ViewProps {
   /** Fields is beside Labels, and so not among the options. */
   readonly showsFields: boolean;
+  readonly showsContains: boolean;
 }
 
 /** A removable chip for each option that is set while the options are folded. */
-function Chips({ state: { query, moreOpen }, controller, showsFields }: OptionsProps): VNode {
-  const options = moreOpen ? [] : setOptions(showsFields ? { ...query, fieldSelector: '' } : query);
+function Chips({ state: { query, moreOpen }, controller, ...room }: OptionsProps): VNode {
+  const folded = {
+    ...query,
+    ...(room.showsFields && { fieldSelector: '' }),
+    ...(room.showsContains && { contains: undefined }),
+  };
+  const options = moreOpen ? [] : setOptions(folded);
   return (
     <div class="chips" role="group" aria-label="Active options" hidden={options.length === 0}>
       {options.map(({ text, clear }) => (
@@ -188,10 +200,15 @@ const textField = (
   />
 );
 
+/** A control that is set stays, so that the user can reset it. */
+const isUnsupported = ({ status, query }: PanelState, name: keyof typeof optionNeeds): boolean =>
+  lacks(status, optionNeeds[name]) && query[name] === emptyQuery[name];
+
 const containsField = ({ state, controller }: ViewProps): VNode => (
   <TextField
     id="contains"
     class="field contains"
+    hidden={isUnsupported(state, 'contains')}
     label={queryFilters[2].label}
     placeholder={queryFilters[2].placeholder}
     value={state.query.contains ?? ''}
@@ -205,17 +222,14 @@ function runOnEnter({ key, isComposing }: KeyboardEvent, controller: Controller)
   if (key === 'Enter' && !isComposing) void controller.run();
 }
 
-function MoreOptions({ showsFields, ...view }: OptionsProps): VNode {
+function MoreOptions({ showsFields, showsContains, ...view }: OptionsProps): VNode {
   const { state, controller } = view;
   const { query, status } = state;
-  // A control that is set stays, so that the user can reset it.
-  const isUnsupported = (name: keyof typeof optionNeeds): boolean =>
-    lacks(status, optionNeeds[name]) && query[name] === emptyQuery[name];
   return (
     <div class="query-row more" id="more" hidden={!state.moreOpen}>
       {!showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
-      {!isUnsupported('contains') && containsField(view)}
-      <Labelled text="Read mode" hidden={isUnsupported('readMode')}>
+      {!showsContains && containsField(view)}
+      <Labelled text="Read mode" hidden={isUnsupported(state, 'readMode')}>
         <Dropdown
           label="Read mode"
           options={READ_MODES}
@@ -226,7 +240,7 @@ function MoreOptions({ showsFields, ...view }: OptionsProps): VNode {
       <Labelled
         text="Serve from"
         hint="Read from etcd, or from a copy in memory, as an API server's watch cache does."
-        hidden={isUnsupported('serveFrom')}
+        hidden={isUnsupported(state, 'serveFrom')}
       >
         <Dropdown
           class="source"
@@ -251,19 +265,58 @@ function MoreOptions({ showsFields, ...view }: OptionsProps): VNode {
       {textField(view, 'continueToken', 'continue token', 'from an earlier list')}
       <Checkbox
         label="Skip unreadable objects"
-        hidden={isUnsupported('skipUnreadable')}
+        hidden={isUnsupported(state, 'skipUnreadable')}
         checked={query.skipUnreadable}
         onChange={(skipUnreadable) => controller.edit({ skipUnreadable })}
       />
       <Button hidden={lacks(status, 'compare')} onClick={() => controller.compare()}>
         Compare ways to read…
       </Button>
+      <RunActions {...view} />
       <Menu
         text="History"
         class="history"
         side="at-end"
         entries={() => historyEntries(controller)}
       />
+    </div>
+  );
+}
+
+function RunActions({ state, controller: { store, outputs } }: ViewProps): VNode {
+  const { run, detailsOpen, pinned } = state;
+  const isRunPinned = run !== null && isPinned(run, pinned);
+  return (
+    <div class="run-actions" hidden={!run || run.failure !== null}>
+      <button
+        type="button"
+        id="details"
+        class="menu-button"
+        aria-expanded={detailsOpen}
+        onClick={() => store.dispatch({ type: 'details', open: !store.state.detailsOpen })}
+      >
+        Details
+      </button>
+      <button
+        type="button"
+        id="pin"
+        class="menu-button"
+        title="Keep the figures of this run, to compare the next ones with it"
+        hidden={!canPin(run)}
+        aria-pressed={isRunPinned}
+        onClick={() => store.dispatch({ type: 'pin', isOn: !isRunPinned })}
+      >
+        Pin
+      </button>
+      <button
+        type="button"
+        class="menu-button"
+        title="Append this list to a query file"
+        hidden={!canPin(run)}
+        onClick={() => void outputs.saveQuery()}
+      >
+        Save as query
+      </button>
     </div>
   );
 }

@@ -6,7 +6,6 @@ import { counted, thousands } from '#common/text/numbers';
 import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { linkTitles } from '#protocol/links';
 import type { ListQuery } from '#protocol/model';
-import { columnText } from '../columns';
 import type { Controller } from '../controller';
 import { emptyQuery } from '../query';
 import { isElsewhere, isRunning, type Run } from '../run';
@@ -19,6 +18,7 @@ import { laterText } from './gridRow';
 import { Menu } from './menu';
 import { hasLeft, MenuList, type MenuEntry } from './menuList';
 import { rowMenuEntries } from './rowMenu';
+import { SelectedRow } from './selectedRow';
 import type { ViewProps } from './view';
 import { WatchLine, watchProblem, WatchSwitch } from './watch';
 
@@ -41,8 +41,6 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
   const revisions = run?.snapshots.map(({ revision }) => revision) ?? [];
   const none = run && model.rowCount === 0 ? emptyText(run, model.rows.length, filter !== '') : '';
   const isOutdated = run && (isElsewhere(run, state.status) || watchProblem(state) !== undefined);
-  const message = grid.columns.columns.find(({ id }) => id === '=MESSAGE');
-  const { activeRow } = grid.keys;
   return (
     <div class={isOutdated ? 'grid-box outdated' : 'grid-box'} hidden={run === null}>
       <div class="grid-tools">
@@ -67,11 +65,7 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
         <p class="later-caption">{`Marked rows were ${laterText(revisions)}`}</p>
       )}
       <div class="holder" ref={holder} />
-      {message && model.rowCount > 0 && (
-        <p class={activeRow ? 'row-message' : 'row-message quiet'}>
-          {activeRow ? columnText(message, activeRow, 0) : 'Select a row to read its message.'}
-        </p>
-      )}
+      <SelectedRow state={state} controller={controller} grid={grid} />
       {run && none !== '' && (
         <div class="none">
           <p class="quiet">{none}</p>

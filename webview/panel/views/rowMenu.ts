@@ -74,6 +74,7 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
   if (kind === 'Event' && ['', 'events.k8s.io'].includes(group)) return ['object'];
   if (kind === 'Deployment' && ['apps', 'extensions'].includes(group))
     return ['pods', 'replicaSets', 'events', 'owner'];
+  if (kind === 'StatefulSet' && group === 'apps') return ['pods', 'claims', 'events', 'owner'];
   // In a list of several kinds, any object may select Pods.
   return columns.leadsToPods || !columns.kind ? ['pods', 'events', 'owner'] : ['events', 'owner'];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
-import { objectLinks } from '#lsp/lists/objectLinks';
+import { leadsToPods, objectLinks } from '#lsp/lists/objectLinks';
 import type { LinkName } from '#protocol/links';
 import { selectionText } from '#protocol/queryText';
 
@@ -39,7 +39,8 @@ describe('Show Pods', () => {
     [ISTIO, { selector }, OWN],
     [CILIUM, { endpointSelector: selector }, OWN],
     ['networking.istio.io/v1 Gateway', { selector: matchLabels }, 'pods -l app=a'],
-    ['batch/v1 CronJob', {}, undefined],
+    ['batch/v1 CronJob', {}, 'pods -n shop -l job-name'],
+    ['example.com/v1 CronJob', {}, undefined],
     ['v1 Pod', {}, undefined],
     ['serving.knative.dev/v1 Service', { selector: matchLabels }, undefined],
   ])('follows the selector of %s %j', (type, spec, expected) => {
@@ -126,4 +127,27 @@ it.each([
     'pods -n web --field-selector metadata.name=p',
   );
   expect(link('object', type, {})).toBe('This Event names no object.');
+});
+
+it("filters the Pods of Jobs by a CronJob's name", () => {
+  const { pods } = objectLinks({
+    apiVersion: 'batch/v1',
+    kind: 'CronJob',
+    metadata: { name: 'a' },
+  });
+  expect(pods).toMatchObject({ filter: 'job-name=a-' });
+  expect(leadsToPods({ groupResource: { group: 'batch' } } as never, 'CronJob')).toBe(true);
+});
+
+it('leads from a StatefulSet to the claims of its templates', () => {
+  const claims = (spec: JsonObject, kind = 'StatefulSet') =>
+    link('claims', `apps/v1 ${kind}`, { spec });
+  const volumeClaimTemplates = [{}];
+  const matchExpressions = [{ key: 'tier', operator: 'Exists' }];
+  expect(claims({ selector, volumeClaimTemplates })).toBe(
+    'persistentvolumeclaims -n shop -l app=a',
+  );
+  expect(claims({ selector })).toBe('StatefulSet a has no claim templates.');
+  expect(claims({ selector: { matchExpressions }, volumeClaimTemplates })).toMatch(/does not fit/);
+  expect(claims({ selector }, 'Deployment')).toBeUndefined();
 });

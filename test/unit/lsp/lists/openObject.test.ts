@@ -36,6 +36,7 @@ async function openedObject(
   object: object,
   revision = '',
   field?: string,
+  summaryOnly = false,
 ): Promise<OpenedObject> {
   const stored = fakeEtcd(new Map([[key, utf8(JSON.stringify(object))]]));
   const range: typeof stored.range = (request, ...rest) =>
@@ -67,6 +68,7 @@ async function openedObject(
     revision,
     resource,
     reveal: false,
+    summaryOnly,
     ...(field && { field }),
   };
   const answer = await handlers.get('etcdList/openObject')?.(params, CancellationToken.None);
@@ -153,4 +155,17 @@ it.each([
   const { text, wholeText, found } = await openedObject('services', key, service, '', field);
   expect((found!.isWhole ? wholeText! : text).split('\n')[found!.line]?.trim()).toBe(line);
   expect(found!.isWhole).toBe(field.includes('managedFields'));
+});
+
+it.each([
+  ['configmaps', 'ConfigMap', [{ subject: 'Ready=False', text: 'hunter2' }]],
+  ['secrets', 'Secret', []],
+  ['secrets', 'ConfigMap', []],
+])('quotes no masked value in the summary of %s of kind %s', async (resource, kind, problems) => {
+  const status = { conditions: [{ type: 'Ready', status: 'False', message: 'hunter2' }] };
+  const object = { apiVersion: 'v1', kind, metadata, status };
+  const key = `/registry/${resource}/web/a`;
+  const summary = await openedObject(resource, key, object, String(COMPACTED), undefined, true);
+  expect(summary).toMatchObject({ problems, text: '', warning: '', isCompacted: true });
+  expect(summary.links).toHaveProperty('events');
 });

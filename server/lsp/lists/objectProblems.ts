@@ -1,0 +1,89 @@
+/** Quotes what an object says is wrong with it. */
+import { cellText, plainText, truncate } from '#common/text/escape';
+import type { JsonObject, JsonValue } from '#engine/kube/decode/jsonValue';
+import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
+import type { ObjectProblem } from '#protocol/links';
+import { MAX_CELL_LENGTH } from './rows';
+
+const MAX_PROBLEMS = 20;
+
+/** Only its type says whether a condition should be true. Other types are never quoted. */
+const BAD_IF_TRUE =
+  /(?:Failure|Failed|Error|Degraded|Stalled|Denied|Pressure|Unavailable|Unhealthy|Remaining|DisruptionTarget)$/;
+const GOOD_IF_TRUE =
+  /(?:Ready|Available|Healthy|Synced|Succeeded|Reconciled|Scheduled|Initialized|Established|Accepted|Programmed|ResolvedRefs|AbleToScale|ScalingActive|DisruptionAllowed)$/;
+const NEGATED = /Not?[A-Z]/;
+
+/** `object` must be masked already. Causes come before their effects. */
+export function objectProblems(object: JsonObject): ObjectProblem[] {
+  const status = valueAt(object, 'status');
+  const phase = textAt(status, 'phase');
+  const problems = finalizerProblems(object);
+  if (/^(?:Failed|Error|Degraded|Pending)$/.test(phase) && wordsOf(status) !== '')
+    problems.push({ subject: phase, text: wordsOf(status) });
+  // A Pod that has finished its work is not ready, and that is no problem.
+  if (phase !== 'Succeeded')
+    problems.push(...containerProblems(status), ...conditionProblems(status));
+  return problems.slice(0, MAX_PROBLEMS).map(({ subject, text }) => ({
+    subject: plainText(subject),
+    text: cellText(truncate(text.replaceAll(/\s+/g, ' '), MAX_CELL_LENGTH)),
+  }));
+}
+
+const wordsOf = (value: JsonValue | undefined): string =>
+  [textAt(value, 'reason'), textAt(value, 'message').trim()].filter(Boolean).join(': ');
+
+function finalizerProblems(object: JsonObject): ObjectProblem[] {
+  if (textAt(object, 'metadata', 'deletionTimestamp') === '') return [];
+  // A Namespace has more in its spec.
+  const names = ['metadata', 'spec']
+    .flatMap((part) => listAt(object, part, 'finalizers'))
+    .filter((name) => typeof name === 'string');
+  return names.length > 0 ? [{ subject: 'Held by finalizers', text: names.join(', ') }] : [];
+}
+
+function containerProblems(status: JsonValue | undefined): ObjectProblem[] {
+  const problems: ObjectProblem[] = [];
+  const lists = ['initContainerStatuses', 'containerStatuses'];
+  for (const container of lists.flatMap((name) => listAt(status, name))) {
+    const name = `Container ${textAt(container, 'name')}`;
+    const waiting = wordsOf(valueAt(container, 'state', 'waiting'));
+    // With this reason it only waits for an init container, which has its own line.
+    if (waiting !== '' && waiting !== 'PodInitializing')
+      problems.push({ subject: `${name} is waiting`, text: waiting });
+    const current = valueAt(container, 'state', 'terminated');
+    const end = current ?? valueAt(container, 'lastState', 'terminated');
+    const code = valueAt(end, 'exitCode');
+    if (typeof code !== 'number' || (code === 0 && waiting === '')) continue;
+    const subject = `${name} ${current ? 'exited' : 'last exited'} with code ${code}`;
+    problems.push({ subject, text: wordsOf(end) });
+  }
+  return problems;
+}
+
+function conditionProblems(status: JsonValue | undefined): ObjectProblem[] {
+  // A route of the Gateway API has conditions for each of its gateways.
+  const failing = [status, ...listAt(status, 'parents')]
+    .flatMap((holder) => listAt(holder, 'conditions'))
+    .filter(isFailing);
+  const isCause = (condition: JsonValue): boolean => textAt(condition, 'status') === 'True';
+  return failing
+    .toSorted((a, b) => Number(isCause(b)) - Number(isCause(a)))
+    .map((condition) => ({
+      subject: `${textAt(condition, 'type')}=${textAt(condition, 'status')}`,
+      text: wordsOf(condition),
+    }));
+}
+
+function isFailing(condition: JsonValue): boolean {
+  const type = textAt(condition, 'type');
+  const status = textAt(condition, 'status');
+  // Ready repeats it.
+  if (type === 'ContainersReady') return false;
+  // Many operators set this to False when their work is done.
+  if (type === 'Progressing') return textAt(condition, 'reason') === 'ProgressDeadlineExceeded';
+  const [bad, good] = NEGATED.test(type)
+    ? [GOOD_IF_TRUE, BAD_IF_TRUE]
+    : [BAD_IF_TRUE, GOOD_IF_TRUE];
+  return (status === 'True' ? bad : good).test(type);
+}
