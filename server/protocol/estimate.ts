@@ -22,6 +22,8 @@ export interface PageRead {
   readonly keys: number;
   /** Matches taken from the page. A full list ignores the rest of its last page. */
   readonly matched: number;
+  /** Keys received but not examined. Absent in an estimate. */
+  readonly unused?: number;
 }
 
 /** What every estimate says about etcd: that of a request, of a way to read it, and of a comparison. */

@@ -32,14 +32,15 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.follow('List pods');
     // The chart appears without a click.
     const bars = panel.frame.locator('.chart-box .bar');
-    await bars.nth(6).locator('.matches', { hasText: '37+' }).waitFor();
+    await bars.nth(6).locator('.matches', { hasText: '37' }).waitFor();
+    await panel.frame.getByText('2,799 fetched, not needed').waitFor();
     expect((await bars.locator('.size').allTextContents()).join(' ')).toBe(
       '100 200 400 800 1,600 3,200 6,400',
     );
     const heights = await bars
       .locator('.fetched')
       .evaluateAll((all) => all.map((bar) => bar.getBoundingClientRect().height));
-    expect(heights.slice(1).every((height, i) => height >= heights[i]! + 3)).toBe(true);
+    expect(heights[5]! / heights[1]!).toBeCloseTo(16, 0);
     expect(await panel.totalsText()).toMatch(
       /^100 Pods took 7 requests · 12,700 keys read · [\d.]+ MB · [\d.,]+ m?s Evaluated 9,901 objects Keys read per object returned 127 Counted [\d,]+ keys Largest reply [\d.]+ MB With fixed pages 100 requests Read as pages Revision \d+$/,
     );

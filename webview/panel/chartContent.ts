@@ -13,6 +13,7 @@ import {
   pagesOf,
   requestsMade,
   selectorsOf,
+  sum,
   timeBars,
   type RunPages,
 } from './runPages';
@@ -63,8 +64,8 @@ function barsText(run: Run, bars: number, unit: string): string {
 }
 
 function summaryOf(run: Run, { pages, unit }: RunPages): string {
-  const keys = pages.reduce((sum, page) => sum + page.keys, 0);
-  const matched = pages.reduce((sum, page) => sum + page.matched, 0);
+  const keys = sum(pages.map((page) => page.keys));
+  const matched = sum(pages.map((page) => page.matched));
   const totals = `${counted(keys, 'key')} read, ${thousands(matched)} returned`;
   return `Chart of ${barsText(run, pages.length, unit)}: ${totals}. Sizes: ${sizesText(pages)}. The Requests tab lists each request.`;
 }
@@ -72,12 +73,12 @@ function summaryOf(run: Run, { pages, unit }: RunPages): string {
 const pinnedText = (pinned: readonly PageRead[], format?: (size: number) => string): string =>
   pinned.length > 0 ? ` Pinned: ${sizesText(pinned, format)}.` : '';
 
-function barTitle({ unit, pages, reads }: RunPages, index: number, isCut: boolean): string {
-  const { keys = 0, matched = 0 } = pages[index] ?? {};
+function barTitle({ unit, pages, reads }: RunPages, index: number): string {
+  const { keys = 0, matched = 0, unused = 0 } = pages[index] ?? {};
   const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
   const request = unit === 'request' ? reads[index] : undefined;
   if (!request) return `Chunk ${thousands(index + 1)}: ${counts}`;
-  const rest = isCut ? '. Then the list was full, so later keys were not checked.' : '';
+  const rest = unused > 0 ? `. Fetched but not checked: ${counted(unused, 'key')}.` : '';
   return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}${rest}`;
 }
 
@@ -101,7 +102,7 @@ function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefi
       hasMatches: true,
       clientPages: clientPagesOf(run),
       omitted: omittedFrom(run),
-      titleOf: (index, isCut) => barTitle(shown, index, isCut),
+      titleOf: (index) => barTitle(shown, index),
     },
     requestAt: (index) => reads[unit === 'chunk' ? 0 : index]?.n,
   };

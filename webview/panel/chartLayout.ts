@@ -11,6 +11,7 @@ export interface ChartBar {
   readonly askedHeight: number;
   readonly keysHeight: number;
   readonly matchedHeight: number;
+  readonly unusedHeight: number;
   readonly isLabelled: boolean;
 }
 
@@ -22,16 +23,8 @@ export interface ChartLayout {
   readonly extent: number;
 }
 
-export interface Scale {
-  readonly heightOf: (keys: number) => number;
-  readonly isLinear: boolean;
-}
-
-export const BARS_HEIGHT = 64;
-/** High enough to show matches and dropped keys in the smallest page. */
-const SMALLEST_PAGE_HEIGHT = 8;
-const MIN_BAR_HEIGHT = 4;
-const MIN_PART_HEIGHT = 2;
+export const BARS_HEIGHT = 56;
+const HAIRLINE = 1;
 /** A labelled slot has room for `10,000` and an arrow. */
 const MIN_SLOT = 54;
 const MAX_SLOT = 104;
@@ -43,42 +36,18 @@ const MAX_FIRST_LABELS = 8;
 /** The size that a page is labelled with. */
 export const chartSizeOf = ({ asked, keys }: PageRead): number => (asked > 0 ? asked : keys);
 
-/**
- * For each page, whether it may hold more matches than it shows: a list that is full does not check
- * the rest of its page. The first page has the size of the limit.
- */
-export function findCutPages(pages: readonly PageRead[]): boolean[] {
-  const limit = pages[0]?.asked ?? 0;
-  let sum = 0;
-  return pages.map(({ keys, matched }) => {
-    sum += matched;
-    return limit > 0 && matched > 0 && matched < keys && sum % limit === 0;
-  });
-}
+/** The number of keys that a bar of full height stands for. */
+export const scaleFor = (pages: readonly PageRead[], minTop = 1): number =>
+  pages.reduce((max, page) => Math.max(max, chartSizeOf(page)), minTop);
 
-/**
- * Linear where that leaves the smallest page visible. Otherwise a power scale that does, because a
- * page of 100 beside one of 6,400 would be a single pixel.
- */
-export function scaleFor(pages: readonly PageRead[], minTop = 1): Scale {
-  const sizes = pages.map(chartSizeOf).filter((size) => size > 0);
-  const top = sizes.reduce((max, size) => Math.max(max, size), minTop);
-  // A stream's last chunk may be tiny, so only the first size counts.
-  const ratio = (sizes[0] ?? top) / top;
-  const wanted = SMALLEST_PAGE_HEIGHT / BARS_HEIGHT;
-  const power = ratio >= wanted ? 1 : Math.log(wanted) / Math.log(ratio);
-  return {
-    isLinear: power === 1,
-    heightOf: (keys) =>
-      keys === 0 ? 0 : Math.max(MIN_BAR_HEIGHT, Math.round(BARS_HEIGHT * (keys / top) ** power)),
-  };
-}
+export const heightOf = (keys: number, scale: number): number =>
+  keys === 0 ? 0 : Math.max(HAIRLINE, (BARS_HEIGHT * keys) / scale);
 
-/** The matches' share of the bar. It is full only if all keys matched, and empty only if none did. */
-function matchedHeightOf({ keys, matched }: PageRead, height: number): number {
-  if (matched === 0 || matched >= keys) return matched === 0 ? 0 : height;
-  const share = Math.round((height * matched) / keys);
-  return Math.min(Math.max(share, MIN_PART_HEIGHT), height - MIN_PART_HEIGHT);
+/** The height of some of a bar's keys. It is full only for all of them, and empty only for none. */
+function partHeight(part: number, keys: number, height: number): number {
+  if (part === 0 || part >= keys) return part === 0 ? 0 : height;
+  const least = Math.min(HAIRLINE, height / 3);
+  return Math.min(Math.max((height * part) / keys, least), height - least);
 }
 
 type Place = Pick<ChartBar, 'index' | 'x' | 'width' | 'isLabelled'>;
@@ -131,14 +100,16 @@ function placePages(
   return { places, middle };
 }
 
-export function layoutChart(pages: readonly PageRead[], width: number, scale: Scale): ChartLayout {
+export function layoutChart(pages: readonly PageRead[], width: number, scale: number): ChartLayout {
   const { places, middle } = placePages(pages, width);
   const bars = places.flatMap((place): ChartBar[] => {
     const page = pages[place.index];
     if (!page) return [];
-    const keysHeight = scale.heightOf(page.keys);
-    const matchedHeight = matchedHeightOf(page, keysHeight);
-    return [{ ...place, askedHeight: scale.heightOf(page.asked), keysHeight, matchedHeight }];
+    const keysHeight = heightOf(page.keys, scale);
+    const matchedHeight = partHeight(page.matched, page.keys, keysHeight);
+    const unusedHeight = partHeight(page.unused ?? 0, page.keys, keysHeight);
+    const askedHeight = heightOf(page.asked, scale);
+    return [{ ...place, askedHeight, keysHeight, matchedHeight, unusedHeight }];
   });
   const last = bars.at(-1);
   return { bars, ...(middle && { middle }), extent: last ? last.x + last.width : 0 };

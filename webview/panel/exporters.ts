@@ -79,7 +79,12 @@ export function toReceipt(
   requests: readonly (RequestEntry | ServedPage)[],
   total: ListTotal | null,
 ): string {
-  const pageOnly = { ended: undefined, arriving: undefined, chunkSizes: undefined, decodeMs: undefined };
+  const pageOnly = {
+    ended: undefined,
+    arriving: undefined,
+    chunkSizes: undefined,
+    decodeMs: undefined,
+  };
   const lines = requests.map((request) =>
     JSON.stringify({ type: 'operation' in request ? 'request' : 'page', ...request, ...pageOnly }),
   );

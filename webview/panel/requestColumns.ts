@@ -4,6 +4,7 @@ import { receiptKeyText } from '#common/text/rows';
 import { duration } from '#common/text/time';
 import { retryText } from '#protocol/costText';
 import { isOwnRead } from '#protocol/listCost';
+import type { Stage } from './requestTimes';
 import { bytesSoFar, type Run, type RunPage, type RunRequest } from './run';
 
 export interface RequestColumns<R> {
@@ -11,6 +12,8 @@ export interface RequestColumns<R> {
   readonly className: string;
   /** Titles and alignment classes. */
   readonly columns: readonly (readonly [title: string, className: string])[];
+  /** What the legend of the waterfall names. */
+  readonly stages: readonly Stage[];
   readonly requestsOf: (run: Run) => readonly R[];
   readonly cellTexts: (request: R) => readonly string[];
   /** The lengths of the columns whose width follows their texts, as CSS variables. */
@@ -18,6 +21,9 @@ export interface RequestColumns<R> {
   readonly isQuiet?: (request: R) => boolean;
   readonly hasFailed?: (request: R) => boolean;
 }
+
+/** The column that has bars instead of a text. */
+export const WATERFALL = ['Waterfall', 'waterfall'] as const;
 
 const sampleOutcome = ({ error, operation }: RunRequest): string =>
   `sample, not counted (${error?.message ?? operation})`;
@@ -59,6 +65,7 @@ function cellTexts(request: RunRequest): readonly string[] {
     request.sample ? '–' : thousands(request.matched),
     bytesText(bytesSoFar(request)),
     request.ended ? duration(request.durationMs) : '…',
+    '',
     receiptKeyText(request.startKey),
   ];
 }
@@ -74,8 +81,10 @@ export const etcdColumns: RequestColumns<RunRequest> = {
     ['Matched', 'number'],
     ['Bytes', 'number'],
     ['Time', 'number'],
+    WATERFALL,
     ['Start key', 'text key'],
   ],
+  stages: ['waiting', 'receiving', 'decoding'],
   requestsOf: ({ requests }) => requests,
   cellTexts,
   lengthsOf,
@@ -98,7 +107,11 @@ function pageTexts(page: RunPage): readonly string[] {
 export const apiServerColumns: RequestColumns<RunPage> = {
   label: 'Requests to the API server',
   className: 'trips served',
-  columns: ['#', 'Limit', 'Rows', 'JSON size', 'Time'].map((title) => [title, 'number']),
+  columns: [
+    ...['#', 'Limit', 'Rows', 'JSON size', 'Time'].map((title) => [title, 'number'] as const),
+    WATERFALL,
+  ],
+  stages: ['waiting', 'receiving'],
   requestsOf: ({ pages }) => pages,
   cellTexts: pageTexts,
 };

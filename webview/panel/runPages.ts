@@ -3,11 +3,19 @@ import type { PageRead } from '#protocol/estimate';
 import { isOwnRead } from '#protocol/listCost';
 import { requestsOf, type Run, type RunRequest } from './run';
 
+export const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+
 const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
 
 /** The requests that read the list's keys: no samples, counts or refused streams. */
 export const listReads = ({ requests }: Pick<Run, 'requests'>): RunRequest[] =>
   requests.filter((request) => READS.has(request.operation) && !isOwnRead(request));
+
+/** The keys of a request that were not checked. While a page is decoded, that is all of them. */
+export function unusedIn({ unused, ended, chunks, keys, matched }: RunRequest): number {
+  const isDecoding = !ended && chunks === undefined && matched === 0;
+  return unused ?? (isDecoding ? keys : 0);
+}
 
 export interface RunPages {
   /** A list that is a single stream shows its chunks. */
@@ -23,7 +31,10 @@ export function pagesOf(run: Pick<Run, 'requests'>): RunPages {
     const pages = chunks.map(({ keys, matched }) => ({ asked: 0, keys, matched }));
     return { unit: 'chunk', pages, reads };
   }
-  const pages = reads.map(({ limit, keys, matched }) => ({ asked: limit, keys, matched }));
+  const pages = reads.map((read) => {
+    const { limit, keys, matched } = read;
+    return { asked: limit, keys, matched, unused: unusedIn(read) };
+  });
   return { unit: 'request', pages, reads };
 }
 

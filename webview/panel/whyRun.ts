@@ -7,6 +7,7 @@ import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
 import { listCost } from '#protocol/listCost';
 import type { TotalEntry } from '#protocol/model';
 import { isServed } from '#protocol/served';
+import type { KeyRange } from './keyRange';
 import { completePages, isRunning, type Run, type RunRequest } from './run';
 import { listReads, requestsMade, selectorsOf } from './runPages';
 import { objectsText } from './totalsText';
@@ -39,6 +40,23 @@ export function requestsWithFixedPages(run: Run): string {
   return fixedPagesRequests(total, hasSeveralLists(run, total));
 }
 
+function filterName({ query }: Run): string {
+  if (query.contains) return 'content';
+  return query.labelSelector.trim() === '' ? 'field' : 'label';
+}
+
+/** One line for the chart, also while the list runs. Empty unless a selector dropped keys. */
+export function whyInShort(run: Run, { checked, matched }: KeyRange): string {
+  if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= checked) return '';
+  const share = matched === 0 ? 'none' : percent(matched, checked);
+  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} of the keys match.`;
+  const limit = Number(run.query.limit);
+  const largest = listReads(run).reduce((max, read) => Math.max(max, read.limit), 0);
+  if (largest <= limit) return cause;
+  const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
+  return `${cause} So requests ${growth} until ${counted(limit, 'matches', 'match')}.`;
+}
+
 function matchRateText(run: Run): string {
   const { total } = run;
   if (!total || isServed(total)) return '';
@@ -50,11 +68,9 @@ function matchRateText(run: Run): string {
   if (returned >= examined) return `Every object checked matches ${selectors}.`;
   if (examined === 1) return `The only object checked does not match ${selectors}.`;
   const checked = `the ${objectsText(examined, run)} checked`;
-  const selector = run.query.labelSelector.trim() === '' ? 'field' : 'label';
-  const by = run.query.contains ? 'content' : selector;
   const rate = percent(returned, examined);
   const share = returned === 0 ? 'None' : 2 * returned < examined ? `Only ${rate}` : rate;
-  return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${by}.`;
+  return `${share} of ${checked} match ${selectors}, and etcd cannot filter by ${filterName(run)}.`;
 }
 
 function growthText(run: Run, total: TotalEntry, reads: readonly RunRequest[]): string {

@@ -119,7 +119,8 @@ async function appendAndCount<T>(run: ListRun<T>, chunk: ListChunk): Promise<boo
   try {
     return await appendChunk(run.append, chunk.kvs, run.progress, () => flushItems(run));
   } finally {
-    chunk.request.matched(run.progress.returned - before);
+    const { returned, fetched, examined } = run.progress;
+    chunk.request.matched(returned - before, fetched - examined);
   }
 }
 

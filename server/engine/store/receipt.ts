@@ -37,8 +37,8 @@ export interface OpenRequest {
   readonly onBytes: (soFar: Arriving) => void;
   /** A whole reply, or one more message of a stream. */
   reply(reply: Reply): void;
-  /** Counts the matching objects in this request's replies. */
-  matched(count: number): void;
+  /** Counts the matching objects in this request's replies, and the keys left unexamined. */
+  matched(count: number, unused?: number): void;
   /** Records that the member lacks RangeStream or is a learner. */
   refused(error: unknown): void;
   failed(error: unknown): void;
@@ -90,7 +90,7 @@ export class ReceiptBuilder {
     update({}, 'started');
     return {
       onBytes: followArrival(elapsed, (arrival) => {
-        if (open) update(arrival, 'arriving');
+        if (open) update({ ...arrival, durationMs: elapsed() }, 'arriving');
       }),
       reply: ({ kvs, bytes, endpoint, count, revision, serializable = record.serializable }) => {
         this.largestReply = Math.max(this.largestReply, bytes);
@@ -103,8 +103,9 @@ export class ReceiptBuilder {
         const size = streamed ? { chunks: (record.chunks ?? 0) + 1 } : { arriving: undefined };
         update({ ...change, ...size, endpoint, serializable, durationMs: elapsed() }, 'progress');
       },
-      matched: (count) => {
-        if (count > 0) update({ matched: record.matched + count }, 'progress');
+      matched: (count, unused = 0) => {
+        const change = { matched: record.matched + count, ...(unused > 0 && { unused }) };
+        if (count + unused > 0) update(change, 'progress');
       },
       refused: (error) => {
         const reason = isLearnerRefusal(error) ? { error: recordedError(error) } : {};

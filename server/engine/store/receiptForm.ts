@@ -24,6 +24,7 @@ export function requestToJson<N>(record: RequestRecord, int64: WriteInt64<N>) {
     revision: record.revision.toString(),
     keys: record.keys,
     matched: record.matched,
+    ...(record.unused === undefined ? {} : { unused: record.unused }),
     ...(record.count === undefined ? {} : { counted: int64(record.count) }),
     bytes: record.bytes,
     durationMs: roundMs(record.durationMs),

@@ -59,8 +59,8 @@ export class StreamRequest implements OpenRequest {
     this.current.reply({ ...reply, count: reply.count && reply.count - this.keysBefore });
   }
 
-  matched(count: number): void {
-    this.lastReplied.matched(count);
+  matched(count: number, unused?: number): void {
+    this.lastReplied.matched(count, unused);
   }
 
   refused(error: unknown): void {

@@ -1,15 +1,25 @@
 /** Derives the details of requests from their updates, which the panel gets only in batches. */
+import type { Clock } from '#common/clock';
 import type { RequestDetails } from '#protocol/model';
-import type { RequestRecord } from '#engine/store/interfaces';
+import type { RequestRecord, RequestState } from '#engine/store/interfaces';
+import { roundMs } from '#engine/store/receiptForm';
 
 /** Call the result with every update of a list's requests, in order. */
-export function trackRequestDetails(): (record: RequestRecord) => RequestDetails | undefined {
+export function trackRequestDetails(
+  clock: Clock,
+): (record: RequestRecord, state: RequestState) => RequestDetails | undefined {
   let last: RequestRecord | undefined;
   let chunkSizes: { keys: number; matched: number }[] = [];
-  return (record) => {
+  let repliedAt: number | undefined;
+  return (record, state) => {
     const before = last?.n === record.n ? last : undefined;
     last = record;
-    if (record.chunks === undefined) return undefined;
+    if (record.chunks === undefined) {
+      if (before === undefined) repliedAt = undefined;
+      else if (record.bytes > before.bytes) repliedAt = clock.monotonic();
+      if (state !== 'done' || repliedAt === undefined) return undefined;
+      return { decodeMs: roundMs(clock.monotonic() - repliedAt) };
+    }
     if (before === undefined) chunkSizes = [];
     const keys = record.keys - (before?.keys ?? 0);
     if (keys > 0) chunkSizes.push({ keys, matched: 0 });

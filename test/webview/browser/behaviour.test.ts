@@ -48,7 +48,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await says('100 Pods took 7 requests · 12,700 keys read · 24.8 MB · 312 ms');
     const labels = (name: string) => panel.page.locator(`.chart-box .${name}`).allTextContents();
     expect((await labels('size')).join(' ')).toBe('100 200 400 800 1,600 3,200 6,400');
-    expect((await labels('matches')).join(' ')).toBe('1 2 4 8 16 32 37+');
+    expect((await labels('matches')).join(' ')).toBe('1 2 4 8 16 32 37');
     await panel.unfold('Details');
     await panel.settled();
     expect((await panel.page.locator('.details').innerText()).replace(/\s+/g, ' ')).toBe(

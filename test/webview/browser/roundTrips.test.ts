@@ -137,11 +137,59 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await bar.locator('title').textContent()).toBe('Request 3: 400 keys, 4 matched, 17 ms');
     expect(await table().locator('.row.selected .cell').first().innerText()).toBe('3');
     const last = panel.page.locator('.chart-box .bar').nth(6);
-    expect(await last.locator('.matches').textContent()).toBe('37+');
-    expect(await last.locator('title').textContent()).toContain('later keys were not checked');
+    expect(await last.locator('.matches').textContent()).toBe('37');
+    expect(await last.locator('title').textContent()).toContain('but not checked: 2,799 keys');
+    expect(await panel.page.locator('.chart .unused').count()).toBe(1);
   });
 
-  it('need no chart if there is only one', async () => {
+  const strip = () => panel.page.locator('.strip').first();
+
+  it('fill a strip of all keys, whose token opens the Token tab', async () => {
+    await open({});
+    await panel.run();
+    const token = 'Continue token: the next page starts after key 9,901';
+    await panel.press(token);
+    expect(await strip().getByRole('listitem').allTextContents()).toEqual([
+      '9,901 checked',
+      '2,799 fetched, not needed',
+      '37,300 not read',
+    ]);
+    const bar = (await strip().locator('.strip-bar').boundingBox())!;
+    const mark = (await strip().locator('.token-mark').boundingBox())!;
+    expect((mark.x + mark.width / 2 - bar.x) / bar.width).toBeCloseTo(9901 / 50_000, 2);
+    await panel.page.getByText('Page 1 ends here.').waitFor();
+    expect(await panel.tab('Token').evaluate((tab) => tab.matches(':focus'))).toBe(true);
+  });
+
+  it('leave the strip open until etcd has sent a count', async () => {
+    const send = await runByHand();
+    expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 checked\s+end unknown$/);
+    await send(data.request(2, { counted: 900 }));
+    expect(await strip().innerText()).toMatch(/^all 1,000 keys\s.*\s800 not read$/s);
+  });
+
+  it('form a waterfall, in which each begins where the one before ended', async () => {
+    const send = await runByHand();
+    await panel.tab('Requests').click();
+    await send(data.request(2, { firstByteMs: 100, durationMs: 900, decodeMs: 100 }));
+    await send(data.request(3, { firstByteMs: 100, durationMs: 300 }));
+    const boxesOf = (name: string) =>
+      table()
+        .getByRole('img', { name })
+        .locator('.swatch')
+        .evaluateAll((parts) =>
+          parts.map((part) => part.getBoundingClientRect().toJSON() as DOMRect),
+        );
+    const [waiting, receiving, decoding] = await boxesOf(
+      'waiting 100 ms, receiving 800 ms, decoding 100 ms',
+    );
+    const [next] = await boxesOf('waiting 100 ms, receiving 200 ms');
+    expect(receiving!.width / waiting!.width).toBeCloseTo(8, 1);
+    expect(next!.left).toBeCloseTo(decoding!.right, 0);
+    await panel.says('The link is the limit');
+  });
+
+  it('need no bars if there is only one', async () => {
     await open({
       prepare: (host) => {
         host.list = data.manyRows(10);
@@ -149,7 +197,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     });
     await panel.run();
     await panel.page.getByText('10 rows · complete').waitFor();
-    expect(await panel.page.locator('.chart-box').isVisible()).toBe(false);
+    expect(await panel.page.locator('.chart-bars').isVisible()).toBe(false);
   });
 
   it('appear in the chart while the list runs, the pending one as an outline', async () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
 import type { PageRead } from '#protocol/estimate';
-import { BARS_HEIGHT, findCutPages, layoutChart } from '../../../webview/panel/chartLayout';
+import { BARS_HEIGHT, layoutChart } from '../../../webview/panel/chartLayout';
 import { scaleFor, sizesText } from '../../../webview/panel/chartLayout';
 
 const page = (asked: number, over: Partial<PageRead> = {}): PageRead => ({
@@ -19,47 +19,26 @@ const layout = (pages: readonly PageRead[], width = 800) =>
   layoutChart(pages, width, scaleFor(pages));
 
 describe('the chart', () => {
-  it('is linear where the first page stays visible', () => {
-    const pages = doubling(100, 3);
-    expect(scaleFor(pages).isLinear).toBe(true);
-    expect(layout(pages).bars.map(({ keysHeight }) => keysHeight)).toEqual([16, 32, 64]);
-  });
-
-  it.each([
-    [100, 7],
-    [100, 8],
-    [5, 12],
-    [1, 15],
-  ])('draws each page higher than the one before, from %d keys in %d pages', (first, count) => {
-    const heights = layout(doubling(first, count), 1200).bars.map(({ keysHeight }) => keysHeight);
-    expect(heights).toHaveLength(count);
-    expect([heights[0], heights.at(-1)]).toEqual([8, BARS_HEIGHT]);
-    expect(heights).toEqual([...new Set(heights)].toSorted((a, b) => a - b));
+  it('draws the bars to scale, and a tiny page as a hairline', () => {
+    const heights = layout(doubling(100, 7)).bars.map(({ keysHeight }) => keysHeight);
+    expect(heights).toEqual([1, ...[32, 16, 8, 4, 2, 1].map((part) => BARS_HEIGHT / part)]);
   });
 
   it('draws an empty page as an outline, and one key as a bar', () => {
     const { bars } = layout([page(10_000, { keys: 0, matched: 0 }), page(10_000, { keys: 1 })]);
     expect(bars[0]).toMatchObject({ askedHeight: BARS_HEIGHT, keysHeight: 0, matchedHeight: 0 });
-    expect(bars[1]?.keysHeight).toBe(4);
+    expect(bars[1]?.keysHeight).toBe(1);
   });
 
-  it('marks the pages where a filtered list reached its limit', () => {
-    const cut = (...pages: (readonly [number, number])[]) =>
-      findCutPages(pages.map(([keys, matched]) => ({ asked: keys, keys, matched })));
-    expect(cut([10, 0], [20, 10], [10, 4], [20, 6], [10, 3])).toEqual([
-      false,
-      true,
-      false,
-      true,
-      false,
-    ]);
-    expect(cut([10, 10], [10, 10])).toEqual([false, false]);
+  it('hatches the share of a page that was not checked', () => {
+    const { bars } = layout([page(100), page(200, { unused: 50 })]);
+    expect(bars.map(({ unusedHeight }) => unusedHeight)).toEqual([0, BARS_HEIGHT / 4]);
   });
 
   it('fills a bar only if every key matched, and leaves it empty only if none did', () => {
-    const filled = (matched: number) => layout([page(100, { matched }), page(10_000)]).bars[0];
+    const filled = (matched: number) => layout([page(100, { matched })]).bars[0];
     const heights = [0, 1, 99, 100].map((matched) => filled(matched)?.matchedHeight);
-    expect(heights).toEqual([0, 2, 6, 8]);
+    expect(heights).toEqual([0, 1, BARS_HEIGHT - 1, BARS_HEIGHT]);
   });
 
   it('labels the first pages and the last, and fits any number into any width', () => {

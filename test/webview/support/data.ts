@@ -214,6 +214,7 @@ export function pageEvents(pages = 7): ListEvent['body'][] {
       bytes: limit * 1950,
       durationMs: 4.2 * 2 ** page,
       counted: 50_000 - (limit - 100),
+      ...(page === 6 && { unused: 2799 }),
     };
     bodies.push({ kind: 'request', request: request(page + 1, entry), done: true });
     if (kept > 0) bodies.push({ kind: 'rows', rows: rows(row * 100, kept) });

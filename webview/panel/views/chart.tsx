@@ -1,23 +1,39 @@
-/** The chart of a run, with a bar for each page. It grows while the list runs. */
+/** The chart of a run, with a bar for each page and strips of its keys and time. It grows while the list runs. */
 import type { VNode } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { chartContent, type ChartContent } from '../chartContent';
-import { findCutPages } from '../chartLayout';
+import { keyRangeOf } from '../keyRange';
 import { isPinned } from '../pinnedRun';
+import { timeSpentBy } from '../requestTimes';
 import { requestsOf } from '../run';
 import { hidesRun } from '../state';
+import { whyInShort } from '../whyRun';
 import { PageBars, useWidth } from './pageBars';
-import type { ViewProps } from './view';
+import { KeyStrip, TimeStrip } from './strips';
+import { focusById, type ViewProps } from './view';
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
   const { run, pinned } = state;
-  const box = useRef<HTMLElement>(null);
+  const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
   const [isFolded, setFolded] = useState(false);
   const shown = useMemo(
     () => run && chartContent(run, isPinned(run, pinned) ? null : pinned),
     [run && requestsOf(run), run?.phase, pinned],
   );
+  const [range, time] = useMemo(
+    () => (run ? ([keyRangeOf(run), timeSpentBy(run)] as const) : []),
+    [run?.requests, run?.phase, run?.total],
+  );
+  const showToken = (): void => {
+    if (run)
+      store.dispatch({
+        type: 'tokenStep',
+        step: { listId: run.listId, index: run.tokens.length - 1 },
+      });
+    store.dispatch({ type: 'tab', tab: 'token' });
+    focusById('tab-token');
+  };
   const select = (index: number): void => {
     const n = shown?.requestAt(index);
     if (n !== undefined) store.dispatch({ type: 'request', n });
@@ -31,25 +47,33 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
   );
   return (
     <section
-      ref={box}
-      class={isFolded ? 'chart-box folded' : 'chart-box'}
-      aria-label={shown?.name}
-      hidden={!shown || hidesRun(state)}
+      class={isFolded && shown ? 'chart-box folded' : 'chart-box'}
+      aria-label={shown?.name ?? 'Keys and time'}
+      hidden={!(shown ?? range ?? time) || hidesRun(state)}
     >
-      <div class="chart-head">
-        <button
-          type="button"
-          class="menu-button chart-fold"
-          aria-expanded={!isFolded}
-          onClick={() => setFolded(!isFolded)}
-        >
-          <span>{shown?.caption}</span>
-          <span class="chevron" aria-hidden="true" />
-        </button>
-        <p class="chart-sizes">{shown?.line}</p>
-        {shown && legendOf(shown)}
+      {run && range && <p class="chart-why">{whyInShort(run, range)}</p>}
+      <div class="chart-parts">
+        <div ref={box} class="chart-bars" hidden={!shown}>
+          <div class="chart-head">
+            <button
+              type="button"
+              class="menu-button chart-fold"
+              aria-expanded={!isFolded}
+              onClick={() => setFolded(!isFolded)}
+            >
+              <span>{shown?.caption}</span>
+              <span class="chevron" aria-hidden="true" />
+            </button>
+            <p class="chart-sizes">{shown?.line}</p>
+            {shown && legendOf(shown)}
+          </div>
+          {width > 0 && bars}
+        </div>
+        <div class="strips" hidden={!range && !time}>
+          {run && range && <KeyStrip run={run} range={range} onToken={showToken} />}
+          {time && <TimeStrip {...time} />}
+        </div>
       </div>
-      {width > 0 && bars}
     </section>
   );
 }
@@ -70,9 +94,6 @@ function legendOf({ name: chart, drawing }: ChartContent): VNode | null {
       {showsKeys && item('fetched', hasMatches ? 'read and dropped' : 'read')}
       {clientPages.includes(2) && item('page-start', 'next page of the client')}
       {pinned.length > 0 && item('outline', 'pinned run')}
-      {showsKeys && hasMatches && findCutPages(pages).includes(true) && (
-        <span>+ the limit was reached</span>
-      )}
       {pages.some(({ asked, keys }) => asked > keys) && item('asked', 'asked for, not read')}
     </p>
   );

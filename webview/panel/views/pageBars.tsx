@@ -4,14 +4,15 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { thousands } from '#common/text/numbers';
 import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
 import type { PageRead } from '#protocol/estimate';
-import { BARS_HEIGHT, findCutPages, GAP, layoutChart, chartSizeOf } from '../chartLayout';
-import type { ChartBar, ChartLayout, Scale } from '../chartLayout';
+import { BARS_HEIGHT, GAP, heightOf, layoutChart, chartSizeOf } from '../chartLayout';
+import type { ChartBar, ChartLayout } from '../chartLayout';
 
 export interface Drawing {
   readonly pages: readonly PageRead[];
   /** The pages of a pinned run, drawn as outlines. */
   readonly pinned?: readonly PageRead[];
-  readonly scale: Scale;
+  /** The size of a bar of full height. */
+  readonly scale: number;
   readonly width: number;
   /** What the first row of labels counts. */
   readonly sizeTitle: string;
@@ -21,7 +22,7 @@ export interface Drawing {
   readonly omitted?: number;
   /** For each bar, the number of the client's page that it was read for. */
   readonly clientPages?: readonly number[];
-  readonly titleOf?: (index: number, isCut: boolean) => string;
+  readonly titleOf?: (index: number) => string;
   /** For bars that are not page sizes: the title of the second row, and both labels of a bar. */
   readonly labels?: {
     readonly title: string;
@@ -40,13 +41,13 @@ const label = (name: string, x: number, row: number, text: string): VNode => (
   </text>
 );
 
-function labelsOf({ index, x, width }: ChartBar, drawing: Drawing, isCut: boolean): VNode | null {
+function labelsOf({ index, x, width }: ChartBar, drawing: Drawing): VNode | null {
   const { pages, hasMatches, labels } = drawing;
   const page = pages[index];
   if (!page) return null;
   const [first, second] = labels?.of(index) ?? [
     thousands(chartSizeOf(page)),
-    `${thousands(page.matched)}${isCut ? '+' : ''}`,
+    thousands(page.matched),
   ];
   return (
     <>
@@ -57,15 +58,27 @@ function labelsOf({ index, x, width }: ChartBar, drawing: Drawing, isCut: boolea
   );
 }
 
-const rectangle = (name: string, { x, width }: ChartBar, height: number): VNode => (
-  <rect class={name} x={LEFT + x} y={BASE - height} width={width} height={height} />
+const rectangle = (name: string, { x, width }: ChartBar, height: number, top = height): VNode => (
+  <rect class={name} x={LEFT + x} y={BASE - top} width={width} height={height} />
+);
+
+const hatch = (): VNode => (
+  <pattern
+    id="hatch"
+    width={4}
+    height={4}
+    patternUnits="userSpaceOnUse"
+    patternTransform="rotate(45)"
+  >
+    <rect width={1} height={4} />
+  </pattern>
 );
 
 /** A line at the cap, if pages grew up to it. */
 function capOf({ pages, scale }: Drawing, { extent }: ChartLayout): VNode | null {
   const first = pages[0]?.asked ?? 0;
   if (first >= MAX_PAGE_KEYS || !pages.some(({ asked }) => asked === MAX_PAGE_KEYS)) return null;
-  const y = BASE - scale.heightOf(MAX_PAGE_KEYS) - 0.5;
+  const y = BASE - heightOf(MAX_PAGE_KEYS, scale) - 0.5;
   return (
     <>
       <line class="cap" x1={LEFT} x2={LEFT + extent} y1={y} y2={y} />
@@ -97,20 +110,20 @@ interface PageBarsProps {
 
 export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
   const { pages, scale, width, sizeTitle, hasMatches, omitted = 0, titleOf, pinned = [] } = drawing;
-  const unused = pinned.slice(pages.length).map(() => ({ asked: 0, keys: 0, matched: 0 }));
-  const layout = layoutChart([...pages, ...unused], width - LEFT, scale);
-  const { middle, extent } = layout;
-  const cuts = findCutPages(pages);
+  const onlyPinned = pinned.slice(pages.length).map(() => ({ asked: 0, keys: 0, matched: 0 }));
+  const layout = layoutChart([...pages, ...onlyPinned], width - LEFT, scale);
+  const { middle } = layout;
   const barOf = (bar: ChartBar): VNode => {
-    const isCut = cuts[bar.index] === true;
+    const { keysHeight, unusedHeight } = bar;
     return (
       <g class="bar" data-index={bar.index} onClick={() => onSelect?.(bar.index)}>
-        {titleOf && <title>{titleOf(bar.index, isCut)}</title>}
+        {titleOf && <title>{titleOf(bar.index)}</title>}
         {rectangle('reach', bar, BARS_HEIGHT)}
-        {bar.askedHeight > bar.keysHeight && rectangle('asked', bar, bar.askedHeight)}
-        {rectangle('fetched', bar, bar.keysHeight)}
+        {bar.askedHeight > keysHeight && rectangle('asked', bar, bar.askedHeight)}
+        {rectangle('fetched', bar, keysHeight - unusedHeight)}
+        {unusedHeight > 0 && rectangle('unused', bar, unusedHeight, keysHeight)}
         {rectangle('matched', bar, bar.matchedHeight)}
-        {bar.isLabelled && labelsOf(bar, drawing, isCut)}
+        {bar.isLabelled && labelsOf(bar, drawing)}
       </g>
     );
   };
@@ -119,22 +132,16 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
     <svg class="chart" role="img" aria-label={summary} width={width} height={height}>
       {label('row-title', -LEFT, 1, sizeTitle)}
       {hasMatches && label('row-title', -LEFT, 2, drawing.labels?.title ?? 'matched')}
-      {!scale.isLinear && (
-        <text class="row-title scale-note" x={0} y={BASE - 4}>
-          <title>Small bars are enlarged, so that they stay visible.</title>
-          not to scale
-        </text>
-      )}
+      {layout.bars.some(({ unusedHeight }) => unusedHeight > 0) && hatch()}
       {layout.bars.filter(({ index }) => index < pages.length).map(barOf)}
       {layout.bars.map(
         (bar) =>
           bar.index < pinned.length &&
-          rectangle('outline', bar, scale.heightOf(pinned[bar.index]?.keys ?? 0)),
+          rectangle('outline', bar, heightOf(pinned[bar.index]?.keys ?? 0, scale)),
       )}
       {middle &&
-        unused.length === 0 &&
+        onlyPinned.length === 0 &&
         label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)}
-      <line class="base" x1={LEFT} x2={LEFT + extent} y1={BASE + 0.5} y2={BASE + 0.5} />
       {pageStarts(drawing, layout)}
       {capOf(drawing, layout)}
     </svg>

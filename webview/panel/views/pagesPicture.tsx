@@ -4,7 +4,7 @@ import { useMemo, useRef } from 'preact/hooks';
 import { counted, thousands } from '#common/text/numbers';
 import type { PageSeries } from '#protocol/estimate';
 import { seriesTitle } from '#protocol/estimateNames';
-import { scaleFor, type Scale } from '../chartLayout';
+import { scaleFor } from '../chartLayout';
 import { CostTable } from './costTable';
 import { PageBars, useWidth } from './pageBars';
 
@@ -33,7 +33,7 @@ export function PagesPicture({ series }: { readonly series: readonly PageSeries[
   );
 }
 
-function pictureOf(series: PageSeries, width: number, scale: Scale): VNode {
+function pictureOf(series: PageSeries, width: number, scale: number): VNode {
   const { name, pages, count } = series;
   const hasMatches = name !== 'stream';
   const sizeTitle = hasMatches ? 'keys asked for' : 'keys sent';

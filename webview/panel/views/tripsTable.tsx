@@ -1,9 +1,10 @@
-/** The chart's numbers as a table. Only the visible rows are in the document. */
+/** The chart's numbers as a table, with a waterfall of the times. Only the visible rows are in the document. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { counted, thousands } from '#common/text/numbers';
 import { h, setText } from '../dom';
-import { apiServerColumns, etcdColumns, type RequestColumns } from '../requestColumns';
+import { apiServerColumns, etcdColumns, WATERFALL, type RequestColumns } from '../requestColumns';
+import { STAGES, timesOf, timesText, waterfallOf, type Timed } from '../requestTimes';
 import { requestsMade } from '../runPages';
 import { requestsOf, type Run } from '../run';
 import type { ViewProps } from './view';
@@ -45,16 +46,24 @@ interface TripsProps<R> {
   readonly state: PanelState;
 }
 
-function TripsTable<R extends { readonly n: number }>({ kind, state }: TripsProps<R>): VNode {
+function TripsTable<R extends Timed & { readonly n: number }>({
+  kind,
+  state,
+}: TripsProps<R>): VNode {
   const { run, tab, request } = state;
   const requests = run ? kind.requestsOf(run) : [];
   const isShown = tab === 'roundTrips' && requests.length > 0;
   const lengths = useMemo(() => (isShown && kind.lengthsOf?.(requests)) || {}, [isShown, requests]);
+  const { starts, spanMs } = useMemo(
+    () => waterfallOf(isShown ? requests : []),
+    [isShown, requests],
+  );
   const [scroller, body] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const rows = useRef<VirtualRows<R> | undefined>(undefined);
-  const shown = useRef<{ requests: readonly R[]; request: typeof request }>({
-    requests: [],
-    request: null,
+  const shown = useRef({
+    requests: [] as readonly R[],
+    starts,
+    request: null as typeof request,
   }).current;
   useLayoutEffect(() => {
     if (!isShown || !scroller.current || !body.current) return;
@@ -68,10 +77,10 @@ function TripsTable<R extends { readonly n: number }>({ kind, state }: TripsProp
         },
         at: (position) => shown.requests[position],
       },
-      createRow: () => new TripsRow(kind),
+      createRow: () => new TripsRow(kind, (position) => shown.starts[position] ?? 0),
     });
     const before = { ...shown };
-    Object.assign(shown, { requests, request });
+    Object.assign(shown, { requests, starts, request });
     if (requests[0] !== before.requests[0]) rows.current.toStart();
     rows.current.refresh();
     if (request !== before.request)
@@ -93,17 +102,13 @@ function TripsTable<R extends { readonly n: number }>({ kind, state }: TripsProp
       <div
         role="table"
         class={lengths['--operation-length'] === 0 ? `${kind.className} plain` : kind.className}
-        style={lengths}
+        style={{ ...lengths, '--span': spanMs || 1 }}
         aria-label={kind.label}
         aria-rowcount={requests.length + 1}
       >
         <div role="rowgroup" class="grid-head">
           <div role="row" class="row head" aria-rowindex={1}>
-            {kind.columns.map(([title, className]) => (
-              <div role="columnheader" class={`cell ${className}`}>
-                {title}
-              </div>
-            ))}
+            {headersOf(kind)}
           </div>
         </div>
         <div ref={body} role="rowgroup" class="grid-body" />
@@ -112,12 +117,40 @@ function TripsTable<R extends { readonly n: number }>({ kind, state }: TripsProp
   );
 }
 
-class TripsRow<R> implements VirtualRow<R> {
+function headersOf<R>({ columns, stages }: RequestColumns<R>): VNode[] {
+  const legend = stages.map((stage) => (
+    <span>
+      <span class={`swatch ${stage}`} />
+      {stage}
+    </span>
+  ));
+  return columns.map((column) => (
+    <div role="columnheader" class={`cell ${column[1]}`}>
+      {column === WATERFALL ? legend : column[0]}
+    </div>
+  ));
+}
+
+function waterfallBar(request: Timed): HTMLElement {
+  const times = timesOf(request);
+  const parts = STAGES.filter((stage) => times[stage] > 0).map((stage) => {
+    const part = h('span', { class: `swatch ${stage}` });
+    part.style.setProperty('--ms', String(times[stage]));
+    return part;
+  });
+  const title = timesText(times) || 'no reply yet';
+  return h('div', { class: 'waterfall-bar', role: 'img', title }, ...parts);
+}
+
+class TripsRow<R extends Timed> implements VirtualRow<R> {
   readonly element: HTMLElement;
   private readonly cells: readonly HTMLElement[];
   private shown: R | undefined;
 
-  constructor(private readonly kind: RequestColumns<R>) {
+  constructor(
+    private readonly kind: RequestColumns<R>,
+    private readonly startAt: (position: number) => number,
+  ) {
     this.cells = kind.columns.map(([, className]) =>
       h('div', { role: 'cell', class: `cell ${className}` }),
     );
@@ -129,6 +162,7 @@ class TripsRow<R> implements VirtualRow<R> {
     element.setAttribute('aria-rowindex', String(position + 2));
     element.classList.toggle('odd', position % 2 === 1);
     element.style.setProperty('transform', `translateY(${top}px)`);
+    element.style.setProperty('--start', String(this.startAt(position)));
     if (this.shown === request) return;
     this.shown = request;
     element.classList.toggle('quiet', kind.isQuiet?.(request) ?? false);
@@ -137,6 +171,7 @@ class TripsRow<R> implements VirtualRow<R> {
       const cell = this.cells[index];
       if (cell) setText(cell, text);
     });
+    this.cells[kind.columns.indexOf(WATERFALL)]?.replaceChildren(waterfallBar(request));
   }
 
   setActive(cell: number | undefined): void {

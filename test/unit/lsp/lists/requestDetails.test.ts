@@ -1,0 +1,125 @@
+/** The panel's strips, from the requests of the real engine. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { compareBytes } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import type { EtcdReader } from '#engine/etcd/interfaces';
+import type { RequestRecord } from '#engine/store/interfaces';
+import { ReceiptBuilder } from '#engine/store/receipt';
+import { requestToJson, totalToJson } from '#engine/store/receiptForm';
+import { trackRequestDetails } from '#lsp/lists/requestDetails';
+import { defaultQuery, type ListEvent, type QueryCommands } from '#protocol/model';
+import { keyRangeOf } from '../../../../webview/panel/keyRange';
+import { continuedRun, freshRun, type Run } from '../../../../webview/panel/run';
+import { afterDone, afterEvents } from '../../../../webview/panel/runEvents';
+import { receiptTotal } from '../../../support/receiptTotal';
+import { scriptedEtcd, scriptedValue } from '../../../support/scriptedEtcd';
+import { listOptions, testStore } from '../../../support/testStore';
+
+const nameAt = (index: number): string => `p${String(index).padStart(3, '0')}`;
+
+function etcdWith(matches: readonly boolean[]): EtcdReader {
+  const all = matches.map((isMatch, index) =>
+    scriptedValue(`/registry/pods/${nameAt(index)}`, new Map([['app', isMatch ? 'web' : 'db']])),
+  );
+  const range: EtcdReader['range'] = ({ key, limit = 0n }) => {
+    const rest = all.filter((kv) => compareBytes(kv.key, key) >= 0);
+    const kvs = rest.slice(0, Number(limit));
+    const [count, more] = [BigInt(rest.length), kvs.length < rest.length];
+    return Promise.resolve({ kvs, count, more, revision: 9n, bytes: 1, endpoint: '' });
+  };
+  return scriptedEtcd({ range }).reader;
+}
+
+/** Reads one page. Also returns the run after each update of a request. */
+async function readPage(etcd: EtcdReader, begun: Run): Promise<{ live: Run[]; ended: Run }> {
+  const { listId, query, total } = begun;
+  const live: Run[] = [];
+  const options = { ...query, limit: BigInt(query.limit), continueToken: total?.continue ?? '' };
+  const { receipt } = await testStore({ etcd }).getList(listOptions(options), {
+    onRequest: (record, state) => {
+      const request = requestToJson(record, Number);
+      const body: ListEvent['body'] = { kind: 'request', request, done: state === 'done' };
+      live.push(afterEvents(live.at(-1) ?? begun, [{ listId, seq: live.length, body }]));
+    },
+  });
+  const commands = {} as QueryCommands;
+  const done = { total: totalToJson(receipt.total, Number), unreadable: [], commands };
+  return { live, ended: afterDone(live.at(-1)!, listId, done) };
+}
+
+it('splits the range into parts that add up, and that agree with the receipt and the token', async () => {
+  const objects = fc.array(
+    fc.nat(3).map((n) => n === 0),
+    { minLength: 1, maxLength: 60, size: 'max' },
+  );
+  const selectors = fc.constantFrom('app=web', 'app=none', '');
+  await fc.assert(
+    fc.asyncProperty(
+      objects,
+      fc.integer({ min: 1, max: 9 }),
+      selectors,
+      async (matches, limit, labelSelector) => {
+        const etcd = etcdWith(matches);
+        let run = freshRun('a', { ...defaultQuery, labelSelector, limit: String(limit) }, false);
+        let checkedBefore = 0;
+        for (;;) {
+          const { live, ended } = await readPage(etcd, run);
+          for (const { checked, unused, unread } of live.map((each) => keyRangeOf(each)!)) {
+            expect(checked + unused + (unread ?? matches.length)).toBe(matches.length);
+            expect(Math.min(unused, checked - checkedBefore)).toBeGreaterThanOrEqual(0);
+            checkedBefore = checked;
+          }
+          const { checked, unused, refetched, matched, unread } = keyRangeOf(ended)!;
+          const total = receiptTotal(ended.total);
+          expect([checked, checked + unused + refetched, matched]).toEqual([
+            total.examined,
+            total.fetched,
+            total.returned,
+          ]);
+          expect(total.continue === '').toBe(unused + unread! === 0);
+          if (total.continue === '') break;
+          expect(atob(total.continue)).toContain(nameAt(checked - 1));
+          run = continuedRun(ended, {
+            listId: 'a',
+            continueToken: total.continue,
+            follow: false,
+            cause: 'nextPage',
+          });
+        }
+      },
+    ),
+    { numRuns: 50 },
+  );
+});
+
+it('times an arriving reply, and its decoding', () => {
+  let ms = 0;
+  const clock = { ...systemClock, now: () => ms, monotonic: () => ms };
+  const track = trackRequestDetails(clock);
+  const seen: unknown[] = [];
+  const receipt = new ReceiptBuilder(clock, (record: RequestRecord, state) => {
+    const details = track(record, state);
+    if (details ?? state === 'arriving') seen.push([record.n, record.durationMs, details]);
+  });
+  const where = {
+    endpoint: '',
+    serializable: false,
+    startKey: new Uint8Array(),
+    endKey: undefined,
+  };
+  const begin = () => receipt.begin({ ...where, operation: 'list', limit: 1n, revision: 0n });
+  const answered = begin();
+  ms = 10;
+  answered.onBytes({ received: 1 });
+  ms = 30;
+  answered.reply({ kvs: [], bytes: 5, endpoint: '' });
+  ms = 37;
+  answered.matched(1);
+  answered.done();
+  begin().done();
+  expect(seen).toEqual([
+    [1, 10, undefined],
+    [1, 30, { decodeMs: 7 }],
+  ]);
+});

@@ -1,0 +1,147 @@
+import { describe, expect, it } from 'vitest';
+import { defaultQuery, type RequestEntry } from '#protocol/model';
+import { toReceipt } from '../../../webview/panel/exporters';
+import { keyRangeOf } from '../../../webview/panel/keyRange';
+import { timesOf, timesText, timeSpentBy, waterfallOf } from '../../../webview/panel/requestTimes';
+import { freshRun, type Run, type RunRequest } from '../../../webview/panel/run';
+import { restoredRun, savedRun } from '../../../webview/panel/savedRun';
+import { whyInShort } from '../../../webview/panel/whyRun';
+import * as data from '../support/data';
+
+const query = { ...defaultQuery, labelSelector: 'app=nginx' };
+
+function runOf(requests: readonly Partial<RunRequest>[], over: Partial<Run> = {}): Run {
+  const { length } = requests;
+  return {
+    ...freshRun('a', query, false),
+    phase: 'done',
+    requests: requests.map((each, i) => ({ ...data.request(i + 1), ended: true, ...each })),
+    total: data.total({ requests: length, returned: length, counted: 1, durationMs: 0 }),
+    ...over,
+  };
+}
+
+describe('the strip of keys', () => {
+  const twoPages = [
+    { counted: 1000 },
+    { counted: 900, limit: 200, keys: 200, unused: 50, firstByteMs: 1, decodeMs: 2 },
+  ];
+  const past = (total: Parameters<typeof data.total>[0]) =>
+    runOf(twoPages, { past: true, total: data.total({ requests: 2, returned: 2, ...total }) });
+
+  it('survives a reload, as the times do', () => {
+    const run = runOf(twoPages);
+    const restored = restoredRun(savedRun(run)!);
+    expect(keyRangeOf(restored)).toMatchObject({ checked: 250, unused: 50, unread: 700 });
+    expect(timeSpentBy(restored)).toEqual(timeSpentBy(run));
+  });
+
+  it.each([
+    ['a run without requests to etcd', runOf([])],
+    ['a single key', runOf([{ operation: 'get', counted: 1 }])],
+    ['an empty range', runOf([{ keys: 0, matched: 0, counted: 0 }])],
+    [
+      'a run that a cache served in part',
+      runOf(twoPages, { total: data.total({ servedBy: 'mixed' }) }),
+    ],
+    ["a saved run without etcd's counts", past({})],
+    ['a saved run that lacks requests', past({ counted: 1, requests: 300 })],
+    ['a saved run that read a page twice', past({ counted: 1, returned: 1 })],
+  ])('is absent for %s', (_, run) => {
+    expect(keyRangeOf(run)).toBeUndefined();
+  });
+
+  it('has an open end while a stream runs', () => {
+    const stream = { operation: 'listStream', chunks: 2, matched: 0, ended: false };
+    expect(keyRangeOf(runOf([stream]))).toMatchObject({ checked: 100, unread: undefined });
+  });
+
+  it('counts a page as checked only when it is decoded', () => {
+    const checked = (matched: number) => keyRangeOf(runOf([{ matched, ended: false }]))?.checked;
+    expect([checked(0), checked(1)]).toEqual([0, 100]);
+  });
+
+  it('keeps an interrupted page until it is read again', () => {
+    const stopped = runOf([{ counted: 1000 }], { interrupted: [1] });
+    const resumed = runOf([{ counted: 1000 }, { counted: 1000 }], {
+      interrupted: [1],
+      requestOffset: 1,
+    });
+    for (const run of [stopped, resumed])
+      expect(keyRangeOf(run)).toMatchObject({ checked: 100, unread: 900 });
+  });
+});
+
+describe('the line above the chart', () => {
+  const cause = 'etcd cannot filter by label, and 1 % of the keys match.';
+  it.each([
+    [runOf([{}]), cause],
+    [runOf([{}, { limit: 200 }]), `${cause} So requests double in size until 100 match.`],
+    [runOf([{}, { limit: 10_000 }]), `${cause} So requests grow to the cap until 100 match.`],
+    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none of the keys match.'],
+    [runOf([{ matched: 100 }]), ''],
+    [runOf([{}], { skipped: 1 }), ''],
+    [runOf([{}], { query: defaultQuery }), ''],
+  ])('says why keys were dropped, case %#', (run, text) => {
+    expect(whyInShort(run, keyRangeOf(run)!)).toBe(text);
+  });
+});
+
+describe('the time of a run', () => {
+  const timed = (firstByteMs: number, receivingMs = 1, decodeMs = 1): Partial<RequestEntry> => ({
+    firstByteMs,
+    durationMs: firstByteMs + receivingMs,
+    decodeMs,
+    bytes: 5_000_000,
+  });
+
+  it.each([
+    [[timed(80, 1000)], 'The link is the limit, not etcd: it delivers 5.0 MB/s.'],
+    [[timed(80), timed(2000)], 'etcd is the limit, not the link: it is slow to answer.'],
+    [
+      [timed(400), timed(400)],
+      "etcd or the link's delay is the limit: a reply begins after 400 ms.",
+    ],
+    [[timed(1, 1, 900)], 'Decoding on this computer is the limit, not etcd or the link.'],
+    [[timed(600, 600, 600)], 'No single step took most of the time.'],
+    [[timed(2, 30)], 'Neither etcd nor the link was slow.'],
+    [[{ ...timed(1, 999), chunks: 3 }], "Streamed at 5.0 MB/s, which includes etcd's work."],
+    [[{ ...timed(0, 0, 0), chunks: 0 }], ''],
+  ])('names what took most of it, case %#', (requests, verdict) => {
+    expect(timeSpentBy(runOf(requests))?.verdict).toBe(verdict);
+  });
+
+  it('gives no all-clear before the end', () => {
+    expect(timeSpentBy(runOf([timed(2)], { phase: 'running' }))?.verdict).toBe('');
+  });
+
+  it('does not blame the link for time that was not measured', () => {
+    const run = runOf([timed(1, 1000)], { total: data.total({ durationMs: 5000 }) });
+    expect(timeSpentBy(run)?.verdict).toBe('No single step took most of the time.');
+  });
+
+  it('is not split without first bytes, or if requests are missing', () => {
+    expect(timeSpentBy(runOf([{}]))).toBeUndefined();
+    expect(timeSpentBy(runOf([timed(1)], { past: true, total: data.total() }))).toBeUndefined();
+  });
+
+  it.each([
+    [
+      { durationMs: 50, firstByteMs: 20, decodeMs: 10 },
+      'waiting 20 ms, receiving 30 ms, decoding 10 ms',
+    ],
+    [{ durationMs: 50, firstByteMs: 20, chunks: 3 }, 'reading 50 ms'],
+    [{ durationMs: 50 }, 'reading 50 ms'],
+  ])('has only the parts that were measured: %j', (request, text) => {
+    expect(timesText(timesOf(request))).toBe(text);
+  });
+
+  it('starts the waterfall at the left again after 25 requests', () => {
+    const { starts, spanMs } = waterfallOf(Array.from({ length: 27 }, () => ({ durationMs: 10 })));
+    expect([starts.slice(-3), spanMs]).toEqual([[240, 0, 10], 250]);
+  });
+
+  it('is exported as the command line prints it', () => {
+    expect(toReceipt(runOf([timed(1)]).requests, null)).not.toContain('decodeMs');
+  });
+});

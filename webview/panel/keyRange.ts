@@ -1,0 +1,58 @@
+/** How far a run has come in its range of keys. etcd's replies have the count, so this costs no request. */
+import { isServed } from '#protocol/served';
+import type { Run, RunRequest } from './run';
+import { listReads, requestsMade, sum, unusedIn } from './runPages';
+
+/** `checked`, `unused` and `unread` are the parts of the range, in that order. */
+export interface KeyRange {
+  readonly checked: number;
+  /** Fetched beyond the last key that was checked. */
+  readonly unused: number;
+  /** Undefined until etcd has sent a count. */
+  readonly unread: number | undefined;
+  readonly matched: number;
+  /** Keys that one page left unused, and that a later page fetched again. */
+  readonly refetched: number;
+  /** The keys that each request checked, in order. */
+  readonly steps: readonly number[];
+}
+
+/** A past run may lack etcd's counts or some requests, or may have read a page twice. */
+function hasWholeReceipt(run: Run, reads: readonly RunRequest[]): boolean {
+  const { total } = run;
+  if (!total || isServed(total) || total.counted === undefined) return false;
+  return requestsMade(run) === null && sum(reads.map(({ matched }) => matched)) === total.returned;
+}
+
+/** Without the requests of interrupted pages that were read again. */
+function rangeReads(run: Run): RunRequest[] {
+  const repeated = new Set(run.interrupted.filter((n) => n <= run.requestOffset));
+  return listReads(run).filter(({ n, operation }) => operation !== 'get' && !repeated.has(n));
+}
+
+/** Undefined unless the run's own requests to etcd show its range. */
+export function keyRangeOf(run: Run): KeyRange | undefined {
+  const reads = rangeReads(run);
+  if (reads.length === 0 || run.total?.servedBy !== undefined) return undefined;
+  if (run.past && !hasWholeReceipt(run, reads)) return undefined;
+  const steps: number[] = [];
+  let [checked, reach] = [0, 0];
+  let end: number | undefined;
+  for (const read of reads) {
+    // The latest count decides, since a later page may be of another revision.
+    if (read.counted !== undefined) end = checked + read.counted;
+    reach = Math.max(reach, checked + read.keys);
+    const step = read.keys - unusedIn(read);
+    steps.push(step);
+    checked += step;
+  }
+  if (end === 0) return undefined;
+  return {
+    checked,
+    unused: reach - checked,
+    unread: end === undefined ? undefined : Math.max(0, end - reach),
+    matched: sum(reads.map(({ matched }) => matched)),
+    refetched: sum(reads.map(({ keys }) => keys)) - reach,
+    steps,
+  };
+}

@@ -1,0 +1,134 @@
+/** Two strips beside the chart: how far the run came in its keys, and where its time went. */
+import type { ComponentChildren, VNode } from 'preact';
+import { counted, thousands } from '#common/text/numbers';
+import { duration } from '#common/text/time';
+import type { KeyRange } from '../keyRange';
+import { STAGES, type Stage, type TimeSpent } from '../requestTimes';
+import type { Run } from '../run';
+import { sum } from '../runPages';
+
+interface Part {
+  readonly kind: string;
+  readonly size: number;
+  readonly label: string;
+}
+
+interface StripProps {
+  readonly title: string;
+  readonly parts: readonly Part[];
+  /** Lines across the strip, as shares of its width. */
+  readonly ticks?: readonly number[];
+  /** The line above the strip. */
+  readonly children: ComponentChildren;
+}
+
+const percentage = (share: number): string => `${100 * share}%`;
+
+function Strip({ title, parts, ticks = [], children }: StripProps): VNode {
+  const shown = parts.filter(({ size }) => size > 0);
+  const whole = sum(shown.map(({ size }) => size));
+  const widthOf = ({ size }: Part) => ({ flexGrow: (100 * size) / whole });
+  return (
+    <div class="strip">
+      <p class="strip-title quiet">{title}</p>
+      <p class="strip-caption">{children}</p>
+      <div class="strip-bar">
+        {shown.map((part) => (
+          <span class={`swatch ${part.kind}`} style={widthOf(part)} />
+        ))}
+        {ticks.map((share) => (
+          <span class="tick" style={{ left: percentage(share) }} />
+        ))}
+      </div>
+      <ul class="strip-labels">
+        {shown.map((part) => (
+          <li style={widthOf(part)}>
+            <span class={`swatch ${part.kind}`} />
+            {part.label}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** A request with a smaller share of the range gets no line of its own. */
+const MIN_TICK_SHARE = 0.004;
+/** The width of an open end, as a share of the keys so far. */
+const OPEN_END_SHARE = 0.25;
+
+function ticksOf({ steps }: KeyRange, whole: number): number[] {
+  let keys = 0;
+  return steps.slice(0, -1).flatMap((step) => {
+    keys += step;
+    return step / whole < MIN_TICK_SHARE ? [] : keys / whole;
+  });
+}
+
+function keyParts({ checked, unused, unread, refetched }: KeyRange, { phase }: Run): Part[] {
+  const again = refetched > 0 ? ` (${thousands(refetched)} fetched again)` : '';
+  const why = phase === 'done' ? 'not needed' : 'not checked';
+  return [
+    { kind: 'fetched', size: checked, label: `${thousands(checked)} checked${again}` },
+    { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${why}` },
+    unread === undefined
+      ? { kind: 'open', size: 1 + checked * OPEN_END_SHARE, label: 'end unknown' }
+      : { kind: 'unread', size: unread, label: `${thousands(unread)} not read` },
+  ];
+}
+
+const ENDINGS: Readonly<Record<Run['phase'], string>> = {
+  running: 'Reading…',
+  stopping: 'Stopping…',
+  stopped: 'The list was stopped here.',
+  failed: 'The list failed here.',
+  done: 'The list reached the last key, so there is no next page.',
+};
+
+interface KeyStripProps {
+  readonly run: Run;
+  readonly range: KeyRange;
+  readonly onToken: () => void;
+}
+
+export function KeyStrip({ run, range, onToken }: KeyStripProps): VNode {
+  const parts = keyParts(range, run);
+  const whole = sum(parts.map(({ size }) => size));
+  const share = range.checked / whole;
+  const which = run.query.continueToken === '' ? 'all' : 'last';
+  const title = range.unread === undefined ? 'keys' : `${which} ${counted(whole, 'key')}`;
+  return (
+    <Strip title={title} parts={parts} ticks={ticksOf(range, whole)}>
+      {/* The two spacers keep the text above the last key checked. */}
+      <span style={{ flexGrow: share }} />
+      {run.phase === 'done' && run.total?.continue ? (
+        <button type="button" class="link" onClick={onToken}>
+          {`Continue token: the next page starts after key ${thousands(range.checked)}`}
+          <span class="token-mark" style={{ left: percentage(share) }} />
+        </button>
+      ) : (
+        ENDINGS[run.phase]
+      )}
+      <span style={{ flexGrow: 1 - share }} />
+    </Strip>
+  );
+}
+
+const STAGE_LABELS: Readonly<Record<Stage, string>> = {
+  reading: 'without a reply',
+  waiting: 'waiting for etcd',
+  receiving: 'receiving over the link',
+  decoding: 'decoding',
+};
+
+export function TimeStrip({ verdict, times }: TimeSpent): VNode {
+  const parts = STAGES.map((kind) => {
+    const size = times?.[kind] ?? 0;
+    return { kind, size, label: `${duration(size)} ${STAGE_LABELS[kind]}` };
+  });
+  return (
+    <Strip title="time" parts={parts}>
+      {verdict}
+    </Strip>
+  );
+}
