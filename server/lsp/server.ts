@@ -168,6 +168,7 @@ export function startServer(parts: ServerParts): void {
   registerExplain(router, explaining);
   registerExplainList(router, shared);
   const port = metricsPort(connection, metrics, log);
+  holder.shutdown.addEventListener('abort', () => language.checks.marks.cancelTimer?.());
   registerLifecycle(parts, { editor, holder, worker, settings, port }, () => {
     stored.settingsChanged();
     language.settingsChanged();

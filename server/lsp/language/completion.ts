@@ -12,7 +12,7 @@ import { qualifiedName } from '#common/groupResource';
 import { cellText } from '#common/text/escape';
 import { inScopeAt } from '#selectors/helm/selectorLines';
 import type { IndexedPath } from '#selectors/language/across/checkAcross';
-import { offeredLabels } from '#selectors/language/across/offeredLabels';
+import { offeredLabels, onlyFitting } from '#selectors/language/across/offeredLabels';
 import { isReleaseLabel } from '#selectors/language/manifest/checkVersionLabels';
 import type { ManifestCompletionContext } from '#selectors/language/manifest/completion';
 import { isDeprecatedLabel } from '#selectors/language/manifest/deprecatedLabels';
@@ -74,10 +74,23 @@ export async function complete(
   const places = usesWorkspace(context) ? await parts.analyses.placesOf(document) : [];
   if (document.version !== version) return askAgain;
   const found = mergedItems(context, places, names);
-  const items = found.items.map((item, i) =>
-    itemOf(document, context, withNote(item, i, names), i),
+  const isValue = context.kind === 'labelValue' && context.selects !== undefined;
+  // If the editor filtered such a list by itself, the next letter could bring a guess to the top.
+  const hasGuess = isValue && found.items.some(({ isCertain }) => !isCertain);
+  const items = (hasGuess ? typedFirst(found, context, document.getText()) : found.items).map(
+    (item, i) => itemOf(document, context, withNote(item, i, names), i),
   );
-  return { isIncomplete: !found.complete || !isRead || names.isReading === true, items };
+  return { isIncomplete: hasGuess || !found.complete || !isRead || !!names.isReading, items };
+}
+
+/** Puts an item that changes nothing before a guessed workload, so that Enter starts a new line. */
+function typedFirst({ items }: CompletionItems, context: CompletionContext, text: string) {
+  const { typed, span, target } = context;
+  if (items[0]?.isCertain || (typed === '' && target.resource === 'nodes')) return items;
+  const edit = { span, text: text.slice(span.start, span.end) };
+  const label = cellText(edit.text) || '(new value)';
+  const added = { label, detail: 'as typed', edit, filterText: typed, sortText: '' };
+  return [...new Set([items.find((it) => it.edit.text === edit.text) ?? added, ...items])];
 }
 
 /** An editor's list has no place for a note but its rows, and an extra row could be accepted. */
@@ -148,8 +161,9 @@ function workspaceItems(
   const found = completionItems({ ...context, kind: 'choice', choices, typed: '' }, NOTHING_STORED);
   const byLabel = new Map(choices.map((choice) => [cellText(choice.text), choice]));
   const items = found.items.map((item) => {
-    const { yaml = item.edit.text, filter = item.filterText } = byLabel.get(item.label) ?? {};
-    return { ...item, filterText: filter, edit: { ...item.edit, text: yaml } };
+    const offer = byLabel.get(item.label);
+    const { yaml = item.edit.text, filter = item.filterText, isCertain } = offer ?? {};
+    return { ...item, isCertain, filterText: filter, edit: { ...item.edit, text: yaml } };
   });
   return { ...found, items };
 }
@@ -179,8 +193,10 @@ function storedItems(
     selects !== 'nothing' &&
     kind === 'labelKey' &&
     isReleaseLabel(label, names.index?.labelValues(label)?.find('', 1).texts[0]?.text ?? '');
+  const only = onlyFitting(completionItems({ ...context, typed: '' }, names).items)?.label;
   const items = found.items
     .filter((item) => !isOfRelease(item) && !isForeign(item, context))
+    .map((item) => ({ ...item, isCertain: item.label === only }))
     .map((item) => ({ ...item, detail: `${item.detail}, from the cluster` }));
   return { ...found, items };
 }

@@ -11,8 +11,8 @@ export class HeldMarks {
   private readonly opened = new WeakSet<TextDocument>();
   private readonly shown = new Map<string, readonly Diagnostic[]>();
   private readonly held = new Map<string, PublishDiagnosticsParams>();
-  /** Set while the user is typing. */
-  private cancelTimer: (() => void) | undefined;
+  /** Set while the user is typing. Call it at shutdown. */
+  cancelTimer: (() => void) | undefined;
 
   constructor(
     private readonly send: (params: PublishDiagnosticsParams) => void,

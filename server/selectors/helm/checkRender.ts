@@ -26,7 +26,7 @@ import {
 } from './model';
 import { lineOf, linkTo, type Origins } from './origins';
 import { blockOf, type Output } from './output';
-import { labelTemplates, writtenSelector } from './selectorLines';
+import { helperKeys, labelTemplates, writtenSelector } from './selectorLines';
 import type { Template } from './template';
 import { isMet } from '#selectors/language/across/search';
 import { placeOfEntry } from '#selectors/language/across/places';
@@ -226,6 +226,7 @@ function placedSummary(
       namespace: object.namespace ?? (object.isNamespaceTemplated ? undefined : namespace),
       anyRelease: RELEASE.name,
       ...writtenSelector(object, output),
+      helperKeys: helperKeys(object, output),
       labelTemplates: labelTemplates(object, output, templates),
       position: lines.positionAt(output.nearestKey(object.offset + object.span.start).start),
     }));

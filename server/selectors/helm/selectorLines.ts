@@ -91,6 +91,13 @@ function linesBelow(key: Key | undefined, { text }: Template): string[] | undefi
   return lines.map((line) => line.replace(CALL, '{{- $1 nindent 0 }}'));
 }
 
+export function helperKeys(object: ObjectSummary, output: Output): string[] {
+  const parent = output.marks[markAt(output, object, object.span)]?.key;
+  const block = parent && blockOf(output.template.text, parent);
+  const written = output.marks.filter(({ key }) => block && contains(block, key.start));
+  return [...object.labels.keys()].filter((name) => written.every(({ key }) => key.name !== name));
+}
+
 type WrittenLabel = readonly [text: string, key: Key];
 
 /** By key, the YAML of each value that the template or a helper fills in, if it is right in another template. */

@@ -14,6 +14,8 @@ const POLL_MS = 200;
 const MAX_POLLS = 300;
 /** A list that stays incomplete for this long is final. */
 const MAX_RETRIES = 30;
+/** `CompletionItemKind.Value` of the protocol. */
+const VALUE_KIND = 12;
 
 /** Installs the editor of VS Code into the cache, and returns its matcher. */
 async function loadMatcher() {
@@ -111,7 +113,9 @@ export async function startEditor(program, helm, root) {
       const { before, ...position } = cursorIn(text);
       for (let retries = 0; ; retries++, await pause(POLL_MS)) {
         const { isIncomplete, items } = await request('completion', file, position);
-        if (!isIncomplete || items.length >= 100 || retries === MAX_RETRIES)
+        // A list of values stays incomplete if it has a guess. Its keys were asked for before.
+        const hasValues = items[0]?.kind === VALUE_KIND;
+        if (!isIncomplete || hasValues || items.length >= 100 || retries === MAX_RETRIES)
           return inEditorOrder(items, before);
       }
     },

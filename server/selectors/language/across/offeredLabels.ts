@@ -26,6 +26,7 @@ export interface OfferedLabel extends CompletionChoice {
   readonly filter?: string;
   /** Its object has the labels that the selector already asks for. */
   readonly fitsRest?: boolean;
+  readonly isCertain?: boolean;
 }
 
 interface Offer extends Omit<OfferedLabel, 'detail'> {
@@ -54,21 +55,24 @@ export function offeredLabels(
   context: ManifestCompletionContext,
   places: readonly IndexedPath[],
 ): OfferedLabel[] {
-  const { selects, kind, target } = context;
+  const { selects, kind, target, hasCall, isAboutOthers, otherLabels = [] } = context;
   const searches = places.map(({ index, path }) => new Search(index, path));
   const objects = searches.flatMap((search) => objectSources(search, context));
   const own = ownSources(context, searches, objects);
   const describe = describer([...own, ...objects], context);
   const offers = new Map<string, OfferedLabel>();
+  // A chart's helpers share their keys, so the one in the selector would repeat such a key.
+  const isCalled = (key: string): boolean | undefined =>
+    hasCall && objects.find((it) => it.labels.labels.has(key))?.labels.helperKeys?.includes(key);
   const add = (offer: OfferedLabel): void => {
-    if (!offers.has(offer.text)) offers.set(offer.text, offer);
+    if (!offers.has(offer.text) && !isCalled(offer.text)) offers.set(offer.text, offer);
   };
   const addFrom = (source: Source): void => {
-    const fitsRest = hasLabels(source.labels, context.otherLabels ?? []);
-    const mayLead = source.isCertain === true && offers.size === 0;
-    for (const offer of offersOf(source.labels, context, mayLead))
+    const fitsRest = hasLabels(source.labels, otherLabels);
+    const isCertain = source.isCertain === true;
+    for (const offer of offersOf(source.labels, context, isCertain && offers.size === 0))
       if (!offers.has(offer.text))
-        add({ ...offer, fitsRest, detail: cellText(describe(offer) ?? source.detail) });
+        add({ ...offer, fitsRest, isCertain, detail: cellText(describe(offer) ?? source.detail) });
   };
   for (const text of likeliestKeys(context)) add({ text, detail: STANDARD });
   own.forEach(addFrom);
@@ -82,7 +86,14 @@ export function offeredLabels(
         addFrom({ labels: { labels: new Map([[key, value]]), selectorKeys: [key] }, detail });
     }
   }
-  return [...offers.values()];
+  const only = isAboutOthers && !otherLabels[0] ? undefined : onlyFitting([...offers.values()]);
+  return [...offers.values()].map((it) => (it === only ? { ...it, isCertain: true } : it));
+}
+
+/** Undefined unless exactly one value matches together with the rest of the selector. */
+export function onlyFitting<T extends { fitsRest?: boolean }>(all: readonly T[]): T | undefined {
+  const fitting = all.filter(({ fitsRest }) => fitsRest);
+  return fitting.length === 1 ? fitting[0] : undefined;
 }
 
 function ownSources(

@@ -10,7 +10,7 @@ import type { DocumentObject } from './summary';
 /** Labels to offer. With `selectorKeys`, they can also fill a whole selector. */
 export type LabelSource = Pick<
   DocumentObject,
-  'labels' | 'labelTemplates' | 'selectorKeys' | 'selectorLines'
+  'labels' | 'labelTemplates' | 'helperKeys' | 'selectorKeys' | 'selectorLines'
 > & {
   /** Each key has the object's name as its value, and one of them is enough. */
   readonly isName?: boolean;

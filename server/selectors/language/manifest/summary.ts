@@ -170,6 +170,8 @@ export interface DocumentObject {
   readonly keysOfLines?: readonly string[];
   /** In a rendered chart, the template's text for each value that is no literal. */
   readonly labelTemplates?: ReadonlyMap<string, string> | undefined;
+  /** In a rendered chart, the keys of the labels that its template does not write out. */
+  readonly helperKeys?: readonly string[];
   readonly stored?: StoredFacts;
   /** Its tool deletes it before it applies it again, as with a hook. */
   readonly isRecreated?: boolean;

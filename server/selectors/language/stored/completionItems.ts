@@ -34,6 +34,8 @@ export interface CompletionItem {
   readonly sortText: string;
   /** An object has this value, and matches the rest of the selector. */
   readonly fitsRest?: boolean;
+  /** The files or the cluster show that the author means this value. */
+  readonly isCertain?: boolean | undefined;
 }
 
 export interface CompletionItems {

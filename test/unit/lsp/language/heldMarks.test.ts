@@ -92,3 +92,11 @@ it('shows all on request, also those that are still being found', () => {
   publish(['found later'], OTHER);
   expect([sent, timers.size]).toEqual([[['held'], ['found later']], 0]);
 });
+
+it('leaves no timer, and sends nothing, once it is stopped', () => {
+  const { marks, timers, sent, publish, type } = showing();
+  type();
+  publish(['new']);
+  marks.cancelTimer?.();
+  expect([timers.size, sent]).toEqual([0, []]);
+});

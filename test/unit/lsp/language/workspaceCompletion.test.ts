@@ -23,7 +23,7 @@ interface Setting {
   readonly readWorkspace?: () => Promise<void>;
 }
 
-/** Completes at `|` in `app/open.yaml`. */
+/** Completes at `|` in `app/open.yaml`. The lists omit the item that keeps the typed text. */
 async function completeAt(
   marked: string,
   { files = {}, uri, cursor = '|', ...rest }: Setting = {},
@@ -39,15 +39,18 @@ async function completeAt(
   const parts = { worker, analyses, readWorkspace, stored: nothingStored, ...rest };
   const own = uri ?? pathToFileURL(resolve('/shop/app/open.yaml')).href;
   const document = documentOf(marked.replace(cursor, ''), own);
-  const { items, isIncomplete } = await complete(
+  const { items: all, isIncomplete } = await complete(
     { ...parts, schemaCompletes: () => false },
     document,
     document.positionAt(marked.indexOf(cursor)),
     new AbortController().signal,
   );
-  expect(items.map(({ sortText }) => sortText)).toEqual(items.map((it) => it.sortText).sort());
+  expect(all.map(({ sortText }) => sortText)).toEqual(all.map((it) => it.sortText).sort());
+  const items = all.filter(({ detail }) => detail !== 'as typed');
   return {
     isIncomplete,
+    first: all[0],
+    afterEnter: TextDocument.applyEdits(document, all[0] ? [all[0].textEdit as TextEdit] : []),
     commands: items.map(({ command }) => command?.command),
     labels: items.map(({ label }) => label),
     filters: items.map(({ filterText }) => filterText),
@@ -443,6 +446,53 @@ describe('the first item, which Enter accepts', () => {
   });
 });
 
+describe('Enter in a value', () => {
+  const peer = (labels: string): string => policy(`podSelector: {matchLabels: {${labels}}}`);
+  const gateway = { 'app/a.yaml': workload('gateway', 'app: gateway, tier: edge') };
+  const files = { ...gateway, 'app/b.yaml': app('web-api'), 'app/c.yaml': app('web') };
+  const onNode = (value: string): string =>
+    `${head('v1', 'Pod')}  nodeSelector: {kubernetes.io/arch: ${value}}\n`;
+
+  it.each([
+    [peer('app: gate|'), gateway, 'gate', 'gateway'],
+    [peer('app: "gate|"'), gateway, 'gate', 'gateway'],
+    [peer('app: |'), gateway, '(new value)', 'gateway'],
+    [peer('app: web|'), files, 'web', 'web-api'],
+    [named('x', ' {app: |}'), files, '(new value)', 'gateway'],
+    [named('web', ' {app: gate|}'), files, 'gate', 'gateway'],
+    [onNode('arm|'), {}, 'arm', 'arm64'],
+  ])('changes nothing without evidence: %j', async (text, files, label, offered) => {
+    const found = await completeAt(text, { files });
+    expect(found).toMatchObject({ afterEnter: text.replace('|', ''), isIncomplete: true });
+    expect(found.first?.label).toBe(label);
+    expect(found.labels).toContain(offered);
+  });
+
+  it('finds a typed value that is known only once in the list', async () => {
+    const { first } = await completeAt(peer('app: web|'), { files });
+    expect(first?.detail).toBe('Deployment web, c.yaml');
+  });
+
+  it.each([
+    [named('gateway', ' {app: gate|}'), 'gateway', false],
+    [named('gateway', ' {app: |}'), 'gateway', true],
+    [named('x', ' {tier: |}'), 'edge', false],
+    [peer('tier: edge, app: |'), 'gateway', true],
+    [onNode('|'), 'amd64', true],
+  ])('completes %j, and asks again if the list has a guess', async (text, label, isIncomplete) => {
+    expect(await completeAt(text, { files })).toMatchObject({ first: { label }, isIncomplete });
+  });
+
+  it.each([
+    [['gateway'], 'gateway'],
+    [['gateway', 'proxy'], 'gate'],
+  ])("takes the cluster's value only if no other fits: %j", async (apps, label) => {
+    const stored = storedIn(indexOf(apps.map((app) => ({ labels: { app, tier: 'edge' } }))));
+    const { first } = await completeAt(service(' {tier: edge, app: gate|}'), { stored });
+    expect(first?.label).toBe(label);
+  });
+});
+
 describe('what an item selects', () => {
   const files = Object.fromEntries(
     ['a', 'b', 'c', 'd'].map((it) => [`app/${it}.yaml`, workload(it, `app: ${it}, team: red`)]),
@@ -634,6 +684,21 @@ it('offers no key that a helper in the selector writes already', () => {
   const labels = new Map(Object.entries({ app: 'shop', part: 'web' }));
   const own = [{ labels, selectorKeys: ['app', 'part'], selectorLines: [call, 'part: web'] }];
   expect(offeredLabels({ ...context, own }, []).map((it) => it.text)).toEqual(['part']);
+});
+
+it("offers no key beside a helper that another helper writes for the chart's object", () => {
+  const keys = (line: string): string[] => {
+    const path = resolve('/shop/templates/a.yaml');
+    const { summary } = new ManifestFile(workload('a', 'app: a, part: web')).analyze();
+    const objects = summary!.objects.map((it) => ({ ...it, helperKeys: ['app'] }));
+    const index = new ObjectIndex();
+    index.set(path, { objects, editedKeys: [] });
+    const text = service(`\n    ${line}\n    `);
+    const context = new ManifestFile(text).completionContextAt(text.indexOf('\n  ports'))!;
+    return offeredLabels(context, [{ index, path }]).map((it) => it.text);
+  };
+  expect(keys('{{- include "matchLabels" . | nindent 4 }}')).toEqual(['part']);
+  expect(keys('id: a')).toEqual(['app', 'part']);
 });
 
 it("takes a workload's name as evidence only if all objects of a template have it", () => {

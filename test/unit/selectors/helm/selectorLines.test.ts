@@ -2,7 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { Output } from '#selectors/helm/output';
 import { rewrite } from '#selectors/helm/rewrite';
-import { inScopeAt, labelTemplates, writtenSelector } from '#selectors/helm/selectorLines';
+import {
+  helperKeys,
+  inScopeAt,
+  labelTemplates,
+  writtenSelector,
+} from '#selectors/helm/selectorLines';
 import { parseTemplate } from '#selectors/helm/template';
 import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { completionContextInDocument } from '#selectors/language/manifest/completion';
@@ -30,6 +35,7 @@ function read(labels: string, helpers = '', start = '', selector = 'none: x') {
   const templates = [template, parseTemplate('templates/_helpers.tpl', helpers)];
   return {
     app: labelTemplates(object, output, templates).get('app'),
+    fromHelpers: helperKeys(object, output),
     lines: writtenSelector(object, output).selectorLines,
     keys: writtenSelector(object, output).keysOfLines,
   };
@@ -107,6 +113,10 @@ describe("the lines of a Service's labels", () => {
   it('are unknown if they use the dot of a range', () => {
     expect(read(CALL, '', '{{ range .Values.all }}').lines).toBeUndefined();
   });
+});
+
+it('tells the keys of a helper from those that are written out', () => {
+  expect(read(`${CALL}\n    tier: web`, '', '', 'app: x').fromHelpers).toEqual(['app']);
 });
 
 describe('text from another template', () => {
