@@ -195,7 +195,7 @@ describe('with the encryption config', () => {
   it('reads objects below a prefix', async () => {
     const prefix = ['get', '/registry/secrets/', '-l', 'app=b', '-o', 'wide'];
     const { printed } = await run(...prefix, '--encryption-config=right');
-    expect(printed).toMatch(/\/registry\/secrets\/web\/b .* Secret$/m);
+    expect(printed).toMatch(/\/registry\/secrets\/web\/b .* Secret *$/m);
   });
 
   it('reports a key that does not decrypt the value', async () => {
