@@ -223,6 +223,6 @@ describe.skipIf(etcdMissing('3.6'))('TLS and users', () => {
     const args = ['get', 'secrets', '--endpoints', etcd.endpoint, '--cacert', certificates.ca];
     const { code, stderr } = await run(args, env);
     expect(code).toBe(1);
-    expect(stderr).toContain('"reader" may not read /registry/secrets/');
+    expect(stderr).toContain('"reader" may not read the prefix "/registry/secrets/"');
   });
 });

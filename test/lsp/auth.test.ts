@@ -112,11 +112,11 @@ for (const version of etcdVersions) {
       expect((await list(client)).total.returned).toBe(pods);
       const refused = (place: string) => ({
         code: 'etcd',
-        sentence: `The etcd user "reader" may not read ${place} at ${etcd.endpoint}: its roles allow reading the prefix "/registry/pods/".`,
+        sentence: `The etcd user "reader" may not read the prefix "${place}" at ${etcd.endpoint}: its roles allow reading the prefix "/registry/pods/".`,
       });
       for (const limit of ['', '10']) {
         const done = await list(client, { resource: 'secrets', limit });
-        expect(done.failure).toEqual(refused('/registry/secrets/…'));
+        expect(done.failure).toEqual(refused('/registry/secrets/'));
         expect(done.total).toMatchObject({
           returned: 0,
           error: { code: 'permissionDenied' },
@@ -126,7 +126,7 @@ for (const version of etcdVersions) {
         expect.objectContaining({ name: 'pods' }),
       );
       expect((await refusalOf(client.request('etcdList/namespaces', null))).failure).toEqual(
-        refused('/registry/namespaces/…'),
+        refused('/registry/namespaces/'),
       );
       const key = '/registry/secrets/a/b';
       const open = client.request('etcdList/openObject', {

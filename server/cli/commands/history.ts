@@ -1,11 +1,12 @@
 /** `history`: the revisions that etcd still has. */
 import { createPatch, OMIT_HEADERS } from 'diff';
-import { utf8Lossy } from '#common/bytes';
+import { concatBytes, utf8, utf8Lossy } from '#common/bytes';
 import { rawPrefixWord } from '#common/rawPrefix';
 import { cellText } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { alignTable } from '#common/text/table';
 import { mapInTurns } from '#common/turns';
+import { isDenied } from '#engine/etcd/errors';
 import { isPrefix } from '#engine/lists/request';
 import { TargetError } from '#engine/lists/targets/errors';
 import {
@@ -83,8 +84,22 @@ export function runHistory(plan: HistoryPlan, context: Context): Promise<void> {
     }
     if (changes.some(({ unknown }) => unknown === 'unreadable'))
       note(context, source.etcd?.encryption ? NOT_DECRYPTED : ADD_CONFIG);
+    if (isOneKey && isPrefix(request)) await noteRefusedBelow(keys.key, source, context);
     printFooter(history, plan, context);
   });
+}
+
+/** Reads only the first key below `key`: a range would make etcd count them all. */
+async function noteRefusedBelow(
+  key: Uint8Array,
+  { etcd }: Source,
+  context: Context,
+): Promise<void> {
+  const below = { key: concatBytes(key, utf8('/')), countOnly: true };
+  const isRefused = await etcd?.reader
+    .range(below, { signal: context.signal })
+    .then(() => false, isDenied);
+  if (isRefused) noticePrinter(context)({ kind: 'onlyKeyGranted' });
 }
 
 /** Names the roots that have keys, unless the search covered a part of one. */

@@ -36,7 +36,8 @@ export function addReceipts<T extends ReceiptTotal>(before: T, last: T, limit: b
     ...(refusedStreams > 0 && { refusedStreams }),
     ...(samples && { samples }),
     ...(last.counted !== undefined && { counted: (before.counted ?? 0) + last.counted }),
-    ...(before.mayHaveSkipped && { mayHaveSkipped: true }),
+    // The count of the last page lacks the skipped keys.
+    ...(before.mayHaveSkipped && { mayHaveSkipped: true, remainingItemCount: null }),
     fetched: before.fetched + last.fetched,
     examined,
     evaluated: before.evaluated + last.evaluated,

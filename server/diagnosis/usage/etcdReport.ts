@@ -103,7 +103,10 @@ function chooseTables(
 function totalText(usage: EtcdUsage): string {
   const { total, all, history } = usage;
   const outside = outsideText(usage);
-  const objects = `${counted(total.keys, 'object')}, ${sizeCell(total).text} altogether${outside && `, and ${outside}`}.`;
+  const objects =
+    total.keys === 0 && outside !== ''
+      ? `Altogether ${outside}.`
+      : `${counted(total.keys, 'object')}, ${sizeCell(total).text} altogether${outside && `, and ${outside}`}.`;
   if (history.kind === 'unknown' || all.historyBytes === 0) return objects;
   const about = history.kind === 'exact' ? '' : 'about ';
   return `${objects} Replaced and deleted revisions take ${about}${bytesText(Math.round(all.historyBytes))}.`;

@@ -1,6 +1,6 @@
 /** Transport failures in one sentence for a person: what happened, where, what to do. */
 import { ConnectionConfigError } from './configError';
-import { equalBytes, utf8Lossy } from '#common/bytes';
+import { equalBytes } from '#common/bytes';
 import { rawPrefixWord } from '#common/rawPrefix';
 import {
   errorText,
@@ -146,14 +146,14 @@ function grantText(grant: Grant): string {
   return `the keys from ${start} ${end}`;
 }
 
-/** The key, or the prefix that the range lies in, with dots for what follows. */
+/** The key, the prefix that the range lies in, or the range, worded as a grant is. */
 function placeOf({ key, rangeEnd }: DeniedRead): string {
-  if (rangeEnd === undefined) return clean(utf8Lossy(key));
+  if (rangeEnd === undefined) return grantText({ kind: 'key', key });
   if (equalBytes(key, EDGE) && equalBytes(rangeEnd, EDGE)) return 'all keys';
   const last = rangeEnd.at(-1) ?? 0;
   const prefix = Uint8Array.of(...rangeEnd.subarray(0, -1), last - 1);
   const within = last > 0 && prefix.every((byte, i) => byte === key[i]);
-  return `${clean(utf8Lossy(within ? prefix : key))}…`;
+  return grantText(within ? { kind: 'prefix', key: prefix } : { kind: 'range', key, rangeEnd });
 }
 
 /** Never holds a password or token; a server's own text is cut to one line of 300 characters. */

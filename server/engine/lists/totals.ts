@@ -60,7 +60,7 @@ export class Totals {
 
   /** A token may have lost its key, or etcd refused the keys below a granted one. */
   markSkipped(): void {
-    this.sum &&= { ...this.sum, mayHaveSkipped: true };
+    this.sum &&= { ...this.sum, mayHaveSkipped: true, remainingItemCount: null };
   }
 
   private withSamples(total: TotalRecord): TotalRecord {

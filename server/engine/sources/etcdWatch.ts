@@ -1,6 +1,6 @@
 /** Watches a list in etcd, or in a snapshot. */
 import { prefixEnd } from '#common/bytes';
-import { isEtcdError } from '#engine/etcd/errors';
+import { isDenied, isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { MAX_TIMER_MS } from '#engine/etcd/limits';
 import type { PreparedList } from '#engine/lists/prepare';
@@ -29,23 +29,28 @@ export async function* watchEtcd(
   yield* watchList(config, { ...list.options, recursive }, options);
 }
 
-/** The list of `/a` shows the key `/a` if nothing is below it. Then the watch follows that key. */
+/**
+ * The list of `/a` shows the key `/a` if nothing is below it, or if the keys below are refused.
+ * Then the watch follows that key.
+ */
 async function prefixIsKey(
   etcd: EtcdReader,
-  { request: { resource }, keyPrefix }: PreparedList,
+  { request: { resource }, keyPrefix, options: { isRaw } }: PreparedList,
   { afterRevision: revision, signal }: ListWatchOptions,
 ): Promise<boolean> {
-  if (!resource.startsWith('/') || resource.endsWith('/')) return false;
+  const mayBeKey = isRaw ? keyPrefix.length > 0 : /^\/.*[^/]$/s.test(resource);
+  if (!mayBeKey) return false;
   const first = { limit: 1n, keysOnly: true, revision };
   try {
     const below = await etcd.range(
       { ...first, key: keyPrefix, rangeEnd: prefixEnd(keyPrefix) },
       { signal },
     );
-    if (below.kvs.length > 0) return false;
+    if (isRaw || below.kvs.length > 0) return false;
     const itself = await etcd.range({ ...first, key: keyPrefix.subarray(0, -1) }, { signal });
     return itself.kvs.length > 0;
   } catch (error) {
+    if (isDenied(error)) return true;
     throw isEtcdError(error) ? watchError(error) : error;
   }
 }

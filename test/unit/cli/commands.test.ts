@@ -247,7 +247,7 @@ describe('messages', () => {
     const { code, said } = await run(['get', 'pods'], { env });
     expect(code).toBe(1);
     expect(said).toContain(
-      `error: The etcd user "x" may not read /registry/pods/… at ${etcd.endpoint}: this needs a role with read access. If the user may read some prefix, list that one.`,
+      `error: The etcd user "x" may not read the prefix "/registry/pods/" at ${etcd.endpoint}: this needs a role with read access. If the user may read some prefix, list that one.`,
     );
   });
 

@@ -7,8 +7,10 @@ import { connect } from '#engine/etcd/connect';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { TokenLoopError } from '#engine/lists/errors';
 import { followList } from '#engine/lists/followList';
+import { Totals } from '#engine/lists/totals';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
+import type { TotalRecord } from '#engine/store/interfaces';
 import { toListRequest } from '#lsp/lists/query';
 import { defaultQuery } from '#protocol/model';
 import { longDialTimeout } from '../../support/longDialTimeout';
@@ -84,6 +86,23 @@ describe('a prefix inside the root', () => {
     expect(code).toBe(1);
     expect(said).toMatch(/may have skipped keys.* --prefix/);
     expect(said).toContain('"mayHaveSkipped":true');
+  });
+
+  it('does not count what follows once keys may be skipped', async () => {
+    const first = await get('/registry/ids', '--limit=1');
+    expect(first.said).toContain('2 more objects follow');
+    const { said } = await get('/app', '--root=/app', '--limit=1', from('/a\0'));
+    expect(said).toContain('may have skipped keys');
+    expect(said).not.toMatch(/more objects? follow/);
+  });
+
+  it('keeps that count unknown on later pages', () => {
+    const totals = new Totals(1n);
+    const page = { examined: 1, remainingItemCount: 1n } as TotalRecord;
+    totals.add(page);
+    totals.markSkipped();
+    totals.add(page);
+    expect(totals.total?.remainingItemCount).toBeNull();
   });
 
   it('only warns after a first page, which has skipped nothing', async () => {

@@ -10,6 +10,7 @@ import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import { describeEtcdError, grantsText } from '#engine/etcd/describe';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { Permission_Type } from '#engine/etcd/rpc/generated/rpc_pb';
+import type { WireWatchRequest } from '#engine/etcd/rpc/messages';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { registerExplorer } from '#lsp/explorer';
@@ -121,6 +122,16 @@ const refuse = (): never => {
   throw etcdRefusals.denied;
 };
 
+/** Reports the range of a watch, which has no events. A `cancelReason` ends it. */
+const startWatch =
+  (onRange: (keys: string[]) => unknown, cancelReason = ''): NonNullable<Handlers['watch']> =>
+  (call) =>
+    call.on('data', ({ createRequest: created }: WireWatchRequest) => {
+      if (created) onRange([latin1(created.key), latin1(created.rangeEnd)]);
+      const header = { clusterId: 1n, memberId: 1n, revision: 9n, raftTerm: 1n };
+      call.write({ header, created: !!created, canceled: cancelReason !== '', cancelReason });
+    });
+
 describe('a refusal', () => {
   it('names only grants to read, once each, and asks only for the own user and roles', async () => {
     const { run, asked, endpoint } = await limited();
@@ -190,6 +201,11 @@ describe('a refusal', () => {
     expect(await reader.range(secret).catch(describeEtcdError)).toContain('"/registry/pods/"');
   });
 
+  it('quotes the refused prefix as it quotes a grant', async () => {
+    const { said } = await (await limited()).run('get', '--prefix=/bin/\\x81');
+    expect(said).toContain('may not read the prefix "/bin/\\x5cx81" at ');
+  });
+
   it('escapes a grant, words an open range, and names at most ten', () => {
     const open = { kind: 'range', key: utf8('a\n'), rangeEnd: Uint8Array.of(0) } as const;
     expect(grantsText([open])).toBe('its roles allow reading the keys from "a\\x0a" on');
@@ -216,6 +232,26 @@ describe('a granted key', () => {
     const { code, out, said } = await (await limited()).run('get', word, '-o', 'name');
     expect([code, out]).toEqual([0, '/hr/x\n']);
     expect(said).toContain('only this key was read: etcd refused the keys below it');
+  });
+
+  it.each([
+    ['/hr/x', true],
+    ['/pay/db', false],
+  ])('notes in the history of %s whether the keys below are refused', async (key, isRefused) => {
+    const { run } = await limited(ROLES, { watch: startWatch(() => {}) });
+    const { code, said } = await run('history', key);
+    expect([code, said.includes('etcd refused the keys below it')]).toEqual([0, isRefused]);
+  });
+
+  it.each([
+    ['/hr/x', ['/hr/x', '']],
+    ['--prefix=/hr/x', ['/hr/x', '']],
+    ['--prefix=/pay/dbx', ['/pay/dbx', '/pay/dby']],
+  ])('watches only what may be read of %s', async (word, range) => {
+    const watched: string[][] = [];
+    const watch = startWatch((keys) => watched.push(keys), 'etcdserver: permission denied');
+    await (await limited(ROLES, { watch })).run('get', word, '-w', '-o', 'name');
+    expect(watched[0]).toEqual(range);
   });
 
   it('does not pass for a complete list', async () => {
@@ -269,6 +305,13 @@ describe('usage', () => {
   ])('measures a granted prefix (%#)', async (roles, word, row) => {
     const { code, out } = await (await limited(roles)).run('usage', word);
     expect([code, out]).toEqual([0, expect.stringMatching(row)]);
+  });
+
+  it('counts the keys outside the root in the total', async () => {
+    const { out } = await (await limited()).run('usage', '/pay/');
+    expect(out).toContain('Altogether 2 keys outside of the root (');
+    expect(out).not.toContain('0 objects');
+    expect((await (await limited(PODS)).run('usage', 'pods')).out).toContain('1 object, ');
   });
 
   it.each([[[]], [['/hr/x']]])('names the grants if %j is refused', async (words) => {

@@ -247,7 +247,7 @@ describe('the writer', () => {
     expect(remedies[0]?.text).toBe(
       'Find the program that writes below /db/, and make it write less.',
     );
-    expect(text).toContain('and 1 key outside of the root (~1.0 MB with history)');
+    expect(text).toContain(' 1 key outside of the root (~1.0 MB with history)');
   });
 });
 

@@ -92,20 +92,22 @@ describe('a refused read', () => {
 
   it('names the user and the prefix, wherever in it the read began', async () => {
     const sentence =
-      'The etcd user "x" may not read /registry/pods/… at 10.0.0.1:2379: this needs a role with read access. If the user may read some prefix, list that one.';
+      'The etcd user "x" may not read the prefix "/registry/pods/" at 10.0.0.1:2379: this needs a role with read access. If the user may read some prefix, list that one.';
     expect(await denied('x', '/registry/pods/', '/registry/pods0')).toBe(sentence);
     expect(await denied('x', '/registry/pods/web/a\0', '/registry/pods0')).toBe(sentence);
   });
 
-  it('names a single key, and any range by its start', async () => {
-    expect(await denied('x', '/registry/pods/web/a')).toContain(' read /registry/pods/web/a at ');
-    expect(await denied('x', '/a', '/z')).toContain(' read /a… at ');
-    expect(await denied('x', '/a', '\0')).toContain(' read /a… at ');
+  it('names a single key, and a range by its ends', async () => {
+    expect(await denied('x', '/registry/pods/web/a')).toContain(
+      ' read the key "/registry/pods/web/a" at ',
+    );
+    expect(await denied('x', '/a', '/z')).toContain(' read the keys from "/a" to before "/z" at ');
+    expect(await denied('x', '/a', '\0')).toContain(' read the keys from "/a" on at ');
   });
 
   it('names no user when a certificate is used', async () => {
     expect(await denied(undefined, '/a')).toMatch(
-      /^The user of this connection may not read \/a at /,
+      /^The user of this connection may not read the key "\/a" at /,
     );
   });
 
