@@ -72,12 +72,12 @@ function verdictOf(run: Run, reads: readonly RunRequest[], times: Times): string
   const waits = reads.flatMap(({ firstByteMs }) => firstByteMs ?? []);
   // Each wait includes a round trip, which cannot be longer than the shortest wait.
   const etcdMs = waiting - waits.length * waits.reduce((min, ms) => Math.min(min, ms));
-  if (etcdMs > mostMs) return 'etcd is the limit, not the link: it is slow to answer.';
-  if (waiting > mostMs)
-    return `etcd or the link's delay is the limit: a reply begins after ${duration(waiting / waits.length)}.`;
+  const wait = `the average wait is ${duration(waiting / waits.length)}`;
+  if (etcdMs > mostMs) return `etcd is the limit, not the link: ${wait}.`;
+  if (waiting > mostMs) return `etcd or the link's delay is the limit: ${wait}.`;
   if (run.phase !== 'done') return '';
   const isFast = Math.max(reading, waiting, receiving) <= SLOW_MS;
-  return isFast ? 'Neither etcd nor the link was slow.' : 'No single step took most of the time.';
+  return `Neither etcd nor the link ${isFast ? 'was slow' : 'took most of the time'}.`;
 }
 
 /** Undefined unless the run has all its requests, and a running etcd has answered one. */

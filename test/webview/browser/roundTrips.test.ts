@@ -115,6 +115,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     await expect.poll(() => table().getAttribute('aria-rowcount')).toBe(String(many + 1));
     expect((await drawn()).get(2)?.slice(0, 5)).toEqual(['1', 'list', '100', '100', '1']);
     expect((await drawn()).size).toBeLessThan(100);
+    expect(await panel.page.locator('.chart .page-start').count()).toBeLessThan(10);
     await toEnd();
     await expect.poll(async () => (await drawn()).get(many + 1)?.[0]).toBe('5,000');
     next(many + 1, many + 1);

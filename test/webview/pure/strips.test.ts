@@ -97,13 +97,13 @@ describe('the time of a run', () => {
 
   it.each([
     [[timed(80, 1000)], 'The link is the limit, not etcd: it delivers 5.0 MB/s.'],
-    [[timed(80), timed(2000)], 'etcd is the limit, not the link: it is slow to answer.'],
+    [[timed(80), timed(2000)], 'etcd is the limit, not the link: the average wait is 1.0 s.'],
     [
       [timed(400), timed(400)],
-      "etcd or the link's delay is the limit: a reply begins after 400 ms.",
+      "etcd or the link's delay is the limit: the average wait is 400 ms.",
     ],
     [[timed(1, 1, 900)], 'Decoding on this computer is the limit, not etcd or the link.'],
-    [[timed(600, 600, 600)], 'No single step took most of the time.'],
+    [[timed(600, 600, 600)], 'Neither etcd nor the link took most of the time.'],
     [[timed(2, 30)], 'Neither etcd nor the link was slow.'],
     [[{ ...timed(1, 999), chunks: 3 }], "Streamed at 5.0 MB/s, which includes etcd's work."],
     [[{ ...timed(0, 0, 0), chunks: 0 }], ''],
@@ -117,7 +117,7 @@ describe('the time of a run', () => {
 
   it('does not blame the link for time that was not measured', () => {
     const run = runOf([timed(1, 1000)], { total: data.total({ durationMs: 5000 }) });
-    expect(timeSpentBy(run)?.verdict).toBe('No single step took most of the time.');
+    expect(timeSpentBy(run)?.verdict).toBe('Neither etcd nor the link took most of the time.');
   });
 
   it('is not split without first bytes, or if requests are missing', () => {

@@ -87,11 +87,15 @@ function capOf({ pages, scale }: Drawing, { extent }: ChartLayout): VNode | null
   );
 }
 
+/** Lines between narrower bars would hide them. */
+const MIN_PAGE_START_WIDTH = 8;
+
 /** A line before the first bar of each later page of the client. */
 function pageStarts({ clientPages = [] }: Drawing, { bars }: ChartLayout): VNode[] {
   return bars.flatMap(({ index, x, width, isLabelled }, at) => {
     const page = clientPages[index];
     if (page === undefined || page === clientPages[bars[at - 1]?.index ?? index]) return [];
+    if (width < MIN_PAGE_START_WIDTH) return [];
     const left = LEFT + x - (isLabelled ? GAP / 2 : width / 6);
     return (
       <line class="page-start" x1={left} x2={left} y1={0} y2={BASE}>
