@@ -226,7 +226,7 @@ describe.skipIf(noBrowser)('the layout', () => {
       await panel.textbox('contains').fill('redis');
       await panel.settled();
       const resource = await box(panel.page.locator('#resource'));
-      expect(Math.abs((await box(panel.textbox('contains'))).y - resource.y)).toBeLessThan(3);
+      expect(Math.abs((await box(panel.page.locator('#contains'))).y - resource.y)).toBeLessThan(3);
       expect(await panel.page.locator('.chip').count()).toBe(0);
       await panel.page.setViewportSize({ width: 500, height: 800 });
       await panel.button('Clear contains redis').waitFor();

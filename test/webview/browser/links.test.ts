@@ -47,18 +47,19 @@ describe.skipIf(noBrowser)("a row's links", () => {
     expect(await panel.button('Back').count()).toBe(0);
   });
 
-  it('selects the first row after a link, and the earlier row after Back', async () => {
+  it('selects the newest Event after a link, and the earlier row after Back', async () => {
     const active = () => panel.page.locator('.grid .row.active .name').allInnerTexts();
     await panel.textbox('Filter').fill('nginx');
     await panel.says('8 of 8 rows');
     await panel.page.getByRole('grid').press('End');
+    await panel.page.keyboard.press('ArrowUp');
     await panel.page.keyboard.press('Shift+F10');
     await panel.page.getByRole('menuitem', { name: 'Show Events' }).press('Enter');
     await expect.poll(() => panel.host.called('list').length).toBe(2);
     await panel.settled();
-    await expect.poll(active).toEqual(['nginx-000000']);
-    await panel.page.keyboard.press('Alt+ArrowLeft');
     await expect.poll(active).toEqual(['nginx-000007']);
+    await panel.page.keyboard.press('Alt+ArrowLeft');
+    await expect.poll(active).toEqual(['nginx-000006']);
   });
 
   it('offers the next link after Show Pods finds none, also after Back', async () => {
