@@ -43,75 +43,17 @@ function unitTestsWith(text: string): string[] {
 const linux = 'test/unit/**/*.linux.test.ts';
 const mocking = unitTestsWith('vi.mock(');
 
-/** `npm test` leaves these to the `large` stage. Keep a quick test of each area out of this list. */
-const slow = [
-  'test/unit/cli/backups.test.ts',
-  'test/unit/cli/compare.test.ts',
-  'test/unit/cli/demo.test.ts',
-  'test/unit/cli/explainPastes.test.ts',
-  'test/unit/cli/explainSummary.test.ts',
-  'test/unit/cli/historyLimits.test.ts',
-  'test/unit/cli/lintBuilds.test.ts',
-  'test/unit/cli/lintCluster.test.ts',
-  'test/unit/cli/lintClusterAccess.test.ts',
-  'test/unit/cli/lintClusterChange.test.ts',
-  'test/unit/cli/overview.test.ts',
-  'test/unit/cli/projectFile.test.ts',
-  'test/unit/cli/run.test.ts',
-  'test/unit/cli/whyNothingFound.test.ts',
-  'test/unit/client/hover/candidate.test.ts',
-  'test/unit/common/unpackLimit.test.ts',
-  'test/unit/diagnosis/audit/allClear.test.ts',
-  'test/unit/diagnosis/audit/cards.test.ts',
-  'test/unit/diagnosis/audit/contrast.test.ts',
-  'test/unit/diagnosis/audit/episodes.test.ts',
-  'test/unit/diagnosis/audit/firstLook.test.ts',
-  'test/unit/diagnosis/audit/largeCluster.test.ts',
-  'test/unit/diagnosis/audit/log/countedRows.test.ts',
-  'test/unit/diagnosis/audit/log/cutExports.test.ts',
-  'test/unit/diagnosis/audit/log/otherResults.test.ts',
-  'test/unit/diagnosis/audit/log/wrappers.test.ts',
-  'test/unit/diagnosis/audit/serverCauses.test.ts',
-  'test/unit/diagnosis/audit/timeline.test.ts',
-  'test/unit/diagnosis/audit/totals.test.ts',
-  'test/unit/diagnosis/audit/trueFigures.test.ts',
-  'test/unit/diagnosis/diagnosisProperties.test.ts',
-  'test/unit/diagnosis/errorLines/statedFacts.test.ts',
-  'test/unit/diagnosis/metrics/diagnosis.test.ts',
-  'test/unit/diagnosis/metrics/partialInputs.test.ts',
-  'test/unit/diagnosis/usage/causes.test.ts',
-  'test/unit/engine/kube/decode/nameEndings.test.ts',
-  'test/unit/engine/kube/decode/prefilterFields.test.ts',
-  'test/unit/engine/kube/wireJson.test.ts',
-  'test/unit/engine/sources/demo/server.test.ts',
-  'test/unit/engine/sources/snapshot/damagedPages.test.ts',
-  'test/unit/engine/sources/usage/sampling.test.ts',
-  'test/unit/explain/answer/served.test.ts',
-  'test/unit/linearReaders.test.ts',
-  'test/unit/lsp/labelIndexes/fairSample.test.ts',
-  'test/unit/lsp/labelIndexes/sample.test.ts',
-  'test/unit/lsp/language/diagnosticsPublisher.test.ts',
-  'test/unit/lsp/lists/list.test.ts',
-  'test/unit/recover/findObjects.test.ts',
-  'test/unit/selectors/checks/toolLabels.test.ts',
-  'test/unit/selectors/language/across/checkAcross.test.ts',
-  'test/unit/selectors/language/forms.test.ts',
-  'test/unit/selectors/language/manifest/dumpItems.test.ts',
-  'test/unit/selectors/language/manifest/hostile.test.ts',
-  'test/unit/selectors/language/manifest/manifestFile.test.ts',
-  'test/unit/selectors/language/manifests.test.ts',
-  'test/unit/selectors/language/query/hostile.test.ts',
-  'test/unit/selectors/language/safeActions.test.ts',
-  'test/unit/serve/startServer.test.ts',
-  'test/unit/setup.test.ts',
-  'test/vectors/language.test.ts',
-];
+/** `npm test` leaves these to the `large` stage. Keep a quick test of each area. */
+const slow = 'test/{unit,vectors}/**/*.slow.test.ts';
 const isQuick = process.env['TEST_SIZE'] === 'quick';
-const leftOut = isQuick ? slow : [];
+const leftOut = isQuick ? [slow] : [];
 
 /** These have a small input in `npm test`, and a large one in the `large` stage of `--all`. */
 const sized = [...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
-const large = isQuick ? slow : [...slow, ...sized];
+const large = isQuick ? [slow] : [slow, ...sized];
+const largeMocking = mocking.filter(
+  (file) => file.endsWith('.slow.test.ts') || large.includes(file),
+);
 
 /** A mocked module stays mocked as long as its process lives. */
 const isolated: Options = { isolate: true };
@@ -154,12 +96,7 @@ export default defineConfig({
       project('mocked', mocking, 60, { ...isolated, exclude: leftOut }),
       project('linux', [linux], 60, isolated),
       project('large', large, 160, { exclude: mocking }),
-      project(
-        'large-mocked',
-        large.filter((file) => mocking.includes(file)),
-        160,
-        isolated,
-      ),
+      project('large-mocked', largeMocking, 160, isolated),
       project('page', ['test/webview/pure/**/*.test.ts'], 60),
       project('vectors', ['test/vectors/**/*.test.ts'], 160, { exclude: leftOut }),
       project('smoke', ['test/smoke/**/*.test.ts'], 60, programs),

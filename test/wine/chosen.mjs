@@ -1,4 +1,4 @@
-/** What the `wine` stage runs: its own tests, and quick tests of paths, processes, files and signals. It cannot run a `slow` file. */
+/** What the `wine` stage runs: its own tests, and quick tests of paths, processes, files and signals. It cannot run a `*.slow.test.ts` file. */
 export const chosenFiles = [
   'test/wine',
   'test/smoke',

@@ -58,7 +58,7 @@ function refused(): { readonly selector: string; readonly error: string }[] {
 const isError = ({ severity }: Diagnostic): boolean => severity === 1;
 
 describe('the diagnostic for an invalid selector', () => {
-  // `test/vectors/language.test.ts` checks the positions of all cases in every form.
+  // `test/vectors/language.slow.test.ts` checks the positions of all cases in every form.
   const cases = refused().filter((_, i) => i % 4 === 0);
 
   it.each(FORMS)('marks the exact characters, written as $name', async (form) => {
