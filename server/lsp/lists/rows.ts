@@ -8,7 +8,7 @@ import { hasMaskedColumns, isMasked, MASK, withoutSecretData } from '#engine/kub
 import { mayBeSecret } from '#engine/kube/print/secrets';
 import { findColumns } from '#engine/kube/columns/builtInColumns';
 import { parseLayout } from '#engine/kube/columns/resourceColumns';
-import type { TableColumns } from '#engine/kube/columns/tableColumns';
+import type { RowCells, TableColumns } from '#engine/kube/columns/tableColumns';
 import type { ListRow, KindNames } from '#protocol/model';
 import type { ListItem } from '#engine/store/interfaces';
 import { storageCells } from '#engine/lists/targets/storedForm';
@@ -16,11 +16,6 @@ import type { StoredValue, ListTarget } from '#engine/lists/targets/target';
 import { pluralKind } from '#engine/kube/resources/pluralKind';
 import { findResource } from '#engine/kube/resources/resources';
 import type { StoredObject } from '#engine/kube/decode/storedObject';
-
-interface RowCells {
-  readonly cells: readonly string[];
-  readonly times?: readonly string[];
-}
 
 /** The table cells of an object. */
 export type CellReader = (object: StoredObject) => RowCells;
@@ -41,12 +36,12 @@ export function wideHeaders({ printerColumns, groupResource }: ListTarget): stri
   return columns.filter(({ priority = 0 }) => priority > 0).map(({ name }) => name.toUpperCase());
 }
 
-export function createCellReader({ cells, times }: TableColumns, now: number): CellReader {
+export function createCellReader({ cells, timedCells }: TableColumns, now: number): CellReader {
   const shorten = (text: string): string => truncate(text, MAX_CELL_LENGTH);
-  return (object) => ({
-    cells: cells(object, now).map(shorten),
-    ...(times && { times: times(object) }),
-  });
+  return (object) => {
+    const read = timedCells?.(object, now) ?? { cells: cells(object, now) };
+    return { ...read, cells: read.cells.map(shorten) };
+  };
 }
 
 /** A value that is not an object uses its key as its name. */

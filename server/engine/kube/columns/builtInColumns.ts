@@ -48,16 +48,16 @@ export function builtInColumns(resource: GroupResource): TableColumns | undefine
   const readObject = cellReader(resource);
   const names = cellNames(found);
   const { times } = found;
+  const cellsOf = (read: JsonObject | undefined, now: number): string[] =>
+    read === undefined ? [] : found.cells(read, now).map(cellText);
   return {
     headers: names.map((header) => header.toUpperCase()),
-    cells: (object, now) => {
-      const read = readObject(object);
-      return read === undefined ? [] : found.cells(read, now).map(cellText);
-    },
+    cells: (object, now) => cellsOf(readObject(object), now),
     ...(times && {
-      times: (object) => {
-        const byName = times(readObject(object) ?? {});
-        return names.map((name) => byName[name] ?? '');
+      timedCells: (object, now) => {
+        const read = readObject(object);
+        const byName = times(read ?? {});
+        return { cells: cellsOf(read, now), times: names.map((name) => byName[name] ?? '') };
       },
     }),
   };

@@ -31,18 +31,18 @@ const AGE_PATH = '.metadata.creationTimestamp';
 /** Leaves out the age, which every table has. */
 export function customColumns(definitions: readonly ColumnDefinition[]): TableColumns {
   const columns = readableColumns(definitions).filter(({ jsonPath }) => jsonPath !== AGE_PATH);
+  const cellsOf = (object: JsonObject | undefined, now: number): string[] =>
+    object === undefined ? [] : columns.map((column) => cellOf(object, column, now));
   return {
     headers: columns.map(({ name }) => name.toUpperCase()),
-    cells: (stored, now) => {
-      const object = readableMembers(stored);
-      return object === undefined ? [] : columns.map((column) => cellOf(object, column, now));
-    },
+    cells: (stored, now) => cellsOf(readableMembers(stored), now),
     ...(columns.some(({ type }) => type === 'date') && {
-      times: (stored) => {
-        const object = readableMembers(stored) ?? {};
-        return columns.map(({ type, path }) =>
-          type === 'date' ? textOf(firstValue(object, path) ?? '') : '',
+      timedCells: (stored, now) => {
+        const object = readableMembers(stored);
+        const times = columns.map(({ type, path }) =>
+          type === 'date' ? textOf(firstValue(object ?? {}, path) ?? '') : '',
         );
+        return { cells: cellsOf(object, now), times };
       },
     }),
   };

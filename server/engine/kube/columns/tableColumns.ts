@@ -7,8 +7,14 @@ export interface TableColumns {
   readonly headers: readonly string[];
   /** A text for each header, empty where the object has no such value. Untrusted. */
   readonly cells: (object: StoredObject, now: number) => readonly string[];
-  /** For each cell that is an age, the time that it counts from. Absent if no column has one. */
-  readonly times?: (object: StoredObject) => readonly string[];
+  /** The cells and their times, from one decoding. Absent if no column is an age. */
+  readonly timedCells?: (object: StoredObject, now: number) => RowCells;
+}
+
+export interface RowCells {
+  readonly cells: readonly string[];
+  /** For each cell that is an age, the time that it counts from. */
+  readonly times?: readonly string[];
 }
 
 /** A column of the API's `Table`. kubectl shows a priority above 0 only with `-o wide`. */
