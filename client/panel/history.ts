@@ -1,7 +1,6 @@
 /** The last runs of a workspace with their receipts, never with the values read. */
 import { headAndTail } from '#protocol/keptRequests';
 import { HistoryEntry } from '#protocol/model';
-import { queryText } from '#protocol/queryText';
 import { fits } from '#protocol/schema';
 import type { Memory } from '../common/memory';
 
@@ -12,8 +11,8 @@ export const maxSize = 512 * 1024;
 export const historyKey = 'etcdList.history';
 
 /** Equal for runs of one query on one connection. */
-const repeatKey = ({ connection, query }: HistoryEntry): string =>
-  JSON.stringify([connection, queryText(query), query.readMode]);
+const repeatKey = ({ connection, query, follow = false }: HistoryEntry): string =>
+  JSON.stringify([connection, follow, Object.entries(query).toSorted()]);
 
 export class History {
   constructor(private readonly memory: Memory) {}

@@ -36,6 +36,19 @@ describe('History', () => {
     expect([times[0], times.at(-1)]).toEqual([maxRuns + 4, 5]);
   });
 
+  it.each([
+    { query: { ...query, continueToken: 'second' } },
+    { query: { ...query, continueToken: 'first', resourceVersionMatch: 'Exact' as const } },
+    { follow: true },
+  ])('keeps a run that differs in %j when another is removed', async (change) => {
+    const history = new History(new FakeMemory());
+    const removed = { ...entry(1), query: { ...query, continueToken: 'first' } };
+    await history.add(removed);
+    await history.add({ ...removed, at: 2, ...change });
+    await history.remove(removed);
+    expect(history.entries().map(({ at }) => at)).toEqual([2]);
+  });
+
   it('shows only the newest run of a query in Recent, and removes its runs together', async () => {
     const history = new History(new FakeMemory());
     const elsewhere = { ...entry(2), connection: 'dev' };
