@@ -52,13 +52,14 @@ export async function hoverSelector(
 ): Promise<HoverText | null> {
   const { stored, analyses } = parts;
   const { uri, version } = document;
-  if (isStoredObjectUri(uri)) return null;
   const offset = document.offsetAt(position);
   const selector = await countedSelectorAt(parts, document, offset, signal);
   const template = analyses.charts?.templateOf(document);
   const rendered = renderedHover(template, offset, localPath(uri) ?? '');
   if (rendered && !selector?.isComplete) return hoverAt(document, rendered.span, rendered.value);
   if (selector === undefined) return null;
+  if (isStoredObjectUri(uri))
+    return hoverAt(document, selector.span, selectorHover(selector, undefined));
   const inWorkspace = rendered ? undefined : selectedInWorkspace(parts, document, selector);
   const { namespace } = selector.target;
   const resource = storedResource(selector.target, stored);

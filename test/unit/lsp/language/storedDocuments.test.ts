@@ -27,6 +27,7 @@ it.each([
     expect(await selectorLenses(parts, document)).toHaveLength(counts ? 1 : 0);
     const { signal } = new AbortController();
     const hover = await hoverSelector(parts, document, { line: 4, character: 14 }, signal);
-    expect(hover !== null).toBe(counts);
+    expect(JSON.stringify(hover)).toContain('Selects ');
+    expect(JSON.stringify(hover).includes('Selects Pods by:')).toBe(!counts);
   },
 );
