@@ -26,8 +26,8 @@ export function matchesFilter(row: ListRow, lowerCaseText: string, withValues: b
     if (!word.startsWith('!')) return text.includes(word);
     const excluded = word.slice(1);
     // `!completed` must keep a failing Pod that has the label `completed=false`.
-    if (row.value === undefined && isStateWord(excluded)) return !hasState(cells, excluded);
-    return !text.includes(excluded);
+    const isState = row.value === undefined && isStateWord(excluded);
+    return !text.includes(excluded) || (isState && !hasState(cells, excluded));
   });
 }
 

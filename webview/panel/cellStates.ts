@@ -48,15 +48,16 @@ const STATE_WORDS: ReadonlySet<string> = new Set(
 
 export const isStateWord = (lowerCaseWord: string): boolean => STATE_WORDS.has(lowerCaseWord);
 
-/** Whether a cell is this state, alone or as in `Init:Error` and `Ready,SchedulingDisabled`. */
+/**
+ * Whether a word of a cell starts with this state, as in `Init:Error`, `FailedMount` or a message.
+ * Names and labels, such as `running-node` and `completed=false`, are not words.
+ */
 export const hasState = (cells: readonly string[], lowerCaseState: string): boolean =>
-  cells.some((cell) =>
-    cell
-      .toLowerCase()
-      .replace(/^init:/, '')
-      .split(',')
-      .includes(lowerCaseState),
-  );
+  cells
+    .join(' ')
+    .toLowerCase()
+    .split(/[\s,:]/)
+    .some((word) => word.startsWith(lowerCaseState) && /^[a-z]+$/.test(word));
 
 function statusState(text: string): CellState | undefined {
   if (/^Init:\d+\/\d+$/.test(text)) return 'waiting';

@@ -53,6 +53,14 @@ describe('the order of rows', () => {
     expect([...arranged(rows, filter, null).order!]).toEqual(kept);
   });
 
+  it.each([
+    ['!failed', ['Warning', 'FailedScheduling']],
+    ['!error', ['Warning', 'Failed', 'Error: ImagePullBackOff']],
+    ['!complete', ['0/1', 'Completed']],
+  ])('excludes by the start of a word in a cell: "%s"', (filter, cells) => {
+    expect(arranged([data.row(0, { cells })], filter, null).order).toHaveLength(0);
+  });
+
   it('excludes a plain key by any word, since it has no state', () => {
     const rows = [data.row(0, { name: '/jobs/running/1', cells: [], value: '' })];
     expect(arranged(rows, '!running', null).order).toHaveLength(0);
