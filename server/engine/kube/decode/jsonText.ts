@@ -7,10 +7,14 @@ import { DecodeError } from './errors';
 import { ExactJson } from './exactJson';
 import type { JsonValue, JsonObject } from './jsonValue';
 
-/** Matches a long integer value. A false match inside a string only costs time. */
-const LONG_INTEGER = /[:[,]\s*-?\d{16}/;
+/**
+ * Matches a long integer value. A false match inside a string only costs time, but much of it. So
+ * both patterns need the end of the number, which a digest such as `sha256:1e234f…` lacks.
+ */
+const LONG_INTEGER = /[:[,]\s*-?\d{16}[\d.eE+-]*[\s,\]}]/;
 /** Fewer digits and smaller exponents cannot leave the range of a double. A UID does not match. */
-const PERHAPS_HUGE = /(?:^|[:[,])\s*-?(?:\d{200}|\d+(?:\.\d+)?[eE]\+?\d{3})/;
+const PERHAPS_HUGE =
+  /(?:^|[:[,])\s*-?(?:\d{200}|\d+(?:\.\d+)?[eE]\+?\d{3})[\d.eE+-]*(?:[\s,\]}]|$)/;
 
 /**
  * Parses a stored JSON object. Integers beyond 2^53 become bigint; no member name is special. The

@@ -30,7 +30,14 @@ export function jsonText(value: JsonValue, layout: Layout, order: MemberOrder): 
 export const indentedJson = (value: JsonValue, margin = ''): string =>
   jsonText(value, margin.length, 'given');
 
-export const compactJson = (value: JsonValue): string => jsonText(value, 'compact', 'given');
+export function compactJson(value: JsonValue): string {
+  try {
+    return JSON.stringify(value).replace(UNSAFE, escape);
+  } catch {
+    // `JSON.stringify` is faster, but refuses a bigint.
+    return jsonText(value, 'compact', 'given');
+  }
+}
 
 /** For a report of our own that quotes untrusted text. */
 export const safeJson = (report: object): string =>

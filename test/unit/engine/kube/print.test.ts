@@ -156,6 +156,7 @@ describe('JSON objects', () => {
         const value = JSON.parse(text) as JsonObject;
         expect(indentedJson(value)).toBe(JSON.stringify(value, null, 2));
         expect(compactJson(value)).toBe(JSON.stringify(value));
+        expect(compactJson([1n, value])).toBe(JSON.stringify([1, value]));
       }),
     );
   });

@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { DecodeError } from '#engine/kube/decode/errors';
-import { parseJsonObject } from '#engine/kube/decode/jsonText';
+import { ExactJson } from '#engine/kube/decode/exactJson';
+import { parseJsonObject, parseJsonValue } from '#engine/kube/decode/jsonText';
 
 const parse = (json: string) => parseJsonObject(utf8(json));
 
@@ -27,5 +28,26 @@ describe('numbers that overflow a double', () => {
 
   it('accepts numbers that only look too large or too small', () => {
     expect(parse('{"a":1.7e308,"b":1e-400,"c":0e400}')).toEqual({ a: 1.7e308, b: 0, c: 0 });
+  });
+});
+
+describe('the end of a number', () => {
+  it.each(['[N]', '[N,1]', '{"a":N}', '{"a": N\n}'])('is found in %j', (json) => {
+    const exact = parseJsonValue(json.replace('N', '-90071992547409931')) as object;
+    expect(Object.values(exact)[0]).toBe(-90071992547409931n);
+    expect(() => parseJsonValue(json.replace('N', '1e4000'))).toThrow(/out of range/);
+  });
+
+  it('is found at the end of the text', () => {
+    expect(() => parseJsonValue('1e400')).toThrow(/out of range/);
+  });
+
+  it('is missing in an image digest, so the text is parsed only once', () => {
+    const spies = [vi.spyOn(ExactJson.prototype, 'parse'), vi.spyOn(String.prototype, 'matchAll')];
+    onTestFinished(() => spies.forEach((spy) => spy.mockRestore()));
+    const images = ['web@sha256:12345678901234567abc', 'web@sha256:1e234f'];
+    const parsed = parseJsonValue(JSON.stringify(images));
+    expect(spies.map((spy) => spy.mock.calls.length)).toEqual([0, 0]);
+    expect(parsed).toEqual(images);
   });
 });
