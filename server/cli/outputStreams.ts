@@ -9,12 +9,13 @@ import { systemClock } from '#common/clock';
 import { Turns } from '#common/turns';
 import { withoutWebTokens } from '#common/webTokens';
 import { StoppedError } from './exit';
+import type { WriteBytes } from './output/rows';
 
 /** The part of a Node stream that is used. */
 export interface Writable {
   readonly isTTY?: boolean;
   readonly columns?: number | undefined;
-  write(text: string, done?: (error?: Error | null) => void): boolean;
+  write(text: string | Buffer, done?: (error?: Error | null) => void): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
 }
 
@@ -23,6 +24,8 @@ export interface RowOutput {
   readonly columns: number | undefined;
   /** Resolves once the text is written; rejects with `StoppedError` when the reader has closed the stream. */
   write(text: string, options?: WriteOptions): Promise<void>;
+  /** Like `write`. Absent if the output changes or keeps the text. */
+  readonly writeBytes?: WriteBytes;
 }
 
 interface WriteOptions {
@@ -54,7 +57,7 @@ export function redirectedFile(stream: { readonly fd: number }): NodeWritable | 
   if (stream instanceof Socket) return undefined;
   return new NodeWritable({
     decodeStrings: false,
-    write(chunk: string, _encoding, done): void {
+    write(chunk: string | Buffer, _encoding, done): void {
       try {
         writeFileSync(stream.fd, chunk);
       } catch (error) {
@@ -84,17 +87,19 @@ export function rowOutput(
   };
   stream.on('error', onError);
   const turns = new Turns(systemClock);
+  const write = async (text: string | Buffer, { afterStop = false } = {}): Promise<void> => {
+    // Writes to a file never wait: without this yield, Ctrl-C would have no effect.
+    if (turns.due()) await turns.give();
+    if (text.length === 0 || (isClosed && !stop.signal.aborted)) return;
+    beforeWrite();
+    const { signal } = afterStop ? new AbortController() : stop;
+    await writeAndWait(stream, text, signal, onError);
+  };
   return {
     isTTY: stream.isTTY ?? false,
     columns: widthOf(stream),
-    async write(text, { afterStop = false } = {}) {
-      // Writes to a file never wait: without this yield, Ctrl-C would have no effect.
-      if (turns.due()) await turns.give();
-      if (text === '' || (isClosed && !stop.signal.aborted)) return;
-      beforeWrite();
-      const { signal } = afterStop ? new AbortController() : stop;
-      await writeAndWait(stream, text, signal, onError);
-    },
+    write,
+    writeBytes: write,
     outliveReader() {
       outlivesReader = true;
     },
@@ -103,7 +108,7 @@ export function rowOutput(
 
 function writeAndWait(
   stream: Writable,
-  text: string,
+  text: string | Buffer,
   signal: AbortSignal,
   onError: (error: Error) => void,
 ): Promise<void> {

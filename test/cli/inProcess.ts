@@ -16,8 +16,8 @@ import type { CliResult, RunOptions } from './process';
 class KeptOutput implements Writable {
   text = '';
 
-  write(text: string, done?: () => void): boolean {
-    this.text += text;
+  write(text: string | Buffer, done?: () => void): boolean {
+    this.text += text.toString();
     if (done) setImmediate(done);
     return true;
   }

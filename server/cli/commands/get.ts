@@ -238,6 +238,7 @@ function createWriter({
       notice: (text) => warn(context, text),
     },
     (text) => context.rows.write(text),
+    context.rows.writeBytes,
   );
 }
 

@@ -1,20 +1,22 @@
 /** Whole objects: JSON and YAML as one List, NDJSON and names as a line each. */
-import { indentedJson, jsonText } from '#engine/kube/print/json';
+import { indentedJson, jsonText, type Layout } from '#engine/kube/print/json';
 import { yamlText } from '#engine/kube/print/yaml';
 import {
-  jsonConverter,
+  jsonCollector,
   plainConverter,
   type Plain,
   type PlainOptions,
   type ToPlain,
 } from './plain';
-import type { PrintedItem, PrintedEnd, RowWriter, Write } from './rows';
+import type { PrintedItem, PrintedEnd, RowWriter, Write, WriteBytes } from './rows';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 
 const noop = (): Promise<void> => Promise.resolve();
 
 /** Characters to buffer before a write: smaller writes cost more in calls than they save. */
 const MIN_WRITE_LENGTH = 65_536;
+/** JSON is printed so fast that writes of that length would add a tenth to its time. */
+const JSON_WRITE_BYTES = 512 * 1024;
 
 /** Writes one line per item. */
 export function lineWriter(
@@ -35,6 +37,15 @@ export function lineWriter(
   };
 }
 
+/** The converter returns undefined for an item that is left out. */
+function jsonConverter(
+  options: PlainOptions,
+  layout: Layout,
+): (item: PrintedItem) => string | undefined {
+  const { out, add } = jsonCollector(options, layout);
+  return (item) => (add(item) ? out.take().toString() : undefined);
+}
+
 export function ndjsonWriter(options: PlainOptions, write: Write): RowWriter {
   return lineWriter(jsonConverter(options, 'compact'), write);
 }
@@ -43,21 +54,23 @@ export function ndjsonWriter(options: PlainOptions, write: Write): RowWriter {
  * A `v1` List whose metadata comes last, so that no row waits. A list that fails leaves the
  * document open: half a list must not parse as a whole one.
  */
-export function jsonWriter(options: PlainOptions, write: Write): RowWriter {
-  const toJson = jsonConverter(options, 4);
+export function jsonWriter(
+  options: PlainOptions,
+  write: Write,
+  writeBytes: WriteBytes = (bytes) => write(bytes.toString()),
+): RowWriter {
+  const { out, add } = jsonCollector(options, 4);
   let opened = false;
   const open = '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [';
-  function* texts(items: readonly PrintedItem[]): Generator<string> {
-    for (const item of items) {
-      const text = toJson(item);
-      if (text === undefined) continue;
-      const start = opened ? ',' : open;
-      opened = true;
-      yield `${start}\n    ${text}`;
-    }
-  }
+  const flush = (): Promise<void> => writeBytes(out.take());
   return {
-    rows: (items) => writeAll(texts(items), write),
+    async rows(items) {
+      for (const item of items) {
+        if (add(item, opened ? ',\n    ' : `${open}\n    `)) opened = true;
+        if (out.length >= JSON_WRITE_BYTES) await flush();
+      }
+      await flush();
+    },
     pageEnd: noop,
     async end(end) {
       const close = opened ? '\n  ]' : `${open}]`;

@@ -7,8 +7,9 @@ import type { WantedForm } from '#engine/kube/convert/convert';
 import { DecodeError } from '#engine/kube/decode/errors';
 import type { MemberOrder } from '#engine/kube/print/order';
 import { withoutManagedFields } from '#engine/kube/print/managedFields';
-import { jsonText, type Layout } from '#engine/kube/print/json';
+import type { Layout } from '#engine/kube/print/json';
 import { MASK, type PrintOptions, toPrintable } from '#engine/kube/print/printable';
+import type { TextBuffer } from '#engine/kube/print/textBuffer';
 import { WireJson } from '#engine/kube/print/wireJson';
 import { mayBeSecret } from '#engine/kube/print/secrets';
 import { jsonKey } from '../receiptJson';
@@ -65,19 +66,28 @@ export function plainConverter(choice: PlainOptions): ToPlain {
   };
 }
 
-/** Undefined for an item that is left out. */
-export type ToJson = (item: PrintedItem) => string | undefined;
+/** Collects the JSON of items, and the text between them, as bytes. */
+export interface JsonCollector {
+  readonly out: TextBuffer;
+  /** Adds `before` and the item. Adds nothing and returns false for an item that is left out. */
+  readonly add: (item: PrintedItem, before?: string) => boolean;
+}
 
-export function jsonConverter(choice: PlainOptions, layout: Layout): ToJson {
+export function jsonCollector(choice: PlainOptions, layout: Layout): JsonCollector {
   const toPlain = plainConverter(choice);
   const wireJson = new WireJson(layout);
-  return (item) => {
+  const { json } = wireJson;
+  const add = (item: PrintedItem, before = ''): boolean => {
     const { object } = item.object;
-    const text = object && wireJson.print(object, printOptions(item, choice));
-    if (text !== undefined) return text;
+    const { length } = json.out;
+    json.out.add(before);
+    if (object && wireJson.append(object, printOptions(item, choice))) return true;
     const plain = toPlain(item);
-    return plain && jsonText(plain.value, layout, plain.order);
+    if (plain === undefined) json.rewind(length, 0);
+    else json.value(plain.value, plain.order);
+    return plain !== undefined;
   };
+  return { out: json.out, add };
 }
 
 const printOptions = ({ key, modRevision }: PrintedItem, choice: PlainOptions): PrintOptions => ({

@@ -31,3 +31,6 @@ export interface RowWriter {
 }
 
 export type Write = (text: string) => Promise<void>;
+
+/** Takes whole UTF-8 characters. The caller reuses the bytes once the promise settles. */
+export type WriteBytes = (bytes: Buffer) => Promise<void>;

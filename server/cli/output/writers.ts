@@ -13,7 +13,7 @@ import {
 } from './documents';
 import { nameLine } from './name';
 import { plainConverter, type PlainOptions } from './plain';
-import type { RowWriter, Write } from './rows';
+import type { RowWriter, Write, WriteBytes } from './rows';
 import { tableWriter, type TerminalColumn } from './table';
 
 export interface WriterOptions extends PlainOptions, Omit<ColumnFlags, 'wide' | 'grouped'> {
@@ -25,7 +25,11 @@ export interface WriterOptions extends PlainOptions, Omit<ColumnFlags, 'wide' | 
   readonly watch?: WatchPlan | undefined;
 }
 
-export function rowWriter(options: WriterOptions, write: Write): RowWriter {
+export function rowWriter(
+  options: WriterOptions,
+  write: Write,
+  writeBytes?: WriteBytes,
+): RowWriter {
   const { output, watch } = options;
   if (watch && (output === 'json' || output === 'ndjson' || output === 'yaml')) {
     return watchWriter(output, watch.printsEvents, options, write);
@@ -38,7 +42,9 @@ export function rowWriter(options: WriterOptions, write: Write): RowWriter {
     case 'name':
       return lineWriter((item) => nameLine(item, options.form?.group, options.showSecrets), write);
     case 'json':
-      return options.single ? singleWriter('json', toPlain, write) : jsonWriter(options, write);
+      return options.single
+        ? singleWriter('json', toPlain, write)
+        : jsonWriter(options, write, writeBytes);
     case 'yaml':
       return options.single ? singleWriter('yaml', toPlain, write) : yamlWriter(toPlain, write);
     case 'ndjson':

@@ -76,7 +76,8 @@ function yamlFrame(rows: RowOutput): QueryOutput {
 function withPrefix(rows: RowOutput, text: string): RowOutput {
   let before = text;
   return {
-    ...rows,
+    isTTY: rows.isTTY,
+    columns: rows.columns,
     async write(row) {
       if (row === '') return;
       const combined = before + row;

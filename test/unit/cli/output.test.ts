@@ -196,6 +196,16 @@ describe('documents', () => {
     });
   });
 
+  it('writes a long page of JSON as bytes, in several pieces', async () => {
+    const items = ['a', 'b', 'c'].map((name) => item(name, { data: 'é'.repeat(200_000) }));
+    const [bytes, texts] = [sink(), sink()];
+    const writeBytes = (piece: Buffer) => bytes.write(piece.toString());
+    await jsonWriter(options(), texts.write, writeBytes).rows(items);
+    expect(bytes.texts.map((text) => text.split('"kind": "Pod"').length - 1)).toEqual([2, 1]);
+    await jsonWriter(options(), texts.write).rows(items);
+    expect(texts.texts).toEqual(bytes.texts);
+  });
+
   it('writes an empty List', async () => {
     const json = sink();
     await jsonWriter(options(), json.write).end(end);
@@ -338,6 +348,14 @@ describe('documents', () => {
     await expect(ndjsonWriter(options(), out.write).rows([damaged])).rejects.toThrow(
       '/registry/pods/a/b cannot be shown: spec.containers: unexpected EOF',
     );
+    const [some, whole] = [sink(), sink()];
+    const skips = { ...options(), skipUnreadable: true };
+    await jsonWriter(skips, some.write).rows([damaged, item('a'), damaged, item('b'), damaged]);
+    await jsonWriter(skips, whole.write).rows([item('a'), item('b')]);
+    expect(some.text()).toBe(whole.text());
+    const lines = sink();
+    await ndjsonWriter(skips, lines.write).rows([damaged, item('a')]);
+    expect(lines.text()).toMatch(/^\{.*\}\n$/);
   });
 
   it('sorts the members of objects as kubectl does', async () => {

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { StoppedError } from '#cli/exit';
 import { messageOutput, rowOutput, type Writable } from '#cli/outputStreams';
 import { askSecret, type SecretInput } from '#cli/prompt';
@@ -50,6 +50,14 @@ describe('standard output', () => {
     stream.waiting[0]?.();
     await writing;
     expect(taken).toBe(true);
+  });
+
+  it('passes bytes on as they are, and skips an empty write', async () => {
+    const stream = new FakeStream(false);
+    const out = rowOutput(stream, new AbortController(), nothing);
+    const bytes = Buffer.from('row');
+    for (const each of [Buffer.alloc(0), bytes]) void out.writeBytes?.(each);
+    await vi.waitFor(() => expect(stream.written).toEqual([bytes]), { timeout: 60_000 });
   });
 
   it.each(['EPIPE', 'ERR_STREAM_DESTROYED'])('turns %s into a stop', async (code) => {

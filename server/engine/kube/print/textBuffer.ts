@@ -140,6 +140,13 @@ export class TextBuffer {
     return this.bytes.toString('utf8', 0, this.length);
   }
 
+  /** Empties the buffer. The result is valid until more is added. */
+  take(): Buffer {
+    const bytes = this.bytes.subarray(0, this.length);
+    this.length = 0;
+    return bytes;
+  }
+
   private reserve(count: number): Buffer {
     if (this.length + count > this.bytes.length) this.grow(count);
     return this.bytes;

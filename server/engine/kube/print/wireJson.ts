@@ -21,6 +21,7 @@ import {
 } from './memberPlan';
 import { isPrintedAsStored, type PrintOptions } from './printable';
 import { viewOf } from './textBuffer';
+import { isUsualTime, WireTime } from './wireTime';
 import type { JsonValue } from '../decode/jsonValue';
 import type { StoredObject } from '../decode/storedObject';
 
@@ -29,8 +30,9 @@ const MAX_FOUND = 1024;
 
 /** Prints objects one after the other, and keeps the plans of their messages. */
 export class WireJson {
-  private readonly json: JsonWriter;
+  readonly json: JsonWriter;
   private readonly plans = new Map<Shape | string, MemberPlan>();
+  private readonly times = new WireTime();
   /** For each member of the open messages: where its first value starts, and how many it has. */
   private readonly found = new Int32Array(MAX_FOUND);
   private foundCount = 0;
@@ -50,19 +52,27 @@ export class WireJson {
 
   /** The text of what `toPrintable` returns, in kubectl's order, or undefined. */
   print(object: StoredObject, options: PrintOptions): string | undefined {
+    this.json.rewind(0, 0);
+    return this.append(object, options) ? this.json.out.toString() : undefined;
+  }
+
+  /** Adds that text to `json`, or adds nothing and returns false. */
+  append(object: StoredObject, options: PrintOptions): boolean {
     const { apiVersion, kind, encoding } = object;
-    if (encoding !== 'protobuf' || !isPrintedAsStored(object, options)) return undefined;
+    if (encoding !== 'protobuf' || !isPrintedAsStored(object, options)) return false;
     const shape = kindShape(apiVersion, kind);
-    if (shape === undefined) return undefined;
+    if (shape === undefined) return false;
     const plan = this.planned(`${apiVersion}/${kind}`, shape, { apiVersion, kind });
+    const { length } = this.json.out;
     try {
       this.start(openEnvelope(object.value, object).raw);
       this.message(plan, options);
-      return this.json.out.toString();
+      return true;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.found.fill(0);
-      return undefined;
+      this.json.rewind(length, 0);
+      return false;
     }
   }
 
@@ -73,7 +83,6 @@ export class WireJson {
     this.budget = new Budget();
     this.foundCount = 0;
     this.skipsFieldSets = false;
-    this.json.rewind(0, 0);
   }
 
   private planned(key: Shape | string, shape: Shape, added?: Record<string, string>): MemberPlan {
@@ -167,6 +176,9 @@ export class WireJson {
     } else if (typeof field.type !== 'string' || (this.isCopied(field) && this.hasBytes())) {
       this.name(member);
       this.value(field.type);
+    } else if (field.type === 'time' && isUsualTime(this.reader, this.view)) {
+      this.name(member);
+      this.times.write(this.json.out, this.view, this.reader.at);
     } else {
       const value = readScalar(this.reader, field.type);
       if (!isOmitted(field, value)) this.known(member, value);
