@@ -12,7 +12,7 @@ import { noListsText } from '#engine/scrape/noListsText';
 import { readScrape } from '#engine/scrape/readScrape';
 import { isEmptyUsage, serverUsage } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
-import { UNREAD_COUNTS } from '#diagnosis/audit/log/logReport';
+import { UNREAD_COUNTS, UnreadableLog } from '#diagnosis/audit/log/logReport';
 import { readLogs } from '#diagnosis/audit/log/readLogs';
 import { explainPaste } from '#diagnosis/errorLines/explainErrors';
 import { isBolt } from '#engine/sources/snapshot/boltFile';
@@ -74,7 +74,13 @@ export async function recognize(head: Buffer, context: Context): Promise<Recogni
 async function recognizeArchive(bytes: Buffer, context: Context): Promise<Recognized> {
   for (let at = 0; at < bytes.length; at += TAR_BLOCK_BYTES)
     if (isBolt(bytes.subarray(at))) return { kind: 'snapshot' };
-  return { kind: (await readAsLog(bytes, context)).hasTimes ? 'log' : 'archive' };
+  try {
+    return { kind: (await readAsLog(bytes, context)).hasTimes ? 'log' : 'archive' };
+  } catch (error) {
+    // A zip has its index at the end, which the head of a large one lacks.
+    if (error instanceof UnreadableLog) return { kind: 'archive' };
+    throw error;
+  }
 }
 
 export function recognizeText(text: string, events: number): Recognized {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -255,6 +256,13 @@ describe('an archive', () => {
     expect(await asSnapshot(save('other.zip', zipOf({ a: 'nothing' })))).not.toContain('audit');
     const { stderr } = await runCommand(['explain', path]);
     expect(stderr).toContain('has packed files, so this runs: etcd-list audit');
+  });
+
+  it('is searched for a log if it is a zip of over a megabyte', async () => {
+    const zip = zipOf({ 'audit.log': auditLog(20), noise: randomBytes(1_100_000) });
+    const { stdout, stderr } = await runCommand(['explain', save('large.zip', zip)]);
+    expect(stderr).toContain('has packed files, so this runs: etcd-list audit');
+    expect(stdout).toContain('20 requests');
   });
 
   it('with a log is called one', async () => {
