@@ -2,7 +2,7 @@
 import { Command, type Option } from 'commander';
 import { addFlags, toggle } from '../../server/cli/args/flags';
 import { FLAGS } from '../../server/cli/args/get';
-import { FILTERS } from '../../server/common/listFilters';
+import { FILTERS } from '../../server/common/text/listFilters';
 import { flagsOf, isConnection } from './commands';
 
 function entryOf(option: Option): object {

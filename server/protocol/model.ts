@@ -90,23 +90,6 @@ export const defaultQuery: ListQuery = {
   skipUnreadable: false,
 };
 
-/** How the panel shows the filters of `common/listFilters.ts`, which this folder cannot import. */
-export const queryFilters = [
-  {
-    name: 'labelSelector',
-    flag: '-l',
-    label: 'labels',
-    placeholder: 'app=nginx,tier in (web,api)',
-  },
-  {
-    name: 'fieldSelector',
-    flag: '--field-selector',
-    label: 'fields',
-    placeholder: 'spec.nodeName=node-1',
-  },
-  { name: 'contains', flag: '--contains', label: 'contains', placeholder: 'an image or a host' },
-] as const;
-
 /** Where a list continues an earlier one with the same query. */
 export const ListPosition = record({
   /** The token of the next page. It replaces the query's own position. */

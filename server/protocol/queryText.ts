@@ -1,5 +1,6 @@
 import { plainText } from '#common/text/escape';
-import { queryFilters, type ListQuery } from './model';
+import { FILTERS } from '#common/text/listFilters';
+import type { ListQuery } from './model';
 
 /** A query on one line: `pods in web -l app=nginx limit 500`. */
 export function queryText(query: ListQuery): string {
@@ -23,4 +24,6 @@ export function selectionText(query: ListQuery): string {
 }
 
 const filterTexts = (query: ListQuery): string[] =>
-  queryFilters.map(({ name, flag }) => (query[name] ? `${flag} ${query[name]}` : ''));
+  FILTERS.map(({ name, flag, shortFlag = flag }) =>
+    query[name] ? `${shortFlag} ${query[name]}` : '',
+  );

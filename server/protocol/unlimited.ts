@@ -1,4 +1,5 @@
 /** When to confirm a read of a whole list, and the text of the prompt. */
+import { hasFilter } from '#common/text/listFilters';
 import { counted, mebibytes, roughBytes, thousands } from '#common/text/numbers';
 import type { ListQuery, Measure } from './model';
 
@@ -26,14 +27,13 @@ export function readsAll(query: ListQuery, measure: Measure): string {
 
 /** The confirmation text for Fetch all pages. */
 export function readsRest(
-  { resource, labelSelector, fieldSelector, contains }: ListQuery,
+  query: ListQuery,
   { keys, bytes }: Pick<Measure, 'keys' | 'bytes'>,
   isFromEtcd: boolean,
 ): string {
-  const size = `The remaining pages read about ${thousands(keys)} ${resource.trim()}, about ${roughBytes(bytes)}.`;
+  const size = `The remaining pages read about ${thousands(keys)} ${query.resource.trim()}, about ${roughBytes(bytes)}.`;
   // Each page fetches again the keys that the one before fetched after it was full.
-  const mayReread =
-    isFromEtcd && ((labelSelector + fieldSelector).trim() !== '' || Boolean(contains));
+  const mayReread = isFromEtcd && hasFilter(query);
   return mayReread ? `${size} It can be more, since a selector makes pages overlap.` : size;
 }
 

@@ -1,5 +1,6 @@
 /** Joins the pages that a client asks for into one list, by their continue tokens. */
 import type { PreparedList } from '#engine/lists/prepare';
+import { filterArgs } from '#engine/lists/request';
 import { Totals } from '#engine/lists/totals';
 import type { Receipt } from '#engine/store/interfaces';
 import type { ClientList } from './model';
@@ -12,9 +13,9 @@ export class ClientLists {
   private readonly unfinished: { readonly next: string; readonly joined: ClientList }[] = [];
 
   add(list: PreparedList, userAgent: string, { requests, total }: Receipt): ClientList {
-    const { resource, namespace, labelSelector, fieldSelector, continueToken } = list.request;
+    const { resource, namespace, continueToken } = list.request;
     const pageKey = (token: string): string =>
-      JSON.stringify([userAgent, resource, namespace, labelSelector, fieldSelector, token]);
+      JSON.stringify([userAgent, resource, namespace, filterArgs(list.request), token]);
     const joined = this.take(pageKey(continueToken)) ?? this.create(list, userAgent);
     for (const record of requests) joined.requests.push(joined.totals.numbered(record));
     joined.pages.push(total);

@@ -1,6 +1,7 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
+import { FILTERS } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/check';
-import { defaultQuery, queryFilters, type ListQuery } from '#protocol/model';
+import { defaultQuery, type ListQuery } from '#protocol/model';
 import type { Ability } from '#protocol/sources';
 import type { ConnectionStatus } from '#protocol/status';
 
@@ -13,7 +14,7 @@ export const emptyQuery: ListQuery = {
 
 /** Whether both choose the same objects, however they read them. */
 export function sameSelection(a: ListQuery, b: ListQuery): boolean {
-  const names = ['resource', 'namespace', ...queryFilters.map(({ name }) => name)] as const;
+  const names = ['resource', 'namespace', ...FILTERS.map(({ name }) => name)] as const;
   return names.every((name) => (a[name] ?? '') === (b[name] ?? ''));
 }
 
@@ -26,7 +27,7 @@ export const fixEdit = (
 });
 
 /** The label selector is always visible; a narrow panel has the other filters behind ⋯. */
-const moreFilters = queryFilters.filter(({ name }) => name !== 'labelSelector');
+const moreFilters = FILTERS.filter(({ name }) => name !== 'labelSelector');
 
 /** An option behind ⋯ that is set, and the edit that resets it. */
 export interface SetOption {

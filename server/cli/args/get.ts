@@ -1,6 +1,6 @@
 /** The arguments of `get`. */
 import { utf8 } from '#common/bytes';
-import { FILTERS, readFilters, type FilterName } from '#common/listFilters';
+import { FILTERS, readFilters, type FilterName } from '#common/text/listFilters';
 import { rawPrefixWord } from '#common/rawPrefix';
 import { cellText } from '#common/text/escape';
 import { hasWebToken, WEB_TOKEN_WARNING } from '#common/webTokens';

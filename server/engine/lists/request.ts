@@ -1,6 +1,6 @@
 /** A list request, from flags, the query bar or a query file. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
-import { FILTERS, type Filter, type Filters } from '#common/listFilters';
+import { FILTERS, type Filter, type Filters } from '#common/text/listFilters';
 import {
   parseFieldSelector,
   parseLabelSelector,

@@ -1,5 +1,5 @@
 /** What surprises people about a list, one line each, for `get`, `explain` and the panel. */
-import { FILTERS, type FilterName } from '#common/listFilters';
+import { FILTERS, hasFilter, type FilterName } from '#common/text/listFilters';
 import { UNCOUNTED_REST } from '#common/text/laterPages';
 import { findResource } from '#engine/kube/resources/resources';
 import type { ListRequest } from '#engine/lists/request';
@@ -8,15 +8,14 @@ type List = Pick<ListRequest, 'resource' | FilterName | 'limit' | 'toEnd'>;
 
 /** `words` are those of the command, if the list has one. */
 export function listSurprises(list: List, words: readonly string[] = []): string[] {
-  const { resource, labelSelector, fieldSelector, contains, limit, toEnd } = list;
+  const { resource, fieldSelector, limit, toEnd } = list;
   const lines: string[] = [];
   for (const { flag, shortFlag = flag, syntax } of FILTERS) {
     const uses = words.filter((word) => word.startsWith(shortFlag) || word.split('=')[0] === flag);
     const advice = syntax === 'text' ? '' : ', as in kubectl: join the selectors with a comma';
     if (uses.length > 1) lines.push(`only the last ${shortFlag} counts${advice}`);
   }
-  const isFiltered = `${labelSelector}${fieldSelector}`.trim() !== '' || Boolean(contains);
-  if (limit > 0n && !toEnd && isFiltered) lines.push(UNCOUNTED_REST);
+  if (limit > 0n && !toEnd && hasFilter(list)) lines.push(UNCOUNTED_REST);
   const isPods = findResource(resource)?.resource.resource === 'pods';
   if (isPods && /(?:^|,)status\.phase==?Running(?:,|$)/.test(fieldSelector))
     lines.push(

@@ -1,6 +1,7 @@
 /** Handles `etcdList/serve`: answers kubectl from the open connection, and reports its lists. */
 import { once } from 'node:events';
 import { plainText } from '#common/text/escape';
+import { readFilters } from '#common/text/listFilters';
 import { asSentence } from '#common/text/sentences';
 import { headAndTail } from '#protocol/keptRequests';
 import { defaultQuery, queryMembers, type HistoryEntry } from '#protocol/model';
@@ -127,8 +128,7 @@ function toEntry(
       ...defaultQuery,
       resource: target.name,
       namespace: request.namespace,
-      labelSelector: request.labelSelector,
-      fieldSelector: request.fieldSelector,
+      ...readFilters((filter) => request[filter]),
       limit: request.limit > 0n ? String(request.limit) : '',
       resourceVersion: request.resourceVersion,
       resourceVersionMatch:

@@ -1,8 +1,8 @@
 /** What is asked: connection, resource, namespace, selectors, limit, and how to read. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { FIELD_FILTER, FILTERS, LABEL_FILTER, TEXT_FILTER } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/check';
-import { queryFilters } from '#protocol/model';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
 import { canPin, isPinned } from '../pinnedRun';
@@ -92,8 +92,8 @@ export function QueryBar(view: ViewProps): VNode {
         {nameInput('namespace', 'all namespaces', 'in')}
         {showsContains && containsField(view)}
         <div class="query-run">
-          <SelectorInput {...view} {...queryFilters[0]} />
-          {showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
+          <SelectorInput {...view} {...LABEL_FILTER} />
+          {showsFields && <SelectorInput {...view} {...FIELD_FILTER} />}
           {textField(view, 'limit', 'limit', 'none')}
           <Button
             id="run"
@@ -209,8 +209,8 @@ const containsField = ({ state, controller }: ViewProps): VNode => (
     id="contains"
     class="field contains"
     hidden={isUnsupported(state, 'contains')}
-    label={queryFilters[2].label}
-    placeholder={queryFilters[2].placeholder}
+    label={TEXT_FILTER.label}
+    placeholder={TEXT_FILTER.placeholder}
     value={state.query.contains ?? ''}
     onInput={(value) => controller.edit({ contains: value === '' ? undefined : value })}
     onKeyDown={(event) => runOnEnter(event, controller)}
@@ -227,7 +227,7 @@ function MoreOptions({ showsFields, showsContains, ...view }: OptionsProps): VNo
   const { query, status } = state;
   return (
     <div class="query-row more" id="more" hidden={!state.moreOpen}>
-      {!showsFields && <SelectorInput {...view} {...queryFilters[1]} />}
+      {!showsFields && <SelectorInput {...view} {...FIELD_FILTER} />}
       {!showsContains && containsField(view)}
       <Labelled text="Read mode" hidden={isUnsupported(state, 'readMode')}>
         <Dropdown
@@ -338,7 +338,7 @@ function Labelled(props: {
 
 /** The input of a selector has the id of its label. */
 const idOf = (field: QueryField): string =>
-  queryFilters.find(({ name }) => name === field)?.label ?? field;
+  FILTERS.find(({ name }) => name === field)?.label ?? field;
 
 /** Where the focus moves when the focused element disappears. Call it after the first render. */
 export function focusStops(): FocusStops {

@@ -1,5 +1,5 @@
 /** Checks a parsed request and makes the request that the engine runs. */
-import { readFilters } from '#common/listFilters';
+import { readFilters } from '#common/text/listFilters';
 import { cellText } from '#common/text/escape';
 import { repairToken } from './repairToken';
 import { hasWebToken } from '#common/webTokens';

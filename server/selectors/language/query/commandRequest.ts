@@ -1,5 +1,5 @@
 /** What `kubectl get` and `list` share: flags, shell diagnostics and the word at the cursor. */
-import { FILTERS } from '#common/listFilters';
+import { FILTERS } from '#common/text/listFilters';
 import type { Span } from '#engine/kube/selectors/index';
 import { diagnostic, type Diagnostic, type CodeAction, spanFix, withReason } from '../diagnostics';
 import { goParseBool } from '#engine/kube/goNumbers';

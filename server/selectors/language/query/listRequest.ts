@@ -1,5 +1,5 @@
 /** Parses `list`: exactly one request, with the flags of `etcd-list get`. */
-import { FILTERS } from '#common/listFilters';
+import { FILTERS } from '#common/text/listFilters';
 import { nearest } from '#common/nearest';
 import { cellText } from '#common/text/escape';
 import { diagnostic, type Diagnostic } from '../diagnostics';

@@ -1,5 +1,5 @@
 /** Queries as plain data with UTF-16 offsets. */
-import type { Filters } from '#common/listFilters';
+import type { Filters } from '#common/text/listFilters';
 import type { Span } from '#engine/kube/selectors/index';
 import type { CompletionContext, NamedCluster, SelectorInfo } from '../model';
 import type { CodeAction } from '../diagnostics';

@@ -1,5 +1,5 @@
 /** A request as it is written, before it is checked. */
-import type { FilterName } from '#common/listFilters';
+import type { FilterName } from '#common/text/listFilters';
 import type { Span } from '#engine/kube/selectors/index';
 import { withReason, type Diagnostic } from '../diagnostics';
 import { isTrueParameter } from '#engine/kube/goNumbers';

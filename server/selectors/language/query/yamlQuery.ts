@@ -1,6 +1,6 @@
 /** Parses a query written in YAML, with the fields of `ListOptions`. */
 import { isAlias, isMap, isScalar, isSeq, type Document, type Pair, type ParsedNode } from 'yaml';
-import { FILTERS } from '#common/listFilters';
+import { FILTERS } from '#common/text/listFilters';
 import { nearest } from '#common/nearest';
 import { cellText } from '#common/text/escape';
 import type { Span } from '#engine/kube/selectors/index';

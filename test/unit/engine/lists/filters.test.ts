@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { addFlags } from '#cli/args/flags';
 import { getPlan, FLAGS } from '#cli/args/get';
 import { requestArgs, requestFromQuery } from '#cli/run/planForQuery';
-import { FILTERS, type FilterName } from '#common/listFilters';
+import { FILTERS, hasFilter, type FilterName } from '#common/text/listFilters';
 import { explainRequestOf } from '#explain/ways/explainRequest';
 import { requestLine } from '#explain/ways/requestText';
 import { toListRequest } from '#lsp/lists/query';
@@ -12,7 +12,8 @@ import { findResource } from '#engine/kube/resources/resources';
 import { listForTarget } from '#engine/lists/prepare';
 import type { ListRequest } from '#engine/lists/request';
 import { builtInTarget } from '#engine/lists/targets/target';
-import { defaultQuery, queryFilters } from '#protocol/model';
+import { defaultQuery } from '#protocol/model';
+import { selectionText } from '#protocol/queryText';
 import { isUnfiltered } from '#engine/store/predicate';
 import { request } from '../../selectors/language/query/support';
 
@@ -48,12 +49,14 @@ describe.each(FILTERS)('$flag', ({ name, flag, shortFlag, label }) => {
   });
 
   it('has the same names and makes the same request in the panel', () => {
-    const shown = queryFilters.find((filter) => filter.name === name);
-    expect(shown).toMatchObject({ label, flag: shortFlag ?? flag });
-    expect(toListRequest({ ...defaultQuery, [name]: text })).toEqual({
-      ...expected,
-      readMode: 'auto',
-    });
+    const query = { ...defaultQuery, [name]: text };
+    expect(selectionText(query)).toBe(`pods ${shortFlag ?? flag} ${text}`);
+    expect(toListRequest(query)).toEqual({ ...expected, readMode: 'auto' });
+  });
+
+  it('counts as a filter, unless it is a selector of only spaces', () => {
+    expect(hasFilter(expected)).toBe(true);
+    expect(hasFilter({ ...defaultQuery, [name]: ' ' })).toBe(name === 'contains');
   });
 
   it('is part of the command that repeats the list', () => {
