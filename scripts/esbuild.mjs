@@ -7,6 +7,7 @@ import { thirdPartyNotices } from '../generate/notices.mjs';
 import { slimClientNode } from '../server/engine/sources/apiServer/client/clientNodePlugin.mjs';
 import { decodedDescriptors } from '../server/engine/etcd/rpc/descriptorPlugin.mjs';
 import { ownStreamDecoder } from '../server/engine/etcd/streamDecoderPlugin.mjs';
+import { checkAlteredPackages } from './alteredPackages.mjs';
 import { buildRecord, root } from './setup.mjs';
 
 const watch = process.argv.includes('--watch');
@@ -50,7 +51,7 @@ const split = {
   ],
 };
 
-/** esbuild puts each export behind two getters, which makes calls from part to part slow. */
+/** esbuild puts each export behind two getters, which makes `-o json` about 30 % slower. */
 const PLAIN_EXPORTS = 'module.exports={...module.exports};';
 
 /** The shared parts whose exports can be copied: none is a `let`, or set late by a `require`. */
@@ -212,6 +213,7 @@ if (watch) {
 } else {
   const built = await Promise.all(bundles.map((options) => build({ ...options, metafile: true })));
   const outputs = Object.assign({}, ...built.map(({ metafile }) => metafile.outputs));
+  checkAlteredPackages(Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs)));
   await writeFile('dist/THIRD-PARTY-NOTICES.txt', thirdPartyNotices(outputs, root));
   await mkdir(dirname(buildRecord), { recursive: true });
   await writeFile(buildRecord, JSON.stringify({ startedAt, production, outputs }));

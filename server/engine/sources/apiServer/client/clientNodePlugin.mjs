@@ -9,6 +9,9 @@ const UNUSED = {
   './oidc_auth.js': ['OpenIDConnectAuth'],
 };
 
+/** The stubs, as esbuild's metafile names them. */
+export const stubbedModules = Object.keys(UNUSED).map((path) => `unused:${path}`);
+
 /** `KubeConfig` creates every authenticator, and asks each whether it applies. */
 const stub = (names) => `class Unused { isAuthProvider() { return false; } }
 export { ${['default', ...names].map((name) => `Unused as ${name}`).join(', ')} };`;

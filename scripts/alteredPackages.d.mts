@@ -1,0 +1,1 @@
+export function checkAlteredPackages(files: readonly string[]): void;
