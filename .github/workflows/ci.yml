@@ -68,6 +68,20 @@ jobs:
             build/e2e
             build/referee
 
+  audit:
+    name: Known vulnerabilities
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      # The bundled packages are devDependencies too, so `--omit=dev` would check nothing.
+      - run: npm audit --include=dev
+
   systems:
     name: npm test on ${{ matrix.os }} with Node.js ${{ matrix.node }}
     strategy:
