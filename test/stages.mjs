@@ -77,7 +77,7 @@ export const EACH_COMMIT = [
   stage('unused', ['generated'], node('test/unused.mjs')),
 ];
 
-/** What `--all` adds: other systems, other releases, and other projects' manifests. */
+/** What `--all` adds: other systems, other releases, other projects' manifests, and the floors of coverage. */
 export const BREADTH = [
   get('nodes'),
   get('older-vscode', ['get-vscode']),
@@ -95,6 +95,7 @@ export const BREADTH = [
     // There is no Go on this PATH.
     skips: ['test/unit/selectors/language/manifest/selectorFields.test.ts'],
   }),
+  stage('coverage', ['package'], ['npm', 'run', 'test:coverage']),
   vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
   vitest('cluster-newest', [...onOtherKubernetes, ...clients], projects('cluster-newest')),
   vitest('upgrade', [...onKubernetes, 'get-older-api-servers'], projects('upgrade')),

@@ -1,37 +1,38 @@
 /** The build copies the exports of shared parts, which is right only if they never change. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Linter, type Rule } from 'eslint';
-import { expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { programs } from '../support/programs';
 
 const parts = join(dirname(programs.cli), '../parts');
+const oxlint = join(import.meta.dirname, '../../node_modules/oxlint/bin/oxlint');
+const folder = mkdtempSync(join(tmpdir(), 'etcd-list-parts-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const CONFIG = {
+  categories: { correctness: 'off' },
+  jsPlugins: [join(import.meta.dirname, 'lateExports.mjs')],
+  rules: { 'own/exports': 'warn' },
+};
+const PLANTED = 'var a,b=1;define({a:()=>a,b:()=>b});function set(){a=2}';
 
 it('copies no export of a shared part that a function sets later', () => {
-  const late: string[] = [];
-  let checked = 0;
-  const create: Rule.RuleModule['create'] = ({ sourceCode }) => ({
-    // esbuild exports a variable through the getter `() => name`.
-    'Program > ExpressionStatement Property > ArrowFunctionExpression > Identifier.body'(
-      node: Rule.Node,
-    ) {
-      const top = sourceCode.getScope(node).upper!;
-      const variable = top.set.get(sourceCode.getText(node));
-      checked++;
-      if (variable?.references.some((use) => use.isWrite() && use.from.variableScope !== top))
-        late.push(variable.name);
-    },
-  });
-  const config: Linter.Config = {
-    languageOptions: { sourceType: 'commonjs' },
-    plugins: { own: { rules: { late: { create } } } },
-    rules: { 'own/late': 'error' },
-  };
+  writeFileSync(join(folder, '.oxlintrc.json'), JSON.stringify(CONFIG));
+  writeFileSync(join(folder, 'planted.cjs'), PLANTED);
   for (const file of readdirSync(parts).filter((name) => name.endsWith('.js'))) {
     const code = readFileSync(join(parts, file), 'utf8');
     if (code.includes('module.exports={...module.exports}'))
-      expect(new Linter().verify(code, config, { allowInlineConfig: false })).toEqual([]);
+      writeFileSync(join(folder, file.replace(/js$/, 'cjs')), code);
   }
-  expect(checked).toBeGreaterThan(500);
-  expect(late).toEqual([]);
+  const options = { cwd: folder, encoding: 'utf8', maxBuffer: 1e8 } as const;
+  const { stdout } = spawnSync(process.execPath, [oxlint, '--format=json'], options);
+  const { diagnostics } = JSON.parse(stdout) as {
+    diagnostics: { message: string; filename: string }[];
+  };
+  expect(diagnostics.length).toBeGreaterThan(500);
+  expect(diagnostics.filter(({ message }) => message !== 'fixed')).toMatchObject([
+    { message: 'late', filename: 'planted.cjs' },
+  ]);
 });

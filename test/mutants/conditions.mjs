@@ -4,19 +4,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { parsers } from 'prettier/plugins/babel';
 import { root } from '../../scripts/setup.mjs';
-
-const FOLDERS = [
-  'server/engine/store',
-  'server/engine/lists',
-  'server/engine/sources/snapshot',
-  'server/engine/sources/history',
-  'server/serve',
-  'server/recover',
-];
+import { FLOORS } from '../coverage/floors.mjs';
 
 export const hash = (text) => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
-export const sourceFiles = FOLDERS.flatMap((folder) =>
+export const sourceFiles = Object.keys(FLOORS).flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `${folder}/${name.replaceAll(sep, '/')}`),

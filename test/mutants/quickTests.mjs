@@ -3,10 +3,8 @@ import { join, relative, sep } from 'node:path';
 import { loadConfigFromFile } from 'vite';
 import { BaseSequencer, createVitest } from 'vitest/node';
 import { root } from '../../scripts/setup.mjs';
+import { PROJECTS } from '../coverage/floors.mjs';
 import { addSwitches, sourceFiles } from './conditions.mjs';
-
-/** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */
-const PROJECTS = ['unit', 'mocked', 'vectors'];
 
 const fromRoot = (path) => relative(root, path).replaceAll(sep, '/');
 const hasSwitches = (path) => sourceFiles.includes(fromRoot(path));

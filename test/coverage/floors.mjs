@@ -1,0 +1,30 @@
+/** The folders of the main jobs, each with the percentage of its branches that `npm test` must take. */
+export const FLOORS = {
+  'server/engine/store': 92,
+  'server/engine/lists': 90,
+  'server/engine/etcd': 91,
+  'server/engine/sources/snapshot': 77,
+  'server/engine/sources/history': 72,
+  'server/serve': 73,
+  'server/recover': 83,
+  'server/lsp/tokens': 12,
+  'server/lsp/lists': 61,
+  'server/lsp/connections': 65,
+};
+
+/** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */
+export const PROJECTS = ['unit', 'mocked', 'vectors'];
+
+/** Adds up the files of Istanbul's summary for each folder. A folder without branches has 0 %. */
+export function folderCoverage(summary, floors) {
+  return Object.entries(floors).map(([folder, floor]) => {
+    let [covered, total] = [0, 0];
+    for (const [file, { branches }] of Object.entries(summary)) {
+      if (!file.replaceAll('\\', '/').includes(`/${folder}/`)) continue;
+      covered += branches.covered;
+      total += branches.total;
+    }
+    const percent = total === 0 ? 0 : Math.floor((1000 * covered) / total) / 10;
+    return { folder, covered, total, percent, floor, isTooLow: percent < floor };
+  });
+}
