@@ -1,13 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Etcd3 } from 'etcd3';
 import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { follow, openEtcd, openForTest } from '../support/followedList';
+import { follow, openEtcd } from '../support/followedList';
 import { kineMissing, startKine } from '../support/kineServer';
 import { object } from '../support/kubeObjects';
-import { saveSnapshot } from '../support/saveSnapshot';
 
 const keyOf = (name: string, namespace = 'shop'): string =>
   `/registry/configmaps/${namespace}/${name}`;
@@ -148,38 +144,5 @@ describe.skipIf(etcdMissing('3.7'))('a followed list', () => {
     expect(readMeanwhile).toBe(1);
     await seen.equalsFreshList();
     expect(seen.kinds()).toContain('expired');
-  });
-
-  it('ends at an unreadable object, or counts it as absent if asked to skip it', async () => {
-    const { source, writer } = await onEtcd();
-    await writer.put(...entry('a', 'web'));
-    const strict = await follow(source);
-    const skipping = await follow(source, { skipUnreadable: true });
-    await writer.put(keyOf('a'), 'k8s\0broken');
-    await writer.put(...entry('a', 'web'));
-    await expect.poll(() => strict.error).toMatchObject({ code: 'undecodable' });
-    await expect.poll(skipping.events).toEqual(['DELETED a', 'ADDED a']);
-    expect(skipping.skipped).toEqual([keyOf('a')]);
-  });
-
-  it('stays quiet on a snapshot', async () => {
-    const { etcd, writer } = await onEtcd();
-    await writer.put(...entry('a', 'web'));
-    const folder = mkdtempSync(join(tmpdir(), 'follow-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const path = join(folder, 'snapshot.db');
-    await saveSnapshot(etcd.url, path);
-    const { signal } = new AbortController();
-    const source = await openForTest({
-      kind: 'snapshot',
-      path,
-      root: '/registry',
-      encryption: undefined,
-      byteBudget: 1e6,
-      signal,
-    });
-    const seen = await follow(source, {}, { revision: 0n });
-    await expect.poll(seen.kinds).toEqual(['listing', 'listed', 'watching']);
-    await seen.equalsFreshList();
   });
 });

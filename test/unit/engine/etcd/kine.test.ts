@@ -1,6 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
 import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
-import { connect } from '#engine/etcd/connect';
+import { silentLog } from '#common/log';
+import { connect, type ConnectionConfig } from '#engine/etcd/connect';
+import { isReadable, kineRange } from '#engine/etcd/kineRange';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { startOldKine } from '../../../support/oldKine';
 import { etcdRefusals, startFakeEtcd } from './fakeEtcd';
@@ -10,8 +12,11 @@ afterEach(() => {
   for (const end of ends.splice(0)) end();
 });
 
-function open(server: { readonly endpoint: string; stop(): void }) {
-  const reader = connect({ endpoints: [server.endpoint] });
+function open(
+  server: { readonly endpoint: string; stop(): void },
+  more: Partial<ConnectionConfig> = {},
+) {
+  const reader = connect({ endpoints: [server.endpoint], ...more });
   ends.push(() => {
     reader.close();
     server.stop();
@@ -66,3 +71,47 @@ it.each(['0.11.8', '0.13.19'] as const)(
     expect(await keysOf('/registry/', prefixEnd(utf8('/registry/')), true)).toBe('abcd');
   },
 );
+
+const threeKeys = ['c', 'a', 'b'].map((name) => [`/x/${name}`, utf8('v')] as const);
+
+it('counts a whole directory of an unsorted kine without its values, and a part by reading it', async () => {
+  const kine = await startOldKine('0.11.8', threeKeys);
+  const reader = open(kine);
+  const count = (key: string) =>
+    reader.range({ key: utf8(key), rangeEnd: utf8('/x0'), countOnly: true });
+  expect(await count('/x/')).toMatchObject({ count: 3n, kvs: [] });
+  expect(kine.answered.map(({ countOnly }) => countOnly)).toEqual([true]);
+  expect(await count('/x/b')).toMatchObject({ count: 2n, kvs: [] });
+});
+
+it('reads from a key to the open end between two text bounds, since kine misreads a NUL', async () => {
+  const features = { keysOnly: true, sorted: true };
+  const request = { key: utf8('b'), rangeEnd: Uint8Array.of(0) };
+  const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n };
+  const kvs = ['a', 'b', 'c'].map((key) => ({ key: utf8(key), value: utf8('v'), ...numbers }));
+  const reply = await kineRange(features, request, ({ key, rangeEnd }) => {
+    expect([key, rangeEnd]).toEqual([utf8('\x01'), utf8('\u{10ffff}')]);
+    return Promise.resolve({ kvs, count: 3n, more: false, revision: 3n, bytes: 0, endpoint: '' });
+  });
+  expect([reply.kvs, isReadable(features, request)]).toEqual([kvs.slice(1), false]);
+});
+
+it.each([true, false])('trusts a keys-only reply if kine has that option: %s', (keysOnly) => {
+  expect(isReadable({ keysOnly, sorted: true }, { key: utf8('a'), keysOnly: true })).toBe(keysOnly);
+});
+
+it('answers a stream to the open end with one Range', async () => {
+  const kine = await startOldKine('0.13.19', threeKeys);
+  const chunks = [];
+  for await (const chunk of open(kine).rangeStream({ key: utf8('/'), rangeEnd: Uint8Array.of(0) }))
+    chunks.push(chunk);
+  expect(chunks).toMatchObject([{ revision: 3n, isKine: true }]);
+});
+
+it('warns that kine has no serializable reads, and reads without them', async () => {
+  const warnings: string[] = [];
+  const log = { ...silentLog, warn: (line: string) => void warnings.push(line) };
+  const reader = open(await startOldKine('0.13.19', threeKeys), { serializable: true, log });
+  expect((await reader.range({ key: utf8('/x/a') })).count).toBe(1n);
+  expect(warnings).toEqual([expect.stringContaining('serializable')]);
+});

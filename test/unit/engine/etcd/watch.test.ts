@@ -285,3 +285,16 @@ describe('watch', () => {
     });
   });
 });
+
+it('refuses a watch whose first message is no acknowledgement', async () => {
+  const { reader } = await setUp({ watch: (call) => void call.write({ events: [put('/a/1')] }) });
+  await expect(reader.watch(request).opened).rejects.toMatchObject({
+    code: 'malformedReply',
+    message: 'the watch was not acknowledged',
+  });
+});
+
+it('takes a watch that ends before its acknowledgement for a lost connection', async () => {
+  const { reader } = await setUp({ watch: (call) => void call.end() });
+  await expect(reader.watch(request).opened).rejects.toMatchObject({ code: 'unavailable' });
+});

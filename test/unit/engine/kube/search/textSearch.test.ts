@@ -276,3 +276,9 @@ describe('a search and the printed JSON', () => {
     fc.assert(property, runs(200, 5000));
   });
 });
+
+it('finds a text in the key of a plain value, but prefers the value', () => {
+  const search = new TextSearch('web', {});
+  const find = (value: string) => search.foundIn({ object: undefined, value: utf8(value) }, KEY);
+  expect([find('a'), find('web')]).toEqual(['key', 'value']);
+});

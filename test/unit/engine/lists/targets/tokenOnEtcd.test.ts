@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { utf8, utf8Lossy } from '#common/bytes';
 import { EtcdError } from '#engine/etcd/errors';
-import type { RangeRequest } from '#engine/etcd/interfaces';
-import { checkTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
+import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { checkTokenOnEtcd, describeTokenOnEtcd } from '#engine/lists/targets/tokenOnEtcd';
+import { scriptedError } from '../../../../support/scriptedEtcd';
+import { fakeEtcd, lookup } from './fakeEtcd';
 
 /** An empty etcd that refuses reads below `denied`. */
 function check(start: string, prefix?: string, denied = '/none/') {
@@ -38,4 +40,40 @@ it('does not report a key as missing if reading it is denied', async () => {
     because: 'denied',
   });
   await expect(check('web/a\0', undefined, '/registry/').result).rejects.toThrow('denied');
+});
+
+const withSecret = () => fakeEtcd(new Map([['/registry/secrets/web/a', utf8('v')]]));
+const anywhere = { prefix: undefined, guess: true };
+
+it('finds the last key among the common resources', async () => {
+  const token = { start: 'web/a\0', resourceVersion: 5n };
+  const result = await checkTokenOnEtcd(lookup(withSecret().range), token, anywhere);
+  expect(result).toEqual({ kind: 'found', guessed: 'secrets' });
+  expect(describeTokenOnEtcd(result, 'prod')).toEqual({ title: 'Still valid on prod', detail: '' });
+});
+
+it('reads below the root at the latest revision for a token without one', async () => {
+  const { range, asked } = withSecret();
+  const token = { start: 'web/a\0', resourceVersion: -1n };
+  const result = await checkTokenOnEtcd(lookup(range), token, anywhere);
+  expect(asked).toMatchObject([{ key: utf8('/registry/web/a\0'), revision: 0n }]);
+  expect(describeTokenOnEtcd(result, 'prod').detail).toContain('the token names no object');
+});
+
+it.each([
+  ['compacted', 'Expired on prod (410 Gone)', 'has compacted its revision'],
+  ['futureRevision', 'No verdict from prod', 'has not reached that revision'],
+] as const)('explains the refusal %s', async (code, title, detail) => {
+  const range: EtcdReader['range'] = () => Promise.reject(scriptedError(code));
+  const token = { start: 'web/a\0', resourceVersion: 5n };
+  const text = describeTokenOnEtcd(await checkTokenOnEtcd(lookup(range), token, anywhere), 'prod');
+  expect(text).toEqual({ title, detail: expect.stringContaining(detail) as string });
+});
+
+it.each([
+  ['/registry/pods/', 'It had no key /registry/pods/web/a at that revision'],
+  [undefined, 'Its common resources had no such object'],
+])('says where it missed the last key, with the prefix %s', async (prefix, detail) => {
+  const text = describeTokenOnEtcd(await check('web/a\0', prefix).result, 'prod');
+  expect(text.detail).toContain(detail);
 });

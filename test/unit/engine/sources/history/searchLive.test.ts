@@ -1,11 +1,13 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
+import type { MemberStatus } from '#engine/etcd/interfaces';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { Search } from '#engine/sources/history/search';
 import { PROGRESS_DEADLINE_MS, searchLive } from '#engine/sources/history/searchLive';
 import { waitFor } from '../../../../support/waitFor';
 import { openEtcd } from '../../../../support/followedList';
 import { overriding } from '../../../../support/readerOverride';
+import { scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
 import { batch, modified, progress, scriptedWatches } from '../../../../support/scriptedWatch';
 
 const writes = (first: number, last: number) =>
@@ -76,4 +78,47 @@ it('asks for progress, so that one watch is enough for keys without changes', as
   const search = searchOfApp();
   expect((await searchLive(await readerAt(10), search)).writes).toEqual([]);
   expect(search.cost.replayedRevisions).toBe(9);
+});
+
+describe('a long past', () => {
+  /** Every watch reaches the latest revision without an event. Only `/app/kept` exists. */
+  async function searchIn(revisions: number, more: Partial<Search> = {}, dbSizeInUseBytes = 1n) {
+    const revision = BigInt(revisions + 1);
+    const kept = { ...scriptedValue('/app/kept', new Map()), modRevision: revision };
+    const { reader } = scriptedEtcd({
+      watch: scriptedWatches([{ steps: [progress(revision)] }]).watch,
+      range: (request) => {
+        const exists = request.revision === revision && Buffer.from(kept.key).equals(request.key);
+        const kvs = exists ? [kept] : [];
+        return Promise.resolve({ kvs, count: 0n, more: false, revision, bytes: 0, endpoint: '' });
+      },
+    });
+    const status = () => Promise.resolve({ version: '3.6.0', dbSizeInUseBytes } as MemberStatus);
+    const search = { ...searchOfApp(), ...more };
+    const { unsearched } = await searchLive({ ...reader, status }, search);
+    return [unsearched?.reason, search.cost.replayedRevisions];
+  }
+  const answer = (isAgreed: boolean) => ({ ask: () => Promise.resolve(isAgreed) });
+  const existing = { keys: { key: utf8('/app/kept') }, onlyDeleted: false };
+
+  it('is replayed only if the user agrees', async () => {
+    expect(await searchIn(6000)).toEqual(['notConfirmed', 500 + 5000]);
+    expect(await searchIn(6000, answer(false))).toEqual(['notConfirmed', 500 + 5000]);
+    expect(await searchIn(6000, answer(true))).toEqual([undefined, 500 + 5000 + 6000]);
+    expect(await searchIn(6000, { confirmed: true })).toEqual([undefined, 500 + 5000 + 6000]);
+  });
+
+  it('needs the agreement sooner in a large database', async () => {
+    expect(await searchIn(1000)).toEqual([undefined, 500 + 1000]);
+    expect(await searchIn(1000, {}, 10n ** 9n)).toEqual(['notConfirmed', 500]);
+  });
+
+  it('is never replayed above the limit', async () => {
+    const agreed = { confirmed: true, ...answer(true) };
+    expect(await searchIn(50_001, agreed)).toEqual(['tooMany', 500 + 5000]);
+  });
+
+  it('is not offered for the earlier objects of an existing key', async () => {
+    expect(await searchIn(1000, { ...existing, ...answer(true) })).toEqual(['earlierObjects', 500]);
+  });
 });

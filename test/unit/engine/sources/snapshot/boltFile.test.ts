@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { BoltFile } from '#engine/sources/snapshot/boltFile';
+import { fnv1a, PAGE } from '../../../../support/boltWriter';
 import { shopDataFile } from '../../../../support/shopSnapshot';
 
-const PAGE = 4096;
 const HEADER = 16;
 /** Offsets in a meta page. */
 const META = { pageSize: HEADER + 8, root: HEADER + 16, checksum: HEADER + 56 };
@@ -20,12 +20,6 @@ function open(bytes: Buffer): BoltFile {
   });
   return new BoltFile(fd, bytes.length);
 }
-
-const fnv1a = (bytes: Buffer): bigint =>
-  bytes.reduce(
-    (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n),
-    0xcbf29ce484222325n,
-  );
 
 it.each([
   [PAGE, false],

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { utf8 } from '#common/bytes';
+import { describeEtcdError } from '#engine/etcd/describe';
+import { EtcdError } from '#engine/etcd/errors';
+import { probeRangeStream } from '#engine/etcd/probe';
+import { scriptedEtcd } from '../../../support/scriptedEtcd';
+
+const endpoint = 'etcd:2379';
+const learner = 'etcdserver: rpc not supported for learner';
+const noStream = new EtcdError({
+  code: 'unimplemented',
+  message: 'unknown method',
+  method: 'rangeStream',
+  endpoint,
+});
+
+it.each([
+  ['unavailable', learner, 'The member at etcd:2379 is a learner'],
+  ['other', learner, 'The member at etcd:2379 is a learner'],
+  ['unimplemented', 'keysOnly is not implemented by kine', 'upgrade kine'],
+] as const)('explains the refusal %s: %s', (code, message, text) => {
+  expect(describeEtcdError(new EtcdError({ code, message, endpoint }))).toContain(text);
+});
+
+it('advises a newer etcd for RangeStream, and a newer kine on kine', async () => {
+  expect(describeEtcdError(noStream)).toContain('RangeStream needs etcd 3.7 or later');
+  const { reader } = scriptedEtcd({ streams: [[noStream]] });
+  expect(await probeRangeStream({ ...reader, isKine: true }, utf8('/'))).toMatchObject({
+    answer: 'notSupported',
+    reason: 'The kine at etcd:2379 has no RangeStream (newer releases have it).',
+  });
+});
