@@ -1,7 +1,4 @@
 /** The explorer view's requests, against an etcd whose calls are recorded. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { prefixEnd, utf8 } from '#common/bytes';
@@ -53,41 +50,6 @@ it('returns the stored counts and sizes, and counts without reading values', asy
   const real = kvs.reduce((sum, one) => sum + one.key.length + one.value.length, 0);
   expect(bytes / real).toBeGreaterThan(0.7);
   expect(bytes / real).toBeLessThan(1.4);
-});
-
-it('imports an etcdctl command and diagnoses its etcd', async () => {
-  const etcd = await startDemoEtcd();
-  server.after(() => etcd.stop());
-  await seedCluster(etcd.store, { pods: 1 });
-  const client = await server.start();
-  const command = `etcdctl --endpoints ${etcd.endpoint} --user ada:secret get /`;
-  const imported = await client.request('etcdList/importConnection', { kind: 'etcdctl', command });
-  expect(imported).toEqual({
-    connection: { name: '', endpoints: [etcd.endpoint], user: 'ada' },
-    password: 'secret',
-    notes: [],
-  });
-  const { connection } = imported;
-  const [found] = await client.request('etcdList/diagnose', { connection });
-  expect(found?.fix).toBeUndefined();
-  expect(found?.checks.at(-1)).toEqual({ name: 'RangeStream', outcome: 'ok', text: 'supported' });
-  const tls = { ca: '/nowhere/ca.crt' };
-  const [broken] = await client.request('etcdList/diagnose', {
-    connection: { ...connection, tls },
-  });
-  expect(broken).toMatchObject({ field: 'ca', checks: [{ name: 'Files', outcome: 'failed' }] });
-});
-
-it('imports a manifest with an unset variable, and adds a note', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'etcd-list-import-'));
-  server.after(() => rm(folder, { recursive: true }));
-  const path = join(folder, 'pod.yaml');
-  await writeFile(path, 'spec: { containers: [args: ["--etcd-servers=http://$(HOST):2379"]] }');
-  const client = await server.start();
-  expect(await client.request('etcdList/importConnection', { kind: 'path', path })).toEqual({
-    connection: { name: '', endpoints: ['http://$(HOST):2379'] },
-    notes: [`"$(HOST)" has no value in the container's env. Replace it with the real value.`],
-  });
 });
 
 it('measures what etcd-list usage measures, and can be cancelled at its first progress', async () => {

@@ -1,41 +1,16 @@
 /** The status follows etcd when it goes down, comes back, or is replaced at the same address. */
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import type { ConnectionStatus } from '#protocol/status';
 import { etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
-import { startFaultProxy, type FaultProxy } from '../support/faultProxy';
+import { type FaultProxy } from '../support/faultProxy';
 import { kineMissing, startKine } from '../support/kineServer';
 import { sharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
-import { connectTo, list, rowsOf, useServer, type Client } from './client';
-
-type Connected = Extract<ConnectionStatus, { state: 'connected' }>;
+import { connectTo, list, rowsOf, useServer } from './client';
+import { isBack, isDown, outageRig, takeDown, until, wasDown } from './outageRig';
 
 const server = useServer();
-
-/** Waits until the latest status has no probe running and passes the test. */
-function until(client: Client, test: (status: Connected) => unknown): Promise<Connected> {
-  return waitFor(() => {
-    const status = client.statuses.at(-1);
-    return status?.state === 'connected' && !status.probing && test(status) ? status : undefined;
-  });
-}
-
-const isDown = ({ unreachable }: Connected): boolean => unreachable !== undefined;
-const isBack = (status: Connected): boolean => !isDown(status) && status.probeCause === 'reconnect';
-const wasDown = (client: Client): boolean => client.statuses.some((each) => 'unreachable' in each);
-
-async function proxyTo(endpoint: string): Promise<FaultProxy> {
-  const proxy = await startFaultProxy(endpoint);
-  server.after(() => proxy.close());
-  return proxy;
-}
-
-async function connected(endpoints: readonly string[], root = '/registry') {
-  const client = await server.start();
-  await client.request('etcdList/connect', { connection: { name: 'x', endpoints, root } });
-  return { client, first: await until(client, () => true) };
-}
+const { proxyTo, connected, demo } = outageRig(server);
 
 function shared(version: EtcdVersion) {
   const etcd = sharedEtcd(version);
@@ -43,20 +18,6 @@ function shared(version: EtcdVersion) {
     etcd.close();
   });
   return etcd;
-}
-
-/** All demo etcds share a cluster ID and version, like etcds started with default flags. */
-async function demo(uid: string, keys = 3) {
-  const etcd = await startDemoEtcd();
-  server.after(() => etcd.stop());
-  etcd.store.put(Buffer.from('/registry/namespaces/kube-system'), Buffer.from(uid));
-  for (let n = 0; n < keys; n++) etcd.store.put(Buffer.from(`/k/${n}`), Buffer.from(uid));
-  return etcd;
-}
-
-async function takeDown(proxy: FaultProxy): Promise<void> {
-  await proxy.refuse();
-  proxy.cut();
 }
 
 describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
@@ -148,17 +109,6 @@ describe.skipIf(etcdMissing('3.7'))('etcd 3.7', () => {
   });
 });
 
-it('probes again, and reports no outage, when a proxy closes the idle connection', async () => {
-  const proxy = await proxyTo((await demo('a')).endpoint);
-  const { client, first } = await connected([proxy.endpoint]);
-  client.statuses.splice(0);
-  proxy.cut();
-  expect((await until(client, isBack)).connectionNumber).toBe(first.connectionNumber);
-  for (const status of client.statuses) {
-    expect(status).toMatchObject({ probing: false, rangeStream: { answer: 'supported' } });
-  }
-});
-
 it.skipIf(kineMissing())('recognizes kine, which has no IDs, after writes', async () => {
   const kine = await startKine();
   server.after(() => kine.stop());
@@ -171,21 +121,6 @@ it.skipIf(kineMissing())('recognizes kine, which has no IDs, after writes', asyn
       members: first.members,
     });
   }
-});
-
-it('ends an outage before the first row of a list arrives', async () => {
-  const proxy = await proxyTo((await demo('a')).endpoint);
-  const { client } = await connected([proxy.endpoint]);
-  await takeDown(proxy);
-  await until(client, isDown);
-  const atEvents: unknown[] = [];
-  client.rpc.onNotification('etcdList/listEvents', (events: { body: { kind: string } }[]) => {
-    if (events.some(({ body }) => body.kind === 'rows')) atEvents.push(client.statuses.at(-1));
-  });
-  await proxy.heal();
-  await list(client, { resource: '/k/', limit: '1' }, { follow: true });
-  expect(atEvents.length).toBeGreaterThan(0);
-  for (const status of atEvents) expect(status).not.toHaveProperty('unreachable');
 });
 
 it('is not unreachable while a large reply fills a slow link', async () => {
@@ -231,86 +166,6 @@ it('is unreachable when all endpoints go silent in the middle of a stream', asyn
   for (const proxy of [one, two]) await proxy.heal();
   expect((await waiting).total).toMatchObject({ returned: 40, streamed: true });
   await until(client, isBack);
-});
-
-it('is unreachable only when the last of several endpoints is down', async () => {
-  const { endpoint } = await demo('a');
-  const [one, two] = [await proxyTo(endpoint), await proxyTo(endpoint)];
-  const { client, first } = await connected([one.endpoint, two.endpoint]);
-  await takeDown(one);
-  const partly = await until(client, ({ members }) => members[0]?.problem);
-  expect(partly.rangeStream).toEqual({ answer: 'supported' });
-  expect((await list(client, { resource: '/k/' })).total.returned).toBe(3);
-  expect(wasDown(client)).toBe(false);
-  await takeDown(two);
-  await until(client, isDown);
-  await one.heal();
-  const back = await until(client, isBack);
-  expect(back.members.map(({ problem }) => problem === '')).toEqual([true, false]);
-  expect(back.connectionNumber).toBe(first.connectionNumber);
-});
-
-it('shows the RangeStream support of the member that takes over from one that is down', async () => {
-  const older = await startDemoEtcd({ rangeStream: false });
-  server.after(() => older.stop());
-  const proxy = await proxyTo((await demo('a')).endpoint);
-  const { client, first } = await connected([proxy.endpoint, older.endpoint]);
-  expect(first.rangeStream).toEqual({ answer: 'supported' });
-  await takeDown(proxy);
-  await until(client, ({ rangeStream }) => rangeStream.answer === 'notSupported');
-  expect(wasDown(client)).toBe(false);
-});
-
-describe('another etcd with the same cluster ID and version', () => {
-  it('gets no request of a list that began before we noticed it', async () => {
-    const [old, other] = [await demo('a'), await demo('b', 5)];
-    const proxy = await proxyTo(old.endpoint);
-    const { client, first } = await connected([proxy.endpoint]);
-    const query = { resource: '/k/', limit: '1' };
-    const { total } = await list(client, query);
-    // The list waits for the check, which cannot end until the proxy is healed.
-    proxy.pointAt(other.endpoint);
-    proxy.stall();
-    const { accepted } = proxy;
-    proxy.cut();
-    await waitFor(() => proxy.accepted > accepted);
-    const next = list(client, { ...query, continueToken: total.continue });
-    await client.request('etcdList/status', null);
-    await proxy.heal();
-    expect((await next).failure?.sentence).toBe(
-      `Another etcd now answers at ${proxy.endpoint} (another kube-system Namespace). Run the list again.`,
-    );
-    const late = list(client, query, { connectionNumber: first.connectionNumber });
-    await expect(late).rejects.toThrow('These rows are from an earlier connection.');
-    expect(rowsOf(client)).toHaveLength(1);
-    expect((await list(client, { resource: '/k/' })).total.returned).toBe(5);
-  });
-
-  it('ends the watch caches of the old one', async () => {
-    const [old, other] = [await demo('a'), await demo('b')];
-    const proxy = await proxyTo(old.endpoint);
-    const { client } = await connected([proxy.endpoint]);
-    let caches: readonly unknown[] = [];
-    client.rpc.onNotification('etcdList/watchCaches', (infos: unknown[]) => void (caches = infos));
-    await list(client, { serveFrom: 'watchCache' }, { confirmed: true });
-    await waitFor(() => caches.length === 1);
-    proxy.pointAt(other.endpoint);
-    proxy.cut();
-    await until(client, ({ replaced }) => replaced);
-    await waitFor(() => caches.length === 0);
-    expect(other.calls.filter(({ method }) => /watch/i.test(method))).toEqual([]);
-  });
-
-  it('is reported by the probe that first notices it', async () => {
-    const etcd = await demo('a');
-    const { client, first } = await connected([etcd.endpoint]);
-    const key = Buffer.from('/registry/namespaces/kube-system');
-    etcd.store.delete(key);
-    etcd.store.put(key, Buffer.from('b'));
-    const status = await client.request('etcdList/probe', null);
-    expect(status).toMatchObject({ probing: false, rangeStream: { answer: 'supported' } });
-    expect(status).toHaveProperty('connectionNumber', first.connectionNumber + 1);
-  });
 });
 
 it.skipIf(etcdMissing('3.7'))('refuses an address that leads to several clusters', async () => {

@@ -9,6 +9,7 @@ import type { EtcdReader } from '#engine/etcd/interfaces';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { openSource } from '#engine/sources/openSource';
+import { damagedPod } from '../../support/damagedPod';
 import { encodeEnvelope, encodeObjectMeta } from '../../support/encode';
 import { overriding } from '../../support/readerOverride';
 import { stagedCluster, states, testRecoveryStates } from '../../support/recoveryStates';
@@ -258,4 +259,11 @@ describe('on kine', () => {
     for (const query of [{ resource: 'cm', name: 'gone' }, { namespace: 'gone' }])
       await expect(find(query)).rejects.toThrow('this server is kine');
   });
+});
+
+it('gives no manifest for an object that is damaged inside', async () => {
+  const { etcd, find } = stagedCluster(await startEtcd());
+  await etcd.put('/registry/pods/shop/torn', damagedPod());
+  const [object] = (await find({ resource: 'pod', name: 'torn' })).objects;
+  expect(object).toMatchObject({ value: undefined, unreadable: 'damaged' });
 });

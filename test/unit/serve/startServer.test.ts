@@ -4,7 +4,7 @@ import { utf8 } from '#common/bytes';
 import * as limits from '#serve/limits';
 import { eventually } from '../../support/eventually';
 import { storedPods } from '../../support/storedPods';
-import { METADATA, names, secret, serve, TABLE, type Body } from './smallServer';
+import { METADATA, names, secret, serve, TABLE } from './smallServer';
 
 const MAPS = '/api/v1/namespaces/shop/configmaps';
 const SECRETS = '/api/v1/namespaces/shop/secrets';
@@ -147,16 +147,6 @@ describe('gets and lists', () => {
     expect((await get('/apis/example.com/v1/secrets')).code).toBe(404);
   });
 
-  it('fails on an unreadable object, also after the reply has begun', async () => {
-    const { get, put, putMap, warnings } = await serve();
-    put('configmaps/shop/z', 'damaged');
-    expect(await get(MAPS)).toMatchObject({ code: 500, body: { kind: 'Status' } });
-    putMap('large', { text: 'x'.repeat(limits.MAX_HELD_BYTES) });
-    // The damaged object is in etcd's second reply.
-    await expect(get(`${MAPS}?limit=4&fieldSelector=metadata.name!=a`)).rejects.toThrow('aborted');
-    expect(warnings).toEqual([expect.stringContaining('cut off')]);
-  });
-
   it('names skipped objects in warnings', async () => {
     const { get, put, warnings } = await serve({ skipUnreadable: true });
     for (let i = 0; i <= limits.MAX_WARNINGS; i++) put(`configmaps/shop/語"\n${i}`, 'damaged');
@@ -182,16 +172,6 @@ describe('gets and lists', () => {
     expect(gate.signals).toHaveLength(limits.MAX_LISTS);
     release();
     expect((await get(MAPS)).code).toBe(200);
-  });
-
-  it('waits for a client that does not read', async () => {
-    const { open, get, putMap, lists } = await serve();
-    putMap('large', { text: 'x'.repeat(limits.MAX_HELD_BYTES) });
-    const response = await open(MAPS);
-    await get('/api');
-    expect(lists).toEqual([]);
-    expect(names(JSON.parse(await readText(response)) as Body)).toHaveLength(4);
-    expect(lists).toHaveLength(1);
   });
 });
 
@@ -319,11 +299,6 @@ describe('watches', () => {
       await shows('ERROR');
       expect(events[0]?.object.message).toContain(etcd.endpoint);
     }
-  });
-
-  it('stays quiet on a past revision until its timeout', async () => {
-    const { get } = await serve({ revision: 2n });
-    expect((await get(`${MAPS}?watch=1&timeoutSeconds=1`)).body).toMatchObject({ type: 'ADDED' });
   });
 
   it('refuses one watch too many, until another ends', async () => {

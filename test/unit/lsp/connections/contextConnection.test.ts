@@ -139,3 +139,71 @@ it('samples labels in a few pages of metadata, and never during a list', async (
     '/metrics',
   ]);
 });
+
+it('estimates a list from a small page, with a budget unless it has a selector', async () => {
+  const { client } = await connect(403);
+  const measure = (labelSelector: string) =>
+    client.request('etcdList/measure', query({ resource: 'events', labelSelector }));
+  const all = await measure('');
+  expect(all).toMatchObject({ keys: '1000', budget: 64 * 1024 ** 2 });
+  expect(await measure('a=b')).toEqual({ ...all, budget: -1, isFiltered: true });
+});
+
+it("sums the pages of a list, and says why the server's cost is unknown", async () => {
+  const { client } = await connect(403);
+  const { total } = await listOnAnySource(
+    client,
+    { resource: 'events', limit: '600' },
+    { follow: true },
+  );
+  expect(total).toMatchObject({
+    requests: 2,
+    returned: 1000,
+    resourceVersion: '7',
+    continue: '',
+    whyUncounted: expect.any(String) as string,
+  });
+});
+
+it("notes this window's samples in the metrics of the open context", async () => {
+  const { client } = await connect(LISTS);
+  const metrics = async () =>
+    JSON.stringify(
+      await client.request('etcdList/contextMetrics', { context: 'prod', seconds: 0 }),
+    );
+  expect(await metrics()).not.toContain('own reads');
+  await client.request(
+    'etcdList/checkMatches',
+    query({ resource: 'events', labelSelector: 'team=pya' }),
+  );
+  expect(await metrics()).toMatch(/own reads for completion: \d+ lists? of events/);
+});
+
+it('refuses metrics that count no lists', async () => {
+  const { client } = await connect('up 1\n');
+  const { failure } = await refusalOf(
+    client.request('etcdList/contextMetrics', { context: 'prod', seconds: 0 }),
+  );
+  expect([failure.code, failure.sentence]).toEqual(['badRequest', expect.stringMatching(/^prod /)]);
+});
+
+it('reads the metrics again on a refresh, unless the server is down', async () => {
+  const { client, state, requests } = await connect(LISTS);
+  expect(await client.request('etcdList/probe', null)).toMatchObject({ probeCause: 'refresh' });
+  state.isDown = true;
+  const before = requests.length;
+  expect(await client.request('etcdList/probe', null)).toMatchObject({
+    unreachable: { cause: 'probe' },
+  });
+  expect(requests.slice(before).map(({ url }) => url)).not.toContain('/metrics');
+});
+
+it('has no history to recover from, and no keys for `all`', async () => {
+  const { client } = await connect(403);
+  const params = { subject: { namespace: 'web' }, confirmed: false, showSecrets: false };
+  expect((await refusalOf(client.request('etcdList/recover', params))).failure.code).toBe(
+    'badRequest',
+  );
+  const { problems } = await client.request('etcdList/check', query({ resource: 'all' }));
+  expect(problems[0]?.message).toContain('list one at a time');
+});

@@ -106,6 +106,41 @@ describe('EndpointMonitor', () => {
     expect(monitor.member.problem).toContain('refused this user name and password');
   });
 
+  it('notices a reply with another cluster ID, but not one without an ID', async () => {
+    const { monitor, onReplaced } = await monitored();
+    monitor.noteAnswer({ ...header, clusterId: 0n });
+    expect(onReplaced).not.toHaveBeenCalled();
+    monitor.noteAnswer({ ...header, clusterId: 9n });
+    expect(onReplaced).toHaveBeenCalledWith('another cluster ID');
+  });
+
+  it('ends an outage at once when etcd refuses a permission', async () => {
+    const { monitor, etcd } = await monitored();
+    etcd.failure = scriptedError('unavailable', 'Connection dropped');
+    await monitor.checkNow('probe');
+    expect(monitor.outage).toBeDefined();
+    monitor.noteFailure(scriptedError('unimplemented'));
+    expect(monitor.outage).toBeUndefined();
+  });
+
+  it('checks at once when a connection closes after a stable time', async () => {
+    const { monitor, checks } = await monitored();
+    for (let n = 0; n < 2; n++) {
+      monitor.noteClosed();
+      await vi.advanceTimersByTimeAsync(HOUR);
+    }
+    expect(checks).toEqual([0, HOUR]);
+  });
+
+  it('checks again if the connection closes during a check', async () => {
+    const { monitor, checks } = await monitored();
+    const checking = monitor.checkNow('probe');
+    monitor.noteClosed();
+    await checking;
+    await vi.advanceTimersByTimeAsync(HOUR);
+    expect(checks).toHaveLength(2);
+  });
+
   it('notices a member that is behind a revision that a list saw', async () => {
     const { monitor, onReplaced } = await monitored();
     monitor.noteAnswer({ ...header, revision: 50n });

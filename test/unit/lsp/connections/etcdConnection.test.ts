@@ -150,3 +150,11 @@ describe('a probe', () => {
     });
   });
 });
+
+it('refuses an etcd that needs a user, if the connection has none', async () => {
+  const { open, reader } = connection([answer]);
+  reader.range = () => Promise.reject(scriptedError('userEmpty'));
+  await expect(open.requireAnswer(new AbortController().signal)).rejects.toMatchObject({
+    code: 'userEmpty',
+  });
+});

@@ -4,7 +4,6 @@ import { utf8 } from '#common/bytes';
 import { systemClock, type Clock } from '#common/clock';
 import { silentLog } from '#common/log';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { seedCluster } from '#engine/sources/demo/seed';
 import { connect } from '#engine/etcd/connect';
 import { createFeatureChecker } from '#engine/etcd/features';
 import { ConnectionHolder } from '#lsp/connections/connectionHolder';
@@ -40,7 +39,10 @@ async function listing(
 ) {
   const etcd = await startDemoEtcd();
   undoing.push(() => etcd.stop());
-  await seedCluster(etcd.store, { pods: 2000 });
+  for (let n = 0; n < (resource === 'pods' ? 2000 : 0); n++) {
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'web', name: `p${n}` } };
+    etcd.store.put(utf8(`/registry/pods/web/p${n}`), utf8(JSON.stringify(pod)));
+  }
   for (const name of unreadable) {
     etcd.store.put(utf8(`/registry/leases/kube-system/${name}`), utf8('{"kind":'));
   }

@@ -66,3 +66,14 @@ it.each([
   const named = times.flatMap((time, at) => (time ? [[columns.headers[at], time] as const] : []));
   expect(Object.fromEntries(named)).toEqual(wanted);
 });
+
+it("masks the labels and cells of another kind under a Secret's key", () => {
+  const metadata = { namespace: 'a', name: 'b', labels: { password: 'hunter2' } };
+  const value = utf8(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
+  const object = { object: decodeObject(value, metadataFields(true)), value };
+  const item = { key: utf8('/registry/secrets/a/b'), modRevision: 1n, size: 1, object };
+  expect(toRow(item, () => ({ cells: ['hunter2'] }))).toMatchObject({
+    labels: [['password', '(masked)']],
+    cells: ['(masked)'],
+  });
+});

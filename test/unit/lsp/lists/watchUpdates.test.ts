@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
 import type { WatchUpdate } from '#protocol/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, query, refusalOf, useServer } from './client';
+import { connectTo, query, refusalOf, useServer } from '../../../lsp/client';
 
 const server = useServer();
 
@@ -91,4 +91,12 @@ it('refuses the rows of another connection, and an invalid revision', async () =
   expect((await watch({ revision: 'x' })).failure.sentence).toBe(
     '"revision" of the parameters must be a revision in digits.',
   );
+});
+
+it('refuses a second watch with the same ID', async () => {
+  const { client, watch } = await connect();
+  const first = watch();
+  expect((await watch()).failure.sentence).toBe('This watch is already running.');
+  await client.request('etcdList/disconnect', null);
+  await first;
 });

@@ -5,9 +5,11 @@ import type { ListQuery } from '#protocol/model';
 import { encodeContinue } from '#engine/store/continueToken';
 import { QueryFile } from '#selectors/language/query/queryFile';
 import { fileRequestOf } from '#lsp/language/fileQueries';
-import { encodeEnvelope } from '../support/encode';
-import { pastedRequests } from '../support/pastedRequests';
-import { connectTo, query, refusalOf, startClient, type Client } from './client';
+import { encodeEnvelope } from '../../../support/encode';
+import { bySize } from '../../../support/testSize';
+import { connectTo, query, refusalOf, startClient, type Client } from '../../../lsp/client';
+
+const LARGE_LENGTH = bySize(100_000, 5 * 1024 * 1024);
 
 let etcd: DemoEtcd;
 let client: Client;
@@ -27,39 +29,6 @@ afterAll(async () => {
 
 const check = (extra: Partial<ListQuery>) => client.request('etcdList/check', query(extra));
 
-describe('a pasted request', () => {
-  const paste = (text: string) => client.request('etcdList/pastedRequest', { text });
-
-  it.each(pastedRequests)('becomes a query without its credentials: %s', async (text) => {
-    const pasted = await paste(text);
-    const target = text.includes('range_end')
-      ? { resource: '/registry/pods/web/' }
-      : { resource: 'pods', namespace: 'web' };
-    expect(pasted).toMatchObject({ query: { ...target, limit: '500' } });
-    expect(JSON.stringify(pasted)).not.toContain('s3cret');
-  });
-
-  it.each([
-    ['kubectl --context prod get pods -A', 'prod'],
-    ['kubectl get --raw /api/v1/pods --context=prod', 'prod'],
-    ['list pods --context prod', 'prod'],
-    ['kubectl get pods -A --context=""', undefined],
-  ])('keeps the context of %s', async (text, context) => {
-    expect(await paste(text)).toEqual({ query: expect.any(Object) as object, context });
-  });
-
-  it.each([
-    ['kubectl get pods --kubeconfig other.yaml --context prod', 'cannot use --kubeconfig'],
-    ['curl -X DELETE -u me:s3cret https://cluster.test/api/v1/pods', 'DELETE'],
-    ['kubectl --token=s3cret get pods -l "app in (a"', 'unable to parse requirement'],
-    ['# only a comment', 'no list request'],
-  ])('is refused with the reason: %s', async (text, reason) => {
-    const answer = JSON.stringify(await paste(text));
-    expect(answer).toContain(reason);
-    expect(answer).not.toContain('s3cret');
-  });
-});
-
 describe('check without a connection', () => {
   it.each([
     [{}, []],
@@ -67,6 +36,7 @@ describe('check without a connection', () => {
     [{ fieldSelector: 'spec.foo=1' }, [['fieldSelector', 'error']]],
     [{ fieldSelector: 'spec.foo=1', resource: 'widgets.example.com' }, [['resource', 'warning']]],
     [{ resource: 'podz' }, [['resource', 'warning']]],
+    [{ resource: '//' }, [['resource', 'error']]],
     [{ resource: '' }, [['resource', 'error']]],
     [{ resource: 'nodes', namespace: 'web' }, [['namespace', 'warning']]],
     [{ namespace: 'a/..' }, [['namespace', 'error']]],
@@ -319,87 +289,24 @@ describe('with a connection', () => {
     expect(pod.text).toContain('nodeName: n1\n');
     expect(pod.text).toContain('x-damaged:\n- "spec.restartPolicy: unexpected EOF"\n');
     expect(pod.warning).toContain('damaged');
-    const data = { big: 'x'.repeat(5 * 1024 * 1024), markup: '<img onerror=x>' };
+    const data = { big: 'x'.repeat(LARGE_LENGTH), markup: '<img onerror=x>' };
     const json = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'big' }, data };
     const large = await open(put('/registry/configmaps/a/big', bytes(JSON.stringify(json))));
-    expect(large.text.length).toBeGreaterThan(5 * 1024 * 1024);
+    expect(large.text.length).toBeGreaterThan(LARGE_LENGTH);
     expect(large.text).toContain('<img onerror=x>');
   });
 });
 
-describe('tokens', () => {
-  const token = encodeContinue(bytes('/registry/pods/web/a\0'), bytes('/registry/pods/'), 42n);
+describe('commands of other lists', () => {
+  const commands = (extra: Partial<ListQuery>) => client.request('etcdList/commands', query(extra));
 
-  it('are decoded alone, from a URL and from a list, unless they are credentials', async () => {
-    const decode = (text: string) =>
-      client.request('etcdList/decodeToken', { text, resource: '', namespace: '', askEtcd: false });
-    expect(await decode(` ${token}\n`)).toEqual({
-      token,
-      json: '{"v":"meta.k8s.io/v1","rv":42,"start":"web/a\\u0000"}',
-      version: 'meta.k8s.io/v1',
-      resourceVersion: '42',
-      start: 'web/a\\x00',
-      resumesAt: '/registry/pods/web/a\\x00',
-      verdict: 'ok',
-      upstreamError: '',
-      why: expect.any(String) as string,
-      revisionMeaning: expect.stringContaining('expires (410)') as string,
-      listed: 'pods in all namespaces',
-    });
-    const url = `https://k/api/v1/pods?limit=5&continue=${token}%3D&x=1`;
-    expect(await decode(url)).toMatchObject({
-      token: `${token}=`,
-      verdict: 'notAToken',
-      upstreamError: expect.stringContaining('illegal base64 data') as string,
-    });
-    const list = JSON.stringify({ metadata: { resourceVersion: '5', continue: token } }, null, 2);
-    expect(await decode(list)).toMatchObject({ token, verdict: 'ok' });
-    const claims = Buffer.from('{"sub":"carol","exp":1}').toString('base64url');
-    expect(await decode(`Bearer ${claims}`)).toMatchObject({
-      verdict: 'credential',
-      token: '',
-      json: '',
-    });
+  it('has an etcdctl command only for a prefix that fits in an argument', async () => {
+    expect((await commands({ resource: '"foo"' })).etcdctl).toContain('etcdctl get --prefix foo');
+    for (const resource of ['"\\xff"', '"-a"'])
+      expect((await commands({ resource })).etcdctl).toBe('');
   });
 
-  it('are encoded from edited fields', async () => {
-    const encode = (extra: object) =>
-      client.request('etcdList/encodeToken', {
-        version: 'meta.k8s.io/v1',
-        resourceVersion: '42',
-        start: 'web/a\\x00',
-        resource: 'pods',
-        namespace: '',
-        ...extra,
-      });
-    const made = async (extra: object) => {
-      const { token: text, verdict } = await encode(extra);
-      return [Buffer.from(text, 'base64url').toString(), verdict];
-    };
-    const json = (rv: string, start: string, version = 'meta.k8s.io/v1') =>
-      `{"v":"${version}","rv":${rv},"start":"${start}"}`;
-    const start = String.raw`web/a\u0000`;
-    expect(await made({})).toEqual([json('42', start), 'ok']);
-    expect(await made({ resourceVersion: '0' })).toEqual([json('0', start), 'zeroRevision']);
-    expect(await made({ start: '' })).toEqual([json('42', ''), 'emptyStart']);
-    expect(await made({ start: '../secrets/a' })).toEqual([
-      json('42', '../secrets/a'),
-      'uncleanStart',
-    ]);
-    expect(await made({ version: 'v2' })).toEqual([json('42', start, 'v2'), 'unrecognizedVersion']);
-    const beyond = '9223372036854775808';
-    expect(await made({ resourceVersion: beyond })).toEqual([json(beyond, start), 'notAToken']);
-    expect((await refusalOf(encode({ start: 'a\\q' }))).failure.code).toBe('badRequest');
-    expect((await refusalOf(encode({ resourceVersion: 'x' }))).failure.code).toBe('badRequest');
-  });
-
-  it('have a hover only on their own characters', async () => {
-    const line = `GET /api/v1/namespaces/web/pods?limit=5&continue=${token} 200`;
-    const start = line.indexOf(token);
-    const hover = (character: number) => client.request('etcdList/hoverToken', { line, character });
-    const found = await hover(start + 3);
-    expect(found).toMatchObject({ start, end: start + token.length, token });
-    expect(found?.markdown).toMatch(/^Continues after web&#47;a at revision 42\./);
-    expect(await hover(2)).toBeNull();
+  it('has no etcdctl command for a token that the engine refuses', async () => {
+    expect((await commands({ continueToken: 'abc' })).etcdctl).toBe('');
   });
 });

@@ -4,7 +4,7 @@ import type { LinkName } from '#protocol/links';
 import type { ListQuery } from '#protocol/model';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
-import { connectTo, list, rowsOf, useServer } from './client';
+import { connectTo, list, rowsOf, useServer } from '../../../lsp/client';
 
 const server = useServer();
 
@@ -125,5 +125,5 @@ it('says with the columns which resources lead to Pods', async () => {
   const leading = client.events.flatMap(({ body }) =>
     body.kind === 'columns' && body.columns.leadsToPods ? [body.columns.resource] : [],
   );
-  expect(leading).toEqual(['services', 'nodes', 'poddisruptionbudgets.policy']);
+  expect(leading).toEqual(['services', 'nodes', 'poddisruptionbudgets.policy', 'cronjobs.batch']);
 });

@@ -2,8 +2,8 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import type { WatchCacheInfo } from '#protocol/watchCache';
-import { startRecordingProxy, type RecordingProxy } from '../support/recordingProxy';
-import { waitFor } from '../support/waitFor';
+import { startRecordingProxy, type RecordingProxy } from '../../../support/recordingProxy';
+import { waitFor } from '../../../support/waitFor';
 import {
   connectTo,
   list,
@@ -13,7 +13,7 @@ import {
   useServer,
   type Client,
   type StartOptions,
-} from './client';
+} from '../../../lsp/client';
 
 const server = useServer();
 
@@ -93,6 +93,14 @@ it('measures the cache and asks before filling it, but not once it runs', async 
   const check = await client.request('etcdList/check', { ...asked, limit: '' });
   expect(check.fillsCache).toBeUndefined();
   expect(check.unlimited).toBe(false);
+  // Only etcd is sure to have an old revision.
+  const exact = {
+    ...asked,
+    limit: '',
+    resourceVersion: '5',
+    resourceVersionMatch: 'Exact',
+  } as const;
+  expect((await client.request('etcdList/check', exact)).unlimited).toBe(true);
 });
 
 it.each([

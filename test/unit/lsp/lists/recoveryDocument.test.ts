@@ -3,7 +3,7 @@ import { parseAllDocuments } from 'yaml';
 import { toHex, utf8 } from '#common/bytes';
 import type { RecoverySubject } from '#protocol/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
-import { connectTo, refusalOf, useServer } from './client';
+import { connectTo, refusalOf, useServer } from '../../../lsp/client';
 
 const server = useServer();
 

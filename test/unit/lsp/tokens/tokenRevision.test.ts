@@ -1,8 +1,9 @@
 /** What the hover and the inspector say about a token's cluster, revision and scope. */
 import { describe, expect, it, vi } from 'vitest';
-import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { startDemoEtcd, type DemoEtcdOptions } from '#engine/sources/demo/demoEtcd';
 import { encodeTokenFields } from '#selectors/language/explainContinueToken';
-import { connectTo, useServer, type Client } from './client';
+import { waitFor } from '../../../support/waitFor';
+import { connectTo, useServer, type Client } from '../../../lsp/client';
 
 const server = useServer();
 
@@ -10,21 +11,21 @@ const tokenOf = (revision: bigint, lastKey: string): string =>
   encodeTokenFields('meta.k8s.io/v1', revision, `${lastKey}\0`);
 
 /** Revision 4 has a Pod, a Secret and a Node. The Pod web/later comes after it. */
-async function staging() {
-  // On a busy machine, etcd may take longer than a hover waits.
-  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal);
-  server.after(() => {
-    timeout.mockRestore();
-  });
+async function staging(options: DemoEtcdOptions = {}) {
   const client = await server.start();
-  const etcd = await startDemoEtcd();
+  const etcd = await startDemoEtcd(options);
   let stopped: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopped ??= etcd.stop());
+  const stop = (): Promise<void> => {
+    vi.useRealTimers();
+    return (stopped ??= etcd.stop());
+  };
   server.after(stop);
   for (const key of ['pods/web/a', 'secrets/web/tls', 'minions/node-1', 'pods/web/later']) {
     etcd.store.put(Buffer.from(`/registry/${key}`), Buffer.from('{}'));
   }
   await connectTo(client, etcd.endpoint, 'staging');
+  // On a busy machine, etcd may take longer than a hover waits.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   return { client, store: etcd.store, stop };
 }
 
@@ -95,6 +96,20 @@ describe('the hover', () => {
     expect(await hover(client, allPods, tokenOf(4n, 'shop/cart'))).toContain(
       '4. Expired on staging (410 Gone). etcd has compacted its revision. If the token is from another cluster, it may still be valid there.',
     );
+  });
+
+  it('gives up on a silent etcd after two seconds', async () => {
+    const state = { isSilent: false, isAsked: false };
+    const onCall = () => {
+      state.isAsked = state.isSilent;
+      return state.isSilent ? new Promise<void>(() => undefined) : undefined;
+    };
+    const { client } = await staging({ onCall });
+    state.isSilent = true;
+    const text = hover(client, allPods, tokenOf(4n, 'web/a'));
+    await waitFor(() => state.isAsked);
+    vi.advanceTimersByTime(2000);
+    expect(await text).toContain('Not checked on staging. It did not answer within 2 s.');
   });
 
   it('reports when etcd does not answer', async () => {

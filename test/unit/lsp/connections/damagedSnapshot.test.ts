@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { damagedShop, shopDataFile, shopSnapshot } from '../support/shopSnapshot';
-import { list, refusalOf, rowsOf, useServer } from './client';
+import { damagedShop, shopDataFile, shopSnapshot } from '../../../support/shopSnapshot';
+import { list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
 
 const server = useServer();
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));

@@ -1,0 +1,44 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { pastedRequests } from '../support/pastedRequests';
+import { startClient, type Client } from './client';
+
+let client: Client;
+
+beforeAll(async () => {
+  client = await startClient();
+});
+
+afterAll(() => client.stop());
+
+describe('a pasted request', () => {
+  const paste = (text: string) => client.request('etcdList/pastedRequest', { text });
+
+  it.each(pastedRequests)('becomes a query without its credentials: %s', async (text) => {
+    const pasted = await paste(text);
+    const target = text.includes('range_end')
+      ? { resource: '/registry/pods/web/' }
+      : { resource: 'pods', namespace: 'web' };
+    expect(pasted).toMatchObject({ query: { ...target, limit: '500' } });
+    expect(JSON.stringify(pasted)).not.toContain('s3cret');
+  });
+
+  it.each([
+    ['kubectl --context prod get pods -A', 'prod'],
+    ['kubectl get --raw /api/v1/pods --context=prod', 'prod'],
+    ['list pods --context prod', 'prod'],
+    ['kubectl get pods -A --context=""', undefined],
+  ])('keeps the context of %s', async (text, context) => {
+    expect(await paste(text)).toEqual({ query: expect.any(Object) as object, context });
+  });
+
+  it.each([
+    ['kubectl get pods --kubeconfig other.yaml --context prod', 'cannot use --kubeconfig'],
+    ['curl -X DELETE -u me:s3cret https://cluster.test/api/v1/pods', 'DELETE'],
+    ['kubectl --token=s3cret get pods -l "app in (a"', 'unable to parse requirement'],
+    ['# only a comment', 'no list request'],
+  ])('is refused with the reason: %s', async (text, reason) => {
+    const answer = JSON.stringify(await paste(text));
+    expect(answer).toContain(reason);
+    expect(answer).not.toContain('s3cret');
+  });
+});

@@ -1,0 +1,31 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { demoStarter } from '#lsp/connections/demoProcess';
+
+/** Runs this script in place of the demo cluster. */
+function start(script: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-demo-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+  writeFileSync(join(folder, 'demo.cjs'), script);
+  return demoStarter(join(folder, 'demo.cjs'))(7, new AbortController().signal);
+}
+
+it("returns the demo's endpoint", async () => {
+  const demo = await start(
+    "process.send({ kind: 'ready', endpoint: `pods:${process.argv[2]}` }); process.on('message', () => {});",
+  );
+  demo.stop();
+  expect(demo.endpoint).toBe('pods:7');
+});
+
+it.each([
+  [
+    "process.send({ kind: 'failed', sentence: 'No memory.' }); process.on('message', () => {});",
+    'No memory.',
+  ],
+  ['process.exit(3);', 'ended before it was ready (exit code 3)'],
+])('says why the demo did not start: %s', async (script, sentence) => {
+  await expect(start(script)).rejects.toThrow(sentence);
+});

@@ -1,0 +1,50 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Connection } from 'vscode-languageserver/node';
+import { loginNotices } from '#lsp/connections/loginNotices';
+import type { LoginState } from '#protocol/contexts';
+
+function startLogin() {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const sent: LoginState[] = [];
+  const onNotification = vi.fn<(method: string, take: (params: object) => void) => void>();
+  const sendNotification = (_: string, state: LoginState) => Promise.resolve(sent.push(state));
+  const cancel = vi.fn();
+  const login = loginNotices({ onNotification, sendNotification } as unknown as Connection)('prod')(
+    cancel,
+  );
+  const shown = () => sent.map(({ message, hasEnded }) => [message, hasEnded]);
+  return { login, cancel, shown, pressCancel: onNotification.mock.calls[0]![1] };
+}
+
+it('shows nothing for a silent login that ends within three seconds', () => {
+  const { login, shown } = startLogin();
+  vi.advanceTimersByTime(2999);
+  login.end();
+  vi.runAllTimers();
+  expect(shown()).toEqual([]);
+});
+
+it('shows a longer login, and takes its Cancel until it ends', () => {
+  const { login, shown, cancel, pressCancel } = startLogin();
+  vi.advanceTimersByTime(3000);
+  pressCancel({ id: 1 });
+  login.end();
+  pressCancel({ id: 1 });
+  expect(cancel).toHaveBeenCalledOnce();
+  expect(shown()).toEqual([
+    ['', false],
+    ['', true],
+  ]);
+});
+
+it('shows each line once, and drops old lines to make room for the prompt', () => {
+  const { login, shown } = startLogin();
+  const long = 'x'.repeat(845);
+  for (const line of [long, long, 'Enter the code', 'X1']) login.add(line);
+  expect(shown().map(([message]) => message)).toEqual([
+    long,
+    'Enter the code',
+    'Enter the code X1',
+  ]);
+});

@@ -1,0 +1,67 @@
+import { CancellationTokenSource } from 'vscode-jsonrpc/node';
+import { expect, it } from 'vitest';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { waitFor } from '../../../support/waitFor';
+import { connectTo, list, query, refusalOf, useServer } from '../../../lsp/client';
+
+const server = useServer();
+
+/** Connects to an etcd that stops answering reads once `stall` is called. */
+async function connected() {
+  const state = { stalled: false };
+  const etcd = await startDemoEtcd({
+    onCall: (method) =>
+      state.stalled && method.includes('Range') ? new Promise<void>(() => undefined) : undefined,
+  });
+  server.after(() => etcd.stop());
+  const client = await server.start();
+  await connectTo(client, etcd.endpoint);
+  const stall = () => {
+    state.stalled = true;
+    const before = etcd.calls.length;
+    return () => waitFor(() => etcd.calls[before]);
+  };
+  return { client, stall };
+}
+
+it('cancels the etcd call when a stalled measure is cancelled', async () => {
+  const { client, stall } = await connected();
+  const next = stall();
+  const source = new CancellationTokenSource();
+  const answer = refusalOf(client.request('etcdList/measure', query(), source.token));
+  const call = await next();
+  expect(call.cancelled).toBe(false);
+  source.cancel();
+  await waitFor(() => call.cancelled);
+  expect((await answer).failure.code).toBe('cancelled');
+});
+
+it.each([
+  ['measure', (client) => client.request('etcdList/measure', query())],
+  // The list reads the custom resource definition first.
+  ['list', (client) => list(client, { resource: 'widgets.example.com' })],
+  [
+    'read of an object',
+    (client) =>
+      client.request('etcdList/openObject', {
+        key: '2f',
+        revision: '',
+        resource: '',
+        reveal: false,
+      }),
+  ],
+] as const satisfies readonly (readonly [
+  string,
+  (client: Awaited<ReturnType<typeof connected>>['client']) => Promise<unknown>,
+])[])('reports a closed connection for a stalled %s', async (_, ask) => {
+  const { client, stall } = await connected();
+  const next = stall();
+  const answer = refusalOf(ask(client));
+  const call = await next();
+  await client.request('etcdList/disconnect', null);
+  await waitFor(() => call.cancelled);
+  expect((await answer).failure).toEqual({
+    code: 'notConnected',
+    sentence: 'The connection was closed.',
+  });
+});
