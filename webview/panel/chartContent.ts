@@ -78,7 +78,7 @@ function barTitle({ unit, pages, reads }: RunPages, index: number): string {
   const counts = `${counted(keys, 'key')}, ${thousands(matched)} matched`;
   const request = unit === 'request' ? reads[index] : undefined;
   if (!request) return `Chunk ${thousands(index + 1)}: ${counts}`;
-  const rest = unused > 0 ? `. Fetched but not checked: ${counted(unused, 'key')}.` : '';
+  const rest = unused > 0 ? `. Fetched but not evaluated: ${counted(unused, 'key')}.` : '';
   return `Request ${thousands(request.n)}: ${counts}, ${duration(request.durationMs)}${rest}`;
 }
 

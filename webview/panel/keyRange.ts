@@ -3,17 +3,17 @@ import { isServed } from '#protocol/served';
 import type { Run, RunRequest } from './run';
 import { listReads, requestsMade, sum, unusedIn } from './runPages';
 
-/** `checked`, `unused` and `unread` are the parts of the range, in that order. */
+/** `evaluated`, `unused` and `unread` are the parts of the range, in that order. */
 export interface KeyRange {
-  readonly checked: number;
-  /** Fetched beyond the last key that was checked. */
+  readonly evaluated: number;
+  /** Fetched beyond the last key that was evaluated. */
   readonly unused: number;
   /** Undefined until etcd has sent a count. */
   readonly unread: number | undefined;
   readonly matched: number;
   /** Keys that one page left unused, and that a later page fetched again. */
   readonly refetched: number;
-  /** The keys that each request checked, in order. */
+  /** The keys that each request evaluated, in order. */
   readonly steps: readonly number[];
 }
 
@@ -36,20 +36,20 @@ export function keyRangeOf(run: Run): KeyRange | undefined {
   if (reads.length === 0 || run.total?.servedBy !== undefined) return undefined;
   if (run.past && !hasWholeReceipt(run, reads)) return undefined;
   const steps: number[] = [];
-  let [checked, reach] = [0, 0];
+  let [evaluated, reach] = [0, 0];
   let end: number | undefined;
   for (const read of reads) {
     // The latest count decides, since a later page may be of another revision.
-    if (read.counted !== undefined) end = checked + read.counted;
-    reach = Math.max(reach, checked + read.keys);
+    if (read.counted !== undefined) end = evaluated + read.counted;
+    reach = Math.max(reach, evaluated + read.keys);
     const step = read.keys - unusedIn(read);
     steps.push(step);
-    checked += step;
+    evaluated += step;
   }
   if (end === 0) return undefined;
   return {
-    checked,
-    unused: reach - checked,
+    evaluated,
+    unused: reach - evaluated,
     unread: end === undefined ? undefined : Math.max(0, end - reach),
     matched: sum(reads.map(({ matched }) => matched)),
     refetched: sum(reads.map(({ keys }) => keys)) - reach,

@@ -77,7 +77,11 @@ function verdictOf(run: Run, reads: readonly RunRequest[], times: Times): string
   if (waiting > mostMs) return `etcd or the link's delay is the limit: ${wait}.`;
   if (run.phase !== 'done') return '';
   const isFast = Math.max(reading, waiting, receiving) <= SLOW_MS;
-  return `Neither etcd nor the link ${isFast ? 'was slow' : 'took most of the time'}.`;
+  // A wait cannot be split between the two, so only their sum is known.
+  const both = duration(reading + waiting + receiving);
+  return isFast
+    ? `Neither etcd nor the link was slow: together they took ${both}.`
+    : `etcd and the link together took ${both}.`;
 }
 
 /** Undefined unless the run has all its requests, and a running etcd has answered one. */

@@ -11,7 +11,7 @@ const READS: ReadonlySet<string> = new Set(['list', 'listStream', 'get']);
 export const listReads = ({ requests }: Pick<Run, 'requests'>): RunRequest[] =>
   requests.filter((request) => READS.has(request.operation) && !isOwnRead(request));
 
-/** The keys of a request that were not checked. While a page is decoded, that is all of them. */
+/** The keys of a request that were not evaluated. While a page is decoded, that is all of them. */
 export function unusedIn({ unused, ended, chunks, keys, matched }: RunRequest): number {
   const isDecoding = !ended && chunks === undefined && matched === 0;
   return unused ?? (isDecoding ? keys : 0);

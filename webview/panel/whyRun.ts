@@ -46,10 +46,10 @@ function filterName({ query }: Run): string {
 }
 
 /** One line for the chart, also while the list runs. Empty unless a selector dropped keys. */
-export function whyInShort(run: Run, { checked, matched }: KeyRange): string {
-  if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= checked) return '';
-  const share = matched === 0 ? 'none' : percent(matched, checked);
-  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} of the keys match.`;
+export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
+  if (selectorsOf(run).length === 0 || run.skipped > 0 || matched >= evaluated) return '';
+  const share = matched === 0 ? 'none' : percent(matched, evaluated);
+  const cause = `etcd cannot filter by ${filterName(run)}, and ${share} of the evaluated keys match.`;
   const limit = Number(run.query.limit);
   const largest = listReads(run).reduce((max, read) => Math.max(max, read.limit), 0);
   if (largest <= limit) return cause;

@@ -139,8 +139,9 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await table().locator('.row.selected .cell').first().innerText()).toBe('3');
     const last = panel.page.locator('.chart-box .bar').nth(6);
     expect(await last.locator('.matches').textContent()).toBe('37');
-    expect(await last.locator('title').textContent()).toContain('but not checked: 2,799 keys');
+    expect(await last.locator('title').textContent()).toContain('but not evaluated: 2,799 keys');
     expect(await panel.page.locator('.chart .unused').count()).toBe(1);
+    expect(await panel.page.locator('.chart-box .legend').innerText()).toContain('evaluated');
   });
 
   const strip = () => panel.page.locator('.strip').first();
@@ -151,7 +152,7 @@ describe.skipIf(noBrowser)('round trips', () => {
     const token = 'Continue token: the next page starts after key 9,901';
     await panel.press(token);
     expect(await strip().getByRole('listitem').allTextContents()).toEqual([
-      '9,901 checked',
+      '9,901 evaluated',
       '2,799 fetched, not needed',
       '37,300 not read',
     ]);
@@ -164,7 +165,7 @@ describe.skipIf(noBrowser)('round trips', () => {
 
   it('leave the strip open until etcd has sent a count', async () => {
     const send = await runByHand();
-    expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 checked\s+end unknown$/);
+    expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 evaluated\s+end unknown$/);
     await send(data.request(2, { counted: 900 }));
     expect(await strip().innerText()).toMatch(/^all 1,000 keys\s.*\s800 not read$/s);
   });

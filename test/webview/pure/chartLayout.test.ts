@@ -30,7 +30,7 @@ describe('the chart', () => {
     expect(bars[1]?.keysHeight).toBe(1);
   });
 
-  it('hatches the share of a page that was not checked', () => {
+  it('hatches the share of a page that was not evaluated', () => {
     const { bars } = layout([page(100), page(200, { unused: 50 })]);
     expect(bars.map(({ unusedHeight }) => unusedHeight)).toEqual([0, BARS_HEIGHT / 4]);
   });

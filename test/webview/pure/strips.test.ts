@@ -32,7 +32,7 @@ describe('the strip of keys', () => {
   it('survives a reload, as the times do', () => {
     const run = runOf(twoPages);
     const restored = restoredRun(savedRun(run)!);
-    expect(keyRangeOf(restored)).toMatchObject({ checked: 250, unused: 50, unread: 700 });
+    expect(keyRangeOf(restored)).toMatchObject({ evaluated: 250, unused: 50, unread: 700 });
     expect(timeSpentBy(restored)).toEqual(timeSpentBy(run));
   });
 
@@ -53,12 +53,13 @@ describe('the strip of keys', () => {
 
   it('has an open end while a stream runs', () => {
     const stream = { operation: 'listStream', chunks: 2, matched: 0, ended: false };
-    expect(keyRangeOf(runOf([stream]))).toMatchObject({ checked: 100, unread: undefined });
+    expect(keyRangeOf(runOf([stream]))).toMatchObject({ evaluated: 100, unread: undefined });
   });
 
-  it('counts a page as checked only when it is decoded', () => {
-    const checked = (matched: number) => keyRangeOf(runOf([{ matched, ended: false }]))?.checked;
-    expect([checked(0), checked(1)]).toEqual([0, 100]);
+  it('counts a page as evaluated only when it is decoded', () => {
+    const evaluated = (matched: number) =>
+      keyRangeOf(runOf([{ matched, ended: false }]))?.evaluated;
+    expect([evaluated(0), evaluated(1)]).toEqual([0, 100]);
   });
 
   it('keeps an interrupted page until it is read again', () => {
@@ -68,17 +69,17 @@ describe('the strip of keys', () => {
       requestOffset: 1,
     });
     for (const run of [stopped, resumed])
-      expect(keyRangeOf(run)).toMatchObject({ checked: 100, unread: 900 });
+      expect(keyRangeOf(run)).toMatchObject({ evaluated: 100, unread: 900 });
   });
 });
 
 describe('the line above the chart', () => {
-  const cause = 'etcd cannot filter by label, and 1 % of the keys match.';
+  const cause = 'etcd cannot filter by label, and 1 % of the evaluated keys match.';
   it.each([
     [runOf([{}]), cause],
     [runOf([{}, { limit: 200 }]), `${cause} So requests double in size until 100 match.`],
     [runOf([{}, { limit: 10_000 }]), `${cause} So requests grow to the cap until 100 match.`],
-    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none of the keys match.'],
+    [runOf([{ matched: 0 }]), 'etcd cannot filter by label, and none of the evaluated keys match.'],
     [runOf([{ matched: 100 }]), ''],
     [runOf([{}], { skipped: 1 }), ''],
     [runOf([{}], { query: defaultQuery }), ''],
@@ -103,8 +104,8 @@ describe('the time of a run', () => {
       "etcd or the link's delay is the limit: the average wait is 400 ms.",
     ],
     [[timed(1, 1, 900)], 'Decoding on this computer is the limit, not etcd or the link.'],
-    [[timed(600, 600, 600)], 'Neither etcd nor the link took most of the time.'],
-    [[timed(2, 30)], 'Neither etcd nor the link was slow.'],
+    [[timed(600, 600, 600)], 'etcd and the link together took 1.2 s.'],
+    [[timed(2, 30)], 'Neither etcd nor the link was slow: together they took 32 ms.'],
     [[{ ...timed(1, 999), chunks: 3 }], "Streamed at 5.0 MB/s, which includes etcd's work."],
     [[{ ...timed(0, 0, 0), chunks: 0 }], ''],
   ])('names what took most of it, case %#', (requests, verdict) => {
@@ -117,7 +118,7 @@ describe('the time of a run', () => {
 
   it('does not blame the link for time that was not measured', () => {
     const run = runOf([timed(1, 1000)], { total: data.total({ durationMs: 5000 }) });
-    expect(timeSpentBy(run)?.verdict).toBe('Neither etcd nor the link took most of the time.');
+    expect(timeSpentBy(run)?.verdict).toBe('etcd and the link together took 1.0 s.');
   });
 
   it('is not split without first bytes, or if requests are missing', () => {

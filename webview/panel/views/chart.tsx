@@ -65,7 +65,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
               <span class="chevron" aria-hidden="true" />
             </button>
             <p class="chart-sizes">{shown?.line}</p>
-            {shown && legendOf(shown)}
+            {shown && legendOf(shown, range !== undefined)}
           </div>
           {width > 0 && bars}
         </div>
@@ -78,7 +78,8 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
   );
 }
 
-function legendOf({ name: chart, drawing }: ChartContent): VNode | null {
+/** Without a range, as in an old run, grey may include keys that were not evaluated. */
+function legendOf({ name: chart, drawing }: ChartContent, hasRange: boolean): VNode | null {
   const { hasMatches, pages, pinned = [], clientPages = [] } = drawing;
   const showsKeys = chart === 'Page sizes';
   if (!showsKeys && pinned.length === 0) return null;
@@ -91,7 +92,7 @@ function legendOf({ name: chart, drawing }: ChartContent): VNode | null {
   return (
     <p class="legend quiet" aria-hidden="true">
       {showsKeys && hasMatches && item('matched', 'matched')}
-      {showsKeys && item('fetched', hasMatches ? 'read and dropped' : 'read')}
+      {showsKeys && item('fetched', hasRange ? 'evaluated' : 'fetched')}
       {clientPages.includes(2) && item('page-start', 'next page of the client')}
       {pinned.length > 0 && item('outline', 'pinned run')}
       {pages.some(({ asked, keys }) => asked > keys) && item('asked', 'asked for, not read')}

@@ -65,14 +65,14 @@ function ticksOf({ steps }: KeyRange, whole: number): number[] {
   });
 }
 
-function keyParts({ checked, unused, unread, refetched }: KeyRange, { phase }: Run): Part[] {
+function keyParts({ evaluated, unused, unread, refetched }: KeyRange, { phase }: Run): Part[] {
   const again = refetched > 0 ? ` (${thousands(refetched)} fetched again)` : '';
-  const why = phase === 'done' ? 'not needed' : 'not checked';
+  const why = phase === 'done' ? 'not needed' : 'not evaluated';
   return [
-    { kind: 'fetched', size: checked, label: `${thousands(checked)} checked${again}` },
+    { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} evaluated${again}` },
     { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${why}` },
     unread === undefined
-      ? { kind: 'open', size: 1 + checked * OPEN_END_SHARE, label: 'end unknown' }
+      ? { kind: 'open', size: 1 + evaluated * OPEN_END_SHARE, label: 'end unknown' }
       : { kind: 'unread', size: unread, label: `${thousands(unread)} not read` },
   ];
 }
@@ -94,16 +94,16 @@ interface KeyStripProps {
 export function KeyStrip({ run, range, onToken }: KeyStripProps): VNode {
   const parts = keyParts(range, run);
   const whole = sum(parts.map(({ size }) => size));
-  const share = range.checked / whole;
+  const share = range.evaluated / whole;
   const which = run.query.continueToken === '' ? 'all' : 'last';
   const title = range.unread === undefined ? 'keys' : `${which} ${counted(whole, 'key')}`;
   return (
     <Strip title={title} parts={parts} ticks={ticksOf(range, whole)}>
-      {/* The two spacers keep the text above the last key checked. */}
+      {/* The two spacers keep the text above the last key evaluated. */}
       <span style={{ flexGrow: share }} />
       {run.phase === 'done' && run.total?.continue ? (
         <button type="button" class="link" onClick={onToken}>
-          {`Continue token: the next page starts after key ${thousands(range.checked)}`}
+          {`Continue token: the next page starts after key ${thousands(range.evaluated)}`}
           <span class="token-mark" style={{ left: percentage(share) }} />
         </button>
       ) : (
@@ -116,8 +116,8 @@ export function KeyStrip({ run, range, onToken }: KeyStripProps): VNode {
 
 const STAGE_LABELS: Readonly<Record<Stage, string>> = {
   reading: 'without a reply',
-  waiting: 'waiting for etcd',
-  receiving: 'receiving over the link',
+  waiting: 'waiting (etcd and round trip)',
+  receiving: 'receiving (link)',
   decoding: 'decoding',
 };
 

@@ -62,24 +62,24 @@ it('splits the range into parts that add up, and that agree with the receipt and
       async (matches, limit, labelSelector) => {
         const etcd = etcdWith(matches);
         let run = freshRun('a', { ...defaultQuery, labelSelector, limit: String(limit) }, false);
-        let checkedBefore = 0;
+        let evaluatedBefore = 0;
         for (;;) {
           const { live, ended } = await readPage(etcd, run);
-          for (const { checked, unused, unread } of live.map((each) => keyRangeOf(each)!)) {
-            expect(checked + unused + (unread ?? matches.length)).toBe(matches.length);
-            expect(Math.min(unused, checked - checkedBefore)).toBeGreaterThanOrEqual(0);
-            checkedBefore = checked;
+          for (const { evaluated, unused, unread } of live.map((each) => keyRangeOf(each)!)) {
+            expect(evaluated + unused + (unread ?? matches.length)).toBe(matches.length);
+            expect(Math.min(unused, evaluated - evaluatedBefore)).toBeGreaterThanOrEqual(0);
+            evaluatedBefore = evaluated;
           }
-          const { checked, unused, refetched, matched, unread } = keyRangeOf(ended)!;
+          const { evaluated, unused, refetched, matched, unread } = keyRangeOf(ended)!;
           const total = receiptTotal(ended.total);
-          expect([checked, checked + unused + refetched, matched]).toEqual([
+          expect([evaluated, evaluated + unused + refetched, matched]).toEqual([
             total.examined,
             total.fetched,
             total.returned,
           ]);
           expect(total.continue === '').toBe(unused + unread! === 0);
           if (total.continue === '') break;
-          expect(atob(total.continue)).toContain(nameAt(checked - 1));
+          expect(atob(total.continue)).toContain(nameAt(evaluated - 1));
           run = continuedRun(ended, {
             listId: 'a',
             continueToken: total.continue,
