@@ -65,3 +65,7 @@ export const digests: Readonly<Record<Output, (file: string) => Promise<string>>
       piece.startsWith('- ') ? canonical(parse(`${piece}\n`)) : undefined,
     ),
 };
+
+/** Digests NAMESPACE and NAME, which our table shares with kubectl's. */
+export const tableNames: Answer = (file) =>
+  digestList(file, /\n/, (line) => /^\S+ +\S+/.exec(line)?.[0].replace(/ +/, '/'));

@@ -9,7 +9,7 @@ import { startApiServer } from '../cluster/apiServer';
 import { makeCertificates } from '../support/certificates';
 import { startEtcd, type EtcdOptions, type RunningEtcd } from '../support/etcdServer';
 import { ONE_PERCENT, storedPods } from '../support/storedPods';
-import { digests, fromJson, wholeText, type Output } from './answers';
+import { digests, fromJson, tableNames, wholeText, type Output } from './answers';
 import { runSide, type Answer, type Case, type Side } from './measure';
 import { BROKEN, storedWorkloads } from './storedWorkloads';
 import { etcdctl, etcdList, kubernetes, oracle } from './peers';
@@ -215,6 +215,12 @@ export async function* context(scale: number): AsyncGenerator<Case> {
         ours: etcdList(['get', 'pods', '-oname', '--context=test', kubeconfig], digests.name),
         floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
         peers: [{ ...kubectl('kubectl', 'pods', '-A', '-oname'), answer: digests.name }],
+      };
+      yield {
+        name: `${thousands(pods)} Pods through a context: the default table`,
+        ours: etcdList(['get', 'pods', '--context=test', kubeconfig], tableNames),
+        floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
+        peers: [{ ...kubectl('kubectl', 'pods', '-A'), answer: tableNames }],
       };
     } finally {
       await server.stop();
