@@ -18,11 +18,11 @@ const MIN_WRITE_LENGTH = 65_536;
 /** JSON is printed so fast that writes of that length would add a tenth to its time. */
 const JSON_WRITE_BYTES = 512 * 1024;
 
+/** Undefined for an item that is left out. */
+type ToLine = (item: PrintedItem) => string | undefined;
+
 /** Writes one line per item. */
-export function lineWriter(
-  line: (item: PrintedItem) => string | undefined,
-  write: Write,
-): RowWriter {
+export function lineWriter(line: ToLine, write: Write): RowWriter {
   function* lines(items: readonly PrintedItem[]): Generator<string> {
     for (const item of items) {
       const text = line(item);
@@ -37,11 +37,7 @@ export function lineWriter(
   };
 }
 
-/** The converter returns undefined for an item that is left out. */
-function jsonConverter(
-  options: PlainOptions,
-  layout: Layout,
-): (item: PrintedItem) => string | undefined {
+function jsonConverter(options: PlainOptions, layout: Layout): ToLine {
   const { out, add } = jsonCollector(options, layout);
   return (item) => (add(item) ? out.take().toString() : undefined);
 }

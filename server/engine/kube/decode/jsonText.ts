@@ -7,10 +7,7 @@ import { DecodeError } from './errors';
 import { ExactJson } from './exactJson';
 import type { JsonValue, JsonObject } from './jsonValue';
 
-/**
- * Matches a long integer value. A false match inside a string only costs time, but much of it. So
- * both patterns need the end of the number, which a digest such as `sha256:1e234f…` lacks.
- */
+/** A long integer. A false match costs time, so the number must end: one in a digest does not. */
 const LONG_INTEGER = /[:[,]\s*-?\d{16}[\d.eE+-]*[\s,\]}]/;
 /** Fewer digits and smaller exponents cannot leave the range of a double. A UID does not match. */
 const PERHAPS_HUGE =
