@@ -62,7 +62,7 @@ const row = {
 
 /** Runs a list over the given pages. Each page has one row unless it is `empty`. */
 async function run(
-  pages: readonly (Partial<Page> & { readonly empty?: true })[],
+  pages: readonly (Partial<Page> & { readonly empty?: true; readonly fallback?: string })[],
   changed: Partial<ListRequest> = {},
   events: Partial<ListHandlers> = {},
 ) {
@@ -87,8 +87,9 @@ async function run(
       servedFrom: 'etcd',
       store: {
         getList: async (options, hooks) => {
-          const { empty, ...page } = pages[asked.length] ?? {};
+          const { empty, fallback, ...page } = pages[asked.length] ?? {};
           asked.push(options);
+          if (fallback !== undefined) hooks?.onFallback?.(fallback);
           if (!empty) await hooks?.onItems?.([row]);
           if (hooks?.signal?.aborted === true) {
             const error = new StoreError({ code: 'cancelled', message: 'stopped' });
@@ -185,3 +186,14 @@ describe('runList without rows', () => {
     expect((await run([{ empty: true }], { resource: `${resource}/` })).asked).toHaveLength(1);
   });
 });
+
+it.each([
+  ['on', [{ kind: 'fallback', reason: 'first' }]],
+  ['auto', []],
+] as const)(
+  'reports a fallback once, and only for a requested stream: %s',
+  async (stream, notices) => {
+    const pages = [{ ...pageTo(key('a')), fallback: 'first' }, { fallback: 'second' }];
+    expect((await run(pages, { stream })).notices).toEqual(notices);
+  },
+);

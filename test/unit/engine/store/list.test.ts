@@ -406,3 +406,22 @@ it.each([
 ])('refuses to create a store with the resource prefix "%s"', (resourcePrefix, message) => {
   expect(() => testStore({ etcd: scriptedEtcd({}).reader, resourcePrefix })).toThrow(message);
 });
+
+it('names a learner as the reason for pages in place of a stream', async () => {
+  const learner = scriptedError('unavailable', 'etcdserver: rpc not supported for learner');
+  const { reader } = scriptedEtcd({
+    streams: [[learner]],
+    range: () => Promise.resolve(reply([1], 1)),
+  });
+  const reasons: string[] = [];
+  const store = testStore({ etcd: reader, stream: true });
+  await store.getList(listOptions(), { onFallback: (reason) => reasons.push(reason) });
+  expect(reasons).toEqual([expect.stringMatching(/^an etcd learner does not support RangeStream/)]);
+  await expect(store.getList(listOptions(), { stream: 'force' })).rejects.toThrow('a learner');
+});
+
+it('counts no keys before an unlimited read if there is no byte budget', async () => {
+  const { reader, requests } = paged([reply([1, 2], 2)]);
+  const { items } = await testStore({ etcd: reader, guard: true }).getList(listOptions());
+  expect([reader.byteBudget, items.length, requests.length]).toEqual([-1, 2, 1]);
+});

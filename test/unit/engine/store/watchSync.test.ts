@@ -215,3 +215,18 @@ describe('a watch’s initial sync by pages', () => {
     expect(asked).toHaveLength(1);
   });
 });
+
+it('fills again from the next member if the stream breaks, but only once for each member', async () => {
+  const broken = () => [chunk(['a']), scriptedError('unavailable')];
+  const fill = (streams: ScriptStep[][]) => {
+    const { reader } = scriptedEtcd({ watch: scriptedWatches([{}]).watch, streams });
+    return untilEnd(testFeeds({ etcd: { ...reader, endpoints: ['a', 'b'] }, stream: true }));
+  };
+  expect(await fill([broken(), [chunk(['b'], 9n)]])).toEqual([
+    'synced a@1',
+    'syncRestart',
+    'synced b@1',
+    'syncEnd 9',
+  ]);
+  await expect(fill([broken(), broken(), [chunk(['b'], 9n)]])).rejects.toThrow('leader changed');
+});

@@ -161,3 +161,23 @@ describe('a plain prefix', () => {
     expect(nonObjects).toEqual([value]);
   });
 });
+
+describe('a short name whose definition was read before', () => {
+  const known = [parseDefinition(definition())];
+
+  it('reads only that definition again, and uses its current state', async () => {
+    const { range, asked } = fakeEtcd(
+      new Map([...stored, [`${prefix}widgets.example.com`, definition({ scope: 'Cluster' })]]),
+    );
+    const target = await resolveResource('wd', { ...lookup(range), known });
+    expect(target).toMatchObject({ name: 'widgets.example.com', namespaced: false });
+    const withValues = asked.filter(({ keysOnly }) => !keysOnly);
+    expect(withValues.map(({ key }) => utf8Lossy(key))).toEqual([`${prefix}widgets.example.com`]);
+  });
+
+  it('is unknown once the definition has lost it', async () => {
+    const names = { plural: 'widgets', singular: 'widget', kind: 'Widget' };
+    const { range } = fakeEtcd(new Map([[`${prefix}widgets.example.com`, definition({ names })]]));
+    await expect(resolveResource('wd', { ...lookup(range), known })).rejects.toThrow('"wd"');
+  });
+});
