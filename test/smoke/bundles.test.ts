@@ -79,6 +79,7 @@ it('the extension host loads neither gRPC nor the engine', () => {
   const inputs = inputsOf('client/extension.ts');
   expect(inputs).toContain('client/lsp/languageServer.ts');
   // The hover on an error line needs only tables and readers of lines, so that it need not start the language server.
+  // The table of resources brings `convert/`, which knows the old versions that a name may have.
   expect(inputs.filter(isEngine).sort()).toEqual([
     'server/diagnosis/audit/log/forms/answer.ts',
     'server/diagnosis/audit/log/forms/auditEvent.ts',
@@ -108,9 +109,23 @@ it('the extension host loads neither gRPC nor the engine', () => {
     'server/diagnosis/reasons/serverReasons.ts',
     'server/diagnosis/reasons/storageReasons.ts',
     'server/diagnosis/reasons/webhookReasons.ts',
+    'server/engine/kube/convert/autoscalerMetrics.ts',
+    'server/engine/kube/convert/autoscalers.ts',
+    'server/engine/kube/convert/betaKinds.ts',
+    'server/engine/kube/convert/convert.ts',
+    'server/engine/kube/convert/core.ts',
+    'server/engine/kube/convert/definitions.ts',
+    'server/engine/kube/convert/edit.ts',
+    'server/engine/kube/convert/versions.ts',
+    'server/engine/kube/decode/errors.ts',
+    'server/engine/kube/decode/exactJson.ts',
+    'server/engine/kube/decode/jsonText.ts',
     'server/engine/kube/fields/fieldLabels.ts',
     'server/engine/kube/logLines/etcdLine.ts',
     'server/engine/kube/logLines/traceLine.ts',
+    'server/engine/kube/print/json.ts',
+    'server/engine/kube/print/order.ts',
+    'server/engine/kube/print/textBuffer.ts',
     'server/engine/kube/resources/builtIn.ts',
     'server/engine/kube/resources/pluralKind.ts',
     'server/engine/kube/resources/resources.ts',
