@@ -5,11 +5,11 @@ export const FLOORS = {
   'server/engine/etcd': 91,
   'server/engine/sources/snapshot': 77,
   'server/engine/sources/history': 72,
-  'server/serve': 73,
-  'server/recover': 83,
-  'server/lsp/tokens': 12,
-  'server/lsp/lists': 61,
-  'server/lsp/connections': 65,
+  'server/serve': 93,
+  'server/recover': 96,
+  'server/lsp/tokens': 92,
+  'server/lsp/lists': 92,
+  'server/lsp/connections': 90,
 };
 
 /** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */
