@@ -80,8 +80,8 @@ function verdictOf(run: Run, reads: readonly RunRequest[], times: Times): string
   // A wait cannot be split between the two, so only their sum is known.
   const both = duration(reading + waiting + receiving);
   return isFast
-    ? `Neither etcd nor the link was slow: together they took ${both}.`
-    : `etcd and the link together took ${both}.`;
+    ? `Neither etcd nor the link was slow: ${both} together.`
+    : `No one part is the limit: etcd and the link took ${both}.`;
 }
 
 /** Undefined unless the run has all its requests, and a running etcd has answered one. */

@@ -73,7 +73,7 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
   });
   afterAll(() => browser.close());
 
-  it.each([1400, 700, 520])(
+  it.each([1400, 1040, 700, 520])(
     'marks Pods, and begins them high on the page at %i px',
     async (width) => {
       await show('pods', pods, width);
@@ -89,7 +89,7 @@ describe.skipIf(noBrowser)('rows in trouble', () => {
       expect(await failing.evaluate((cell) => cell.scrollWidth - cell.clientWidth)).toBe(0);
       expect(await panel.page.locator('.chart').isVisible()).toBe(true);
       const { y } = (await panel.page.locator('.grid .grid-body').boundingBox())!;
-      expect(ABOVE_PAGE + y).toBeLessThanOrEqual(WINDOW_HEIGHT * (width < 1400 ? 0.55 : 0.45));
+      expect(ABOVE_PAGE + y).toBeLessThanOrEqual(WINDOW_HEIGHT * (width < 1040 ? 0.55 : 0.45));
     },
   );
 

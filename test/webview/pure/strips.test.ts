@@ -104,8 +104,8 @@ describe('the time of a run', () => {
       "etcd or the link's delay is the limit: the average wait is 400 ms.",
     ],
     [[timed(1, 1, 900)], 'Decoding on this computer is the limit, not etcd or the link.'],
-    [[timed(600, 600, 600)], 'etcd and the link together took 1.2 s.'],
-    [[timed(2, 30)], 'Neither etcd nor the link was slow: together they took 32 ms.'],
+    [[timed(600, 600, 600)], 'No one part is the limit: etcd and the link took 1.2 s.'],
+    [[timed(2, 30)], 'Neither etcd nor the link was slow: 32 ms together.'],
     [[{ ...timed(1, 999), chunks: 3 }], "Streamed at 5.0 MB/s, which includes etcd's work."],
     [[{ ...timed(0, 0, 0), chunks: 0 }], ''],
   ])('names what took most of it, case %#', (requests, verdict) => {
@@ -118,7 +118,9 @@ describe('the time of a run', () => {
 
   it('does not blame the link for time that was not measured', () => {
     const run = runOf([timed(1, 1000)], { total: data.total({ durationMs: 5000 }) });
-    expect(timeSpentBy(run)?.verdict).toBe('etcd and the link together took 1.0 s.');
+    expect(timeSpentBy(run)?.verdict).toBe(
+      'No one part is the limit: etcd and the link took 1.0 s.',
+    );
   });
 
   it('is not split without first bytes, or if requests are missing', () => {
