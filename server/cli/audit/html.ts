@@ -4,6 +4,7 @@ import { auditTitle, clusterName } from '#common/auditNames';
 import type { SavedAudit } from '#protocol/auditPage';
 import type { Audit } from '#diagnosis/audit/buildReport';
 import { pageReport } from '#diagnosis/audit/layOutAudit';
+import { endpointsText } from '#engine/etcd/endpoints';
 import type { AuditPlan } from '../args/audit';
 import { pageHtml } from '../pageHtml';
 import { shownName } from '../readText';
@@ -36,5 +37,5 @@ function sourceName({ connection, readsSample }: AuditPlan): string {
   const { context, snapshot, endpoints } = connection;
   if (readsSample) return 'the demo cluster';
   if (context) return context.name === '.' ? 'the current context' : `context ${context.name}`;
-  return snapshot === undefined ? `etcd at ${endpoints.join(', ')}` : basename(snapshot);
+  return snapshot === undefined ? `etcd at ${endpointsText(endpoints)}` : basename(snapshot);
 }

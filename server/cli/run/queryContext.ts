@@ -1,5 +1,6 @@
 /** What the command's context means for the kubectl queries of `run` and `explain`. */
 import type { NamedCluster } from '#selectors/language/model';
+import { endpointsText } from '#engine/etcd/endpoints';
 import type { Source } from '#engine/sources/source';
 import type { ConnectionPlan } from '../args/connection';
 import { contextLabel } from '../args/contextFlags';
@@ -12,7 +13,9 @@ export async function readContextNamespace(source: Source): Promise<string | und
 
 export function sourceName({ context, snapshot, endpoints }: ConnectionPlan): string {
   if (context !== undefined) return `the API server of ${contextLabel(context)}`;
-  return snapshot === undefined ? `etcd at ${endpoints.join(', ')}` : `the snapshot ${snapshot}`;
+  return snapshot === undefined
+    ? `etcd at ${endpointsText(endpoints)}`
+    : `the snapshot ${snapshot}`;
 }
 
 /** The flags of queries that name another cluster. A file must not choose one, nor start a login plugin. */

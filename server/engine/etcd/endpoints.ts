@@ -38,6 +38,12 @@ interface Parsed {
  */
 export function parseEndpoints(texts: readonly string[]): EndpointSet {
   const parts = texts.flatMap((text) => text.split(',')).map((part) => part.trim());
+  // Comes first: a comma in a password makes its start look like an endpoint, which an error would quote.
+  if (parts.some(hasUserInfo)) {
+    throw refused(
+      'An endpoint contains user info (before @): give user and password separately, never in the address.',
+    );
+  }
   const parsed = parts.filter((part) => part !== '').map(parseOne);
   if (parsed.length === 0) throw refused('No etcd endpoint is given: name one as host:port.');
   const schemes = new Set(parsed.map((one) => one.scheme).filter((one) => one !== undefined));
@@ -51,6 +57,14 @@ export function parseEndpoints(texts: readonly string[]): EndpointSet {
   };
 }
 
+/** Names unchecked endpoints in a message. Leaves out all that may be part of a password. */
+export function endpointsText(endpoints: readonly string[]): string {
+  const text = endpoints.join(', ');
+  return endpoints.some(hasUserInfo) ? text.slice(text.lastIndexOf('@') + 1) : text;
+}
+
+const hasUserInfo = (text: string): boolean => text.includes('@') && !/^unixs?:\/\//i.test(text);
+
 function refused(message: string): ConnectionConfigError {
   return new ConnectionConfigError(message);
 }
@@ -60,11 +74,6 @@ function parseOne(text: string): Parsed {
   if (socket !== undefined) {
     const scheme = socket.toLowerCase() === 'unixs' ? 'https' : undefined;
     return { scheme, endpoint: unixEndpoint(path, text) };
-  }
-  if (text.includes('@')) {
-    throw refused(
-      'An endpoint contains user info (before @): give user and password separately, never in the address.',
-    );
   }
   const [, scheme, rest = ''] = /^(?:([a-z][a-z0-9+.-]*):\/\/)?(.*)$/is.exec(text) ?? [];
   const checkedScheme = checkScheme(scheme?.toLowerCase(), text);

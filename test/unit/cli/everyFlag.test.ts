@@ -153,6 +153,16 @@ it.each([
   expect(messages).toContain(`The query uses ${source}.`);
 });
 
+it.each(['hunter2', 'hun,ter2'])('names the source without the password %s', async (password) => {
+  const endpoints = `--endpoints=http://dev:${password}@${etcd.endpoint.split('//').at(-1)}`;
+  for (const name of ['run', 'explain']) {
+    const { messages, result } = await command([name, '-', endpoints], 'list pods --snapshot a.db');
+    if (name === 'explain') expect(messages).toContain('uses etcd at 127.0.0.1');
+    expect(messages).toContain('contains user info');
+    expect(messages + String(result)).not.toMatch(/dev:|hun|ter2/);
+  }
+});
+
 it("warns of a pasted kubectl command's flags, but not of those of a later query", async () => {
   const { messages } = await paste('kubectl get pods --show-labels\n###\nlist pods --yes');
   expect(messages.match(/--[\w-]+/g)).toEqual(['--show-labels']);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionConfigError } from '#engine/etcd/configError';
-import { parseEndpoints } from '#engine/etcd/endpoints';
+import { endpointsText, parseEndpoints } from '#engine/etcd/endpoints';
 
 const names = (...texts: string[]) => parseEndpoints(texts).endpoints.map(({ name }) => name);
 
@@ -67,4 +67,19 @@ describe('parseEndpoints', () => {
     expect(attempt).toThrow(/user info/);
     expect(attempt).not.toThrow(/hunter2/);
   });
+
+  it.each([[['http://dev:hun,ter2@a:1']], [['http://dev:hun', 't/e', 'r2@a:1']]])(
+    'quotes no part of a password with a comma: %j',
+    (texts) => {
+      expect(() => parseEndpoints(texts)).toThrow(/^An endpoint contains user info/);
+    },
+  );
+});
+
+it.each([
+  [['a:1', 'http://b:2'], 'a:1, http://b:2'],
+  [['unix:///run/etcd@1.sock'], 'unix:///run/etcd@1.sock'],
+  [['http://dev:h@un', 'ter2@a:1', 'b:2'], 'a:1, b:2'],
+])('names the endpoints %j as %s', (endpoints, text) => {
+  expect(endpointsText(endpoints)).toBe(text);
 });
