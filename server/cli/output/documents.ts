@@ -61,11 +61,15 @@ export function jsonWriter(
   const flush = (): Promise<void> => writeBytes(out.take());
   return {
     async rows(items) {
-      for (const item of items) {
-        if (add(item, opened ? ',\n    ' : `${open}\n    `)) opened = true;
-        if (out.length >= JSON_WRITE_BYTES) await flush();
+      try {
+        for (const item of items) {
+          if (add(item, opened ? ',\n    ' : `${open}\n    `)) opened = true;
+          if (out.length >= JSON_WRITE_BYTES) await flush();
+        }
+      } finally {
+        // The rows before a damaged object are printed too.
+        await flush();
       }
-      await flush();
     },
     pageEnd: noop,
     async end(end) {

@@ -82,10 +82,12 @@ export function jsonCollector(choice: PlainOptions, layout: Layout): JsonCollect
     const { length } = json.out;
     json.out.add(before);
     if (object && wireJson.append(object, printOptions(item, choice))) return true;
+    json.rewind(length, 0);
     const plain = toPlain(item);
-    if (plain === undefined) json.rewind(length, 0);
-    else json.value(plain.value, plain.order);
-    return plain !== undefined;
+    if (plain === undefined) return false;
+    json.out.add(before);
+    json.value(plain.value, plain.order);
+    return true;
   };
   return { out: json.out, add };
 }

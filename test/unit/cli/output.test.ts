@@ -353,6 +353,11 @@ describe('documents', () => {
     await jsonWriter(skips, some.write).rows([damaged, item('a'), damaged, item('b'), damaged]);
     await jsonWriter(skips, whole.write).rows([item('a'), item('b')]);
     expect(some.text()).toBe(whole.text());
+    const cut = sink();
+    await expect(
+      jsonWriter(options(), cut.write).rows([item('a'), item('b'), damaged, item('c')]),
+    ).rejects.toThrow('cannot be shown');
+    expect(cut.text()).toBe(whole.text());
     const lines = sink();
     await ndjsonWriter(skips, lines.write).rows([damaged, item('a')]);
     expect(lines.text()).toMatch(/^\{.*\}\n$/);
