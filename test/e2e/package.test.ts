@@ -9,7 +9,7 @@ import { requireOrSkip } from '../support/requireOrSkip';
 import { onPath } from './codeServers.mjs';
 import { vsixFile } from './support/extensions';
 
-const MAX_BYTES = 2_700_000;
+const MAX_BYTES = 2_800_000;
 
 const shipped = [
   '[Content_Types].xml',
@@ -69,6 +69,7 @@ const shipped = [
   'extension/docs/diagnosis.md',
   'extension/docs/editors.md',
   'extension/docs/explain.md',
+  'extension/docs/glossary.md',
   'extension/docs/history.md',
   'extension/docs/images/audit.png',
   'extension/docs/images/cluster.png',
@@ -116,7 +117,7 @@ describe.skipIf(noUnzip)('the package', () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it('contains only the expected files, in at most 2.7 MB', () => {
+  it('contains only the expected files, in at most 2.8 MB', () => {
     const files = unzip('-Z1', vsixFile()).split('\n').filter(Boolean);
     expect(files.filter((file) => !isPart(file)).toSorted()).toEqual(shipped);
     const { size } = statSync(vsixFile());
