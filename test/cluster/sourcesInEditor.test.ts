@@ -27,7 +27,7 @@ const comparable = (text: string): string =>
   DIFFERENCES.reduce((rest, [, pattern]) => rest.replace(pattern, ''), text);
 
 interface Answer {
-  /** An API server sends JSON, and etcd has protobuf, so sizes differ. */
+  /** An API server sends JSON, and etcd has protobuf, so sizes differ. Only etcd has leases. */
   readonly rows: readonly Omit<ListRow, 'size'>[];
   readonly columns: readonly ListColumns[];
   readonly notices: readonly string[];
@@ -57,7 +57,7 @@ async function answerOf(client: Client, params: ListParams): Promise<Answer> {
   const { failure } = await running.catch(() => refusalOf(running));
   const total = failure ? undefined : (await running).total;
   const events = client.events.filter(({ listId }) => listId === params.listId);
-  const rows = rowsOf(client, params.listId).map(({ size, storage, ...row }) => row);
+  const rows = rowsOf(client, params.listId).map(({ size, storage, lease, ...row }) => row);
   const object = { resource: params.query.resource, revision: '', reveal: false };
   const opened =
     rows[0] && (await client.request('etcdList/openObject', { ...object, key: rows[0].key }));

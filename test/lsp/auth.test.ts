@@ -110,9 +110,9 @@ for (const version of etcdVersions) {
       const answer = version === '3.7' ? 'supported' : 'notSupported';
       expect(status).toMatchObject({ state: 'connected', rangeStream: { answer } });
       expect((await list(client)).total.returned).toBe(pods);
-      const refused = (place: string) => ({
+      const refused = (place: string, what = 'prefix') => ({
         code: 'etcd',
-        sentence: `The etcd user "reader" may not read the prefix "${place}" at ${etcd.endpoint}: its roles allow reading the prefix "/registry/pods/".`,
+        sentence: `The etcd user "reader" may not read the ${what} "${place}" at ${etcd.endpoint}: its roles allow reading the prefix "/registry/pods/".`,
       });
       for (const limit of ['', '10']) {
         const done = await list(client, { resource: 'secrets', limit });
@@ -135,7 +135,7 @@ for (const version of etcdVersions) {
         resource: 'secrets',
         reveal: false,
       });
-      expect((await refusalOf(open)).failure).toEqual(refused(key));
+      expect((await refusalOf(open)).failure).toEqual(refused(key, 'key'));
     });
 
     it('asks for the password again after it has changed', async () => {

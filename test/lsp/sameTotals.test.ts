@@ -136,7 +136,10 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     expect(file.progress).toBe(`${returned} rows · ${requests}`);
     expect(totalLines(file.results)).toEqual(totalLines(line));
     expect(line).toMatch(
-      new RegExp(`^${keys} fetched : .*\n${requests} · (\\d+ LIST requests · )?${size} · `, 'm'),
+      new RegExp(
+        `^${keys} fetched : .*\n${requests} · (\\d+ LIST requests · 1,050 keys counted · )?${size} · `,
+        'm',
+      ),
     );
 
     const sampled = /ot counted: \d requests? to estimate the size first \(100 keys, /;
