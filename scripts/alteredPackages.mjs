@@ -33,7 +33,8 @@ const CHANGES = {
 /** Throws if the bundled files show that a change did not apply. */
 export function checkAlteredPackages(files) {
   for (const [name, { adds, removes }] of Object.entries(CHANGES)) {
-    const missing = adds.find((file) => !files.includes(file));
+    // If node_modules is a link, its files have a longer path.
+    const missing = adds.find((added) => !files.some((file) => file.endsWith(added)));
     const unwanted = files.find((file) => removes.test(file));
     if (missing === undefined && unwanted === undefined) continue;
     const problem = missing === undefined ? `have ${unwanted}` : `lack ${missing}`;
