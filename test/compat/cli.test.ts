@@ -105,7 +105,7 @@ describe('get', () => {
     for (const request of requests) expectShape(request, contract.receipt.request);
     for (const request of requests) expectShape(request, contract.receipt.answered);
     expectShape(total, contract.receipt.total);
-    expectShape(total, { resourceVersion: 'string' });
+    expectShape(total, { resourceVersion: 'string', counted: 'number' });
     expect(requests.slice(0, 3)).toMatchObject([
       { n: 1, operation: 'list', endpoint, startKey: '/registry/pods/', limit: 2, revision: '0' },
       { n: 2, startKey: expect.stringContaining('\0') as string, limit: 4 },

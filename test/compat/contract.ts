@@ -229,7 +229,6 @@ export const receipt = {
   total: {
     ...each('number', 'requests fetched examined evaluated returned largestReplyBytes durationMs'),
     ...each('number|null', 'remainingItemCount naiveRequests'),
-    counted: 'number',
     resourceVersion: 'string|null',
     continue: 'string',
     streamed: 'boolean',
