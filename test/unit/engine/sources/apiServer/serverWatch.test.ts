@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
 import { API_SERVER_PING_MS } from '#engine/store/watchHangs';
 import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiServer';
 import { follow, limit, openContext } from '../../../../support/followedList';
@@ -99,7 +99,8 @@ it('reports a quiet watch as broken if the server fails a ping', async () => {
   onTestFinished(() => void vi.useRealTimers());
   const seen = await follow(source, {}, noPauses);
   await waitFor(() => seen.states.length === 1);
-  const get = vi.spyOn((source as ApiServerSource).client, 'get');
+  if (!(source instanceof ApiServerSource)) throw new Error('The source is no API server.');
+  const get = vi.spyOn(source.client, 'get');
   vi.advanceTimersByTime(API_SERVER_PING_MS);
   // A new connection would work after a sleep, and hide that the watch is dead.
   const ping = { connection: 0, silenceMs: API_SERVER_PING_MS };
