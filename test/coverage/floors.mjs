@@ -1,15 +1,15 @@
 /** The folders of the main jobs, each with the percentage of its branches that `npm test` must take. */
 export const FLOORS = {
-  'server/engine/store': 92,
-  'server/engine/lists': 90,
-  'server/engine/etcd': 91,
-  'server/engine/sources/snapshot': 77,
-  'server/engine/sources/history': 72,
-  'server/serve': 93,
-  'server/recover': 96,
-  'server/lsp/tokens': 92,
-  'server/lsp/lists': 92,
-  'server/lsp/connections': 90,
+  'server/engine/store': 96,
+  'server/engine/lists': 95,
+  'server/engine/etcd': 95,
+  'server/engine/sources/snapshot': 95,
+  'server/engine/sources/history': 94,
+  'server/serve': 94,
+  'server/recover': 97,
+  'server/lsp/tokens': 94,
+  'server/lsp/lists': 93,
+  'server/lsp/connections': 91,
 };
 
 /** Of the other projects of `npm test`, `smoke` runs `dist/`, and `page` tests the webview. */

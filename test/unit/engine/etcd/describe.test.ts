@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { describeEtcdError } from '#engine/etcd/describe';
 import { EtcdError } from '#engine/etcd/errors';
+import { refusedByKine } from '#engine/etcd/kine';
 import { probeRangeStream } from '#engine/etcd/probe';
 import { scriptedEtcd } from '../../../support/scriptedEtcd';
 
@@ -16,6 +17,7 @@ const noStream = new EtcdError({
 
 it.each([
   ['unavailable', learner, 'The member at etcd:2379 is a learner'],
+  ['unavailable', 'etcdserver: no leader', 'etcd at etcd:2379 cannot answer now'],
   ['other', learner, 'The member at etcd:2379 is a learner'],
   ['unimplemented', 'keysOnly is not implemented by kine', 'upgrade kine'],
 ] as const)('explains the refusal %s: %s', (code, message, text) => {
@@ -30,3 +32,14 @@ it('advises a newer etcd for RangeStream, and a newer kine on kine', async () =>
     reason: 'The kine at etcd:2379 has no RangeStream (newer releases have it).',
   });
 });
+
+it.each([
+  ['unimplemented', 'keysOnly'],
+  ['other', undefined],
+] as const)(
+  "takes kine's words for a refusal only if they are unimplemented: %s",
+  (code, option) => {
+    const message = 'keysOnly is not implemented by kine';
+    expect(refusedByKine(new EtcdError({ code, message, endpoint }))).toBe(option);
+  },
+);
