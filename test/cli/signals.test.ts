@@ -8,14 +8,15 @@ import { utf8 } from '#common/bytes';
 import { shellWord } from '#common/shellWord';
 import type { CallRecord } from '#engine/sources/demo/calls';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { WINDOW_BYTES } from '#engine/etcd/client';
 import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';
 import { cli, expectCalm, receiptOf, type CliResult } from './process';
 
 const PODS = 12_000;
-/** Makes the Pods add up to more than the 8 MiB that a stream sends before anyone reads. */
-const padding = 'x'.repeat(1_000);
+/** Makes the Pods add up to four times what a stream sends before anyone reads, so it cannot end early. */
+const padding = 'x'.repeat((4 * WINDOW_BYTES.streams) / PODS);
 /** Allows for the start-up of a process. */
 const slowStart = { timeoutMs: 60_000 };
 
