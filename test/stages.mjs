@@ -66,7 +66,7 @@ export const EACH_COMMIT = [
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
   vitest('cluster', [...onKubernetes, ...clients], projects('cluster')),
   vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
-  vitest('install', [], projects('install')),
+  vitest('install', ['get-kubernetes'], projects('install')),
   vitest('duckdb', ['get-duckdb'], projects('duckdb')),
   vitest('helm', ['package', 'get-helm'], projects('helm')),
   vitest('compat', ['package'], projects('compat')),

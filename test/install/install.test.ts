@@ -1,9 +1,11 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findKubernetes } from '../cluster/programs.mjs';
+import { requireOrSkip } from '../support/requireOrSkip';
 import { npmInBox, packedClone } from './box';
 
 /** Tests every way to install the command line, from a clean clone into folders outside it. */
@@ -71,12 +73,49 @@ it('npm install of the package gives a working etcd-list, and no other package',
   expect(runs(program, 'demo', '--pods=50', '--', 'audit', '-o', 'html')).toContain('uPlot');
 });
 
-it('npm install -g of the package puts etcd-list and its kubectl plugin on the PATH', () => {
-  npmIn('global', 'install', '--global', `--prefix=${join(box, 'prefix')}`, tarball);
-  // kubectl runs the second as `kubectl etcd-list`.
-  for (const name of ['etcd-list', 'kubectl-etcd_list']) {
-    expect(runs(join(box, 'prefix', 'bin', name), '--version')).toBe(`${version}\n`);
-  }
+describe('after npm install -g', () => {
+  const prefix = join(box, 'prefix');
+  const installed = join(prefix, 'lib/node_modules/etcd-list-explorer');
+  const kubernetes = findKubernetes();
+
+  /** What each command of the README must print, by its first argument. */
+  const outputs: Record<string, RegExp> = {
+    serve: /^cart +1\/1 +1 +1 /m,
+    history: /^34 +changed .* data\.mode$/m,
+    recover: /^kind: Deployment$/m,
+    get: /^\/registry\/deployments\/shop\/cart .*\.image$/m,
+    demo: /^NAMESPACE .*\n(.+\n){100}$/,
+    lint: /This Service selects no Pod/,
+  };
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const examples = [...readme.matchAll(/^(?: {4}|\$ )(etcd-list (\w+).*?(?: > (\S+))?)$/gm)].map(
+    ([, line = '', name = '', file]) => ({ line, name, file }),
+  );
+
+  beforeAll(() => {
+    npmIn('global', 'install', '--global', `--prefix=${prefix}`, tarball);
+  });
+
+  it('etcd-list and its kubectl plugin are on the PATH', () => {
+    // kubectl runs the second as `kubectl etcd-list`.
+    for (const name of ['etcd-list', 'kubectl-etcd_list']) {
+      expect(runs(join(prefix, 'bin', name), '--version')).toBe(`${version}\n`);
+    }
+  });
+
+  it('each example of the README has an expected output', () => {
+    expect(examples.map(({ name }) => name)).toEqual(Object.keys(outputs));
+  });
+
+  it.skipIf(requireOrSkip('kubectl', kubernetes, 'see test/README.md')).each(examples)(
+    "the README's example of $name works as printed",
+    ({ line, name, file }) => {
+      const PATH = [join(prefix, 'bin'), kubernetes, process.env['PATH']].join(delimiter);
+      const env = { PATH, HOME: join(box, 'home') };
+      const stdout = execSync(line, { cwd: installed, env, encoding: 'utf8', stdio: 'pipe' });
+      expect(file ? readFileSync(join(installed, file), 'utf8') : stdout).toMatch(outputs[name]!);
+    },
+  );
 });
 
 it('npm install of the git URL builds an etcd-list that npx runs', () => {

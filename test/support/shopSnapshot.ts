@@ -1,13 +1,12 @@
 /** The snapshot of the guides, whole and damaged. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 
 const PAGE_BYTES = 4096;
 const HASH_BYTES = 32;
 
 export const shopSnapshot = (): Buffer =>
-  gunzipSync(readFileSync(join(import.meta.dirname, '../../generate/docs/examples/shop.db.gz')));
+  readFileSync(join(import.meta.dirname, '../../samples/shop.db'));
 
 export const shopDataFile = (): Buffer => shopSnapshot().subarray(0, -HASH_BYTES);
 

@@ -1,10 +1,16 @@
 /** Writes the output of each marked command into a guide. CONTRIBUTING.md describes the marks. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { runCommand } from './runCommand';
-import { SAMPLES } from './samples';
 
 const MARK = '<!-- example';
 const EXAMPLE =
@@ -37,14 +43,6 @@ function selectLines(lines: readonly string[], ranges: string): string[] {
   return kept;
 }
 
-function copySamples(root: string, command: string): void {
-  for (const [name, source] of Object.entries(SAMPLES)) {
-    if (!command.split(/[ =]/).includes(name)) continue;
-    const bytes = readFileSync(join(root, source));
-    writeFileSync(name, source.endsWith('.gz') ? gunzipSync(bytes) : bytes);
-  }
-}
-
 function saveShownFiles(text: string): void {
   for (const [, content = '', name = ''] of text.matchAll(FILE)) {
     mkdirSync(dirname(name), { recursive: true });
@@ -52,10 +50,9 @@ function saveShownFiles(text: string): void {
   }
 }
 
-async function updateExample(root: string, text: string): Promise<string> {
+async function updateExample(text: string): Promise<string> {
   const [, head, exitCode = '0', ranges = '1-', command] = EXAMPLE.exec(text) ?? [];
   if (!command) throw new Error(`Cannot read this example:\n${text.slice(0, 200)}`);
-  copySamples(root, command);
   const lines = selectLines(await runCommand(command, Number(exitCode)), ranges);
   return text.replace(EXAMPLE, () => `${head}${lines.join('\n')}\n\`\`\``);
 }
@@ -66,9 +63,10 @@ export async function updateExamples(root: string, guide: string): Promise<strin
   const folder = mkdtempSync(join(tmpdir(), 'etcd-list-guide-'));
   process.chdir(folder);
   try {
+    cpSync(join(root, 'samples'), folder, { recursive: true });
     let updated = '';
     for (const part of guide.split(new RegExp(`(?=${MARK})`))) {
-      updated += part.startsWith(MARK) ? await updateExample(root, part) : part;
+      updated += part.startsWith(MARK) ? await updateExample(part) : part;
       saveShownFiles(part);
     }
     return updated;

@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { StoppedError } from '#cli/exit';
@@ -13,13 +12,12 @@ import { etcdSource } from '#engine/sources/etcdSource';
 import { openSource } from '#engine/sources/openSource';
 import { etcdUsage, resourceUsage } from '../../support/etcdUsage';
 import { openEtcd } from '../../support/followedList';
+import { shopSnapshot } from '../../support/shopSnapshot';
 import { serve } from '../serve/smallServer';
 import { keptContext } from './support';
 
 /** The snapshot of the guides. Its ConfigMap `settings` was changed at the revisions 33 and 34. */
-const shop = gunzipSync(
-  readFileSync(join(import.meta.dirname, '../../../generate/docs/examples/shop.db.gz')),
-);
+const shop = shopSnapshot();
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-backups-'));
 afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
