@@ -33,10 +33,10 @@ export async function findWriteTime(
   const { reader } = etcd;
   const last = revision ?? (await reader.status(reader.currentEndpoint, { signal })).revision;
   const first = last > SEARCHED_REVISIONS ? last - SEARCHED_REVISIONS : 0n;
-  const writes = [...etcd.reader.revisionsBetween(first, last)].filter((each) => !each.isDeletion);
-  const newest = writes.slice(-DECODED_WRITES).flatMap((write) => readTimes(write, etcd) ?? []);
+  const writes = chooseWrites(etcd.reader.revisionsBetween(first, last));
+  const newest = writes.newest.flatMap((write) => readTimes(write, etcd) ?? []);
   // A rewrite, as for a new encryption key, keeps an object's old times. Leases go on meanwhile.
-  const leases = readLeases(writes, etcd);
+  const leases = readLeases(writes.leases, etcd);
   const times = [...newest, ...leases]
     .flatMap(({ managed, lastSeen, created }) => [managed ?? lastSeen, created])
     .concat(agreedRenewal(leases, newest))
@@ -44,9 +44,23 @@ export async function findWriteTime(
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
+/** Drops the other writes as it goes: after an import in large transactions, they are the whole file. */
+function chooseWrites(
+  revisions: Iterable<StoredRevision>,
+): Record<'newest' | 'leases', StoredRevision[]> {
+  const newest: StoredRevision[] = [];
+  const leases: StoredRevision[] = [];
+  for (const write of revisions) {
+    if (write.isDeletion) continue;
+    if (write.key.includes('/leases/')) leases.push(write);
+    newest.push(write);
+    if (newest.length > DECODED_WRITES) newest.shift();
+  }
+  return { newest, leases };
+}
+
 /** The last write of each Lease that was written lately. `renewed` stays only where it is needed. */
-function readLeases(writes: readonly StoredRevision[], etcd: EtcdAccess): Times[] {
-  const leases = writes.filter(({ key }) => key.includes('/leases/'));
+function readLeases(leases: readonly StoredRevision[], etcd: EtcdAccess): Times[] {
   const keys = new Set(leases.slice(-DECODED_WRITES).map(({ key }) => key));
   return [...keys].flatMap((key) => {
     const lastTwo = leases.filter((write) => write.key === key).slice(-2);

@@ -16,6 +16,7 @@ interface Write {
   readonly fields?: object;
   readonly version?: bigint;
   readonly isBroken?: boolean;
+  readonly isDeletion?: boolean;
 }
 
 const managed = (kind: string, minute: number, fields = {}): Write => ({
@@ -34,7 +35,7 @@ async function minuteOf(writes: readonly Write[], upTo?: bigint): Promise<number
       const value = utf8(JSON.stringify(object));
       return { key: utf8(key), value, modRevision: revision, version };
     };
-    return { key, revision, isDeletion: false, read } as StoredRevision;
+    return { key, revision, isDeletion: writes[i]!.isDeletion === true, read } as StoredRevision;
   });
   const reader = {
     status: () => Promise.resolve({ revision: BigInt(writes.length) }),
@@ -63,6 +64,16 @@ describe("the time of a snapshot's newest write", () => {
   it('comes from a Lease if the last writes only rewrote old objects', async () => {
     const rewrites = Array.from({ length: 100 }, () => managed('Secret', 10));
     expect(await minuteOf([managed('Lease', 40), ...rewrites])).toBe(40);
+  });
+
+  it('comes from the last write before many deletions', async () => {
+    const deletions = Array.from({ length: 100 }, () => ({ kind: 'Pod', isDeletion: true }));
+    expect(await minuteOf([managed('Pod', 30), ...deletions])).toBe(30);
+  });
+
+  it('decodes only the last 20 writes of other objects', async () => {
+    const later = Array.from({ length: 19 }, () => managed('Pod', 10));
+    expect(await minuteOf([managed('Pod', 59), managed('Pod', 30), ...later])).toBe(30);
   });
 
   const renewal = (name: string, managedMinute: number, renewTime: string): Write => ({
