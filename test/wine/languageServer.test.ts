@@ -70,7 +70,8 @@ it.each([
     );
     return list.items.map(({ label }) => label);
   };
-  await expect.poll(offers).toEqual(['app: typed', 'app']);
+  // The last item is the selector of service.yaml.
+  await expect.poll(offers).toEqual(['app: typed', 'app', 'app: cart']);
 
   const token = encodeTokenFields('meta.k8s.io/v1', 84213n, 'a\0');
   const textDocument = await open('list.yaml', `metadata:\r\n  continue: ${token}\r\n`);
