@@ -402,6 +402,12 @@ describe('a reason that the server states', () => {
     expectShape(explained, contract.errorExplanations);
     expect(explained).toMatchObject([{ errors: [{ reason: 'etcd-no-leader' }] }]);
   });
+
+  it('is etcd-damaged-file for a panic of bbolt', async () => {
+    const panic = 'panic: freepages: failed to get all reachable pages\n';
+    const explained = jsonOf(await run(['explain', '-', '-o', 'json'], panic));
+    expect(explained).toMatchObject([{ errors: [{ reason: 'etcd-damaged-file' }] }]);
+  });
 });
 
 it('audit reads a folder with every form of export, and names the file without requests', async () => {

@@ -112,6 +112,9 @@ describe('get', () => {
       { n: 3, endKey: '/registry/pods0', limit: 8 },
     ]);
     expect(total).toMatchObject({ requests: requests.length, returned: 2, streamed: false });
+    expectShape(requests.at(-1), { unused: 'number' });
+    expect(requests[0]).not.toHaveProperty('unused');
+    expect(total).not.toHaveProperty('mayHaveSkipped');
     expect(recordTypes(await firstPage())).toEqual([...requests.map(() => 'request'), 'total']);
   });
 

@@ -203,6 +203,9 @@ export const decodedToken = {
   'start key': '/registry/pods/web/nginx-1',
 };
 
+/** The JSON of the token after the key `\x90a`, below a prefix outside of the root. */
+export const escapedToken = { v: 'meta.k8s.io/v1', start: '%90a\0', escaped: true };
+
 // JSON that the command line prints
 
 const error = each('string', 'code message');

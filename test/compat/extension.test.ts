@@ -24,6 +24,7 @@ import { checkSettings } from '#protocol/settings';
 import { openTerminal } from '#client/terminal/openTerminal';
 import type { ListRow } from '#protocol/model';
 import { chartContent } from '../../webview/panel/chartContent';
+import { allColumns } from '../../webview/panel/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/exporters';
 import { reservePort } from '../support/ports';
 import { figureTexts } from '../../webview/panel/pinnedRun';
@@ -336,6 +337,15 @@ describe('exported files', () => {
   it('have one object per row in JSON and JSON lines', () => {
     expect(JSON.parse(rowsToJson([row]))).toMatchObject([json]);
     expect(JSON.parse(toNdjson([row]))).toMatchObject(json);
+  });
+
+  it('have the shown columns after the fixed ones', () => {
+    const columns = allColumns({ resource: 'pods', headers: ['STATUS'] }, true);
+    const rows = [{ ...row, cells: ['Running'] }];
+    expect(toCsv(rows, columns)).toBe(`${csv[0]!},STATUS\r\n${csv[1]!},Running\r\n`);
+    expect(JSON.parse(rowsToJson(rows, true, columns))).toMatchObject([
+      { ...json, STATUS: 'Running' },
+    ]);
   });
 
   it('have the receipt as the command line prints it', () => {

@@ -107,3 +107,12 @@ it('skips a code that a comment at the end of the line names', async () => {
   writeFileSync(join(dir, 'comment.yaml'), `${invalid} # etcd-list-ignore label-value\n`);
   expect(jsonOf(await lint(['comment.yaml', '-ojson']))).toMatchObject({ files: 1, findings: [] });
 });
+
+it('--fail-on=warning fails for a connection flag in a query file', async () => {
+  writeFileSync(join(dir, 'flag.etcdlist'), 'list pods --snapshot=snapshot.db.gz\n');
+  const { code, stdout } = await lint(['flag.etcdlist', '--fail-on=warning', '-ojson']);
+  expect(code).toBe(exitCodes.failed);
+  expect(JSON.parse(stdout)).toMatchObject({
+    findings: [{ code: 'no-effect', severity: 'warning' }],
+  });
+});

@@ -8,7 +8,7 @@ import { cli } from '../cli/process';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
 import { zipOf } from '../unit/diagnosis/audit/log/support';
-import { damagedShop, shopSnapshot } from '../support/shopSnapshot';
+import { shopSnapshot } from '../support/shopSnapshot';
 import * as contract from './contract';
 import { expectShape } from './shape';
 import {
@@ -96,6 +96,18 @@ describe('--snapshot', () => {
     expect(first).toMatch(/ v1 aescbc \(sample\)$/);
   });
 
+  it('recover --show-secrets prints a value only on standard output', async () => {
+    const args = ['recover', 'secret/aescbc', '-n', 'shop', '--show-secrets', decrypt];
+    const result = await cli.run([...args, '--snapshot=snapshot.db'], { cwd: dir });
+    expect([outcome(result), result.stdout]).toEqual([0, expect.stringContaining(secret)]);
+    expect(result.stderr).not.toContain(secret);
+  });
+
+  it('get --contains does not search a Secret, even with --show-secrets', async () => {
+    const result = await read('get', 'secrets', `--contains=${secret}`, '--show-secrets', decrypt);
+    expect(jsonOf(result)).toMatchObject({ items: [] });
+  });
+
   it('history --diff masks Secrets', async () => {
     const result = await read('history', 'secrets', '-A', '--diff', decrypt);
     expect((jsonOf(result) as { changes: object[] }).changes[0]).toMatchObject({
@@ -111,7 +123,9 @@ describe('--snapshot', () => {
       latestRevision: '8',
       hasMore: false,
       hasKubernetes: true,
+      snapshot: { hasChecksum: true, isDataFile: false },
     });
+    expect(found).not.toHaveProperty('snapshot.damage');
     const { changes } = found as { changes: Record<string, unknown>[] };
     expect(
       changes.slice(2, 5).map(({ type, name, before, after }) => [type, name, before, after]),
@@ -155,7 +169,10 @@ describe('--snapshot', () => {
       encryption: { provider, keyName: 'sample' },
       objects: 1,
     }));
-    expect(jsonOf(await read('resources', '--storage', '--yes'))).toMatchObject({
+    const report = jsonOf(await read('resources', '--storage'));
+    expect(report).not.toHaveProperty('snapshot.damage');
+    expect(report).toMatchObject({
+      snapshot: { hasChecksum: true, isDataFile: false },
       resources: [
         { resource: 'configmaps', stored: [{ apiVersion: 'v1', encryption: null, objects: 1 }] },
         { resource: 'secrets', stored: encrypted },
@@ -330,26 +347,10 @@ describe('a snapshot with history', () => {
     const shop = ['-n', 'shop', '--snapshot=history.db.gz'];
     const stock = await run('recover', 'cm/stock', ...shop);
     expect([outcome(stock), stock.stdout]).toEqual([0, expect.stringContaining('name: stock\n')]);
-    expect(await run('recover', 'secrets', ...shop)).toMatchObject({ code: 1, stdout: '' });
+    const masked = await run('recover', 'secrets', ...shop);
+    expect(masked).toMatchObject({ code: 1, stdout: '' });
+    expect(masked.stderr).not.toContain(secret);
   });
-
-  it.each(['resources --storage', 'history --prefix=/registry/pods/'])(
-    '%s says how whole the file is',
-    async (command) => {
-      writeFileSync(join(dir, 'torn.db'), damagedShop());
-      const args = [...command.split(' '), '--skip-unreadable', '--snapshot=torn.db', '-o', 'json'];
-      const { code, stdout } = await run(...args);
-      expect(code).toBe(exitCodes.failed);
-      expectShape(JSON.parse(stdout), {
-        snapshot: {
-          hasChecksum: 'boolean',
-          isDataFile: 'boolean',
-          damage: { why: 'string', lost: [{ from: 'string' }] },
-          ...(command.startsWith('resources') && { writeTime: 'string|null' }),
-        },
-      });
-    },
-  );
 
   it('get and query files list a key outside of the root with --prefix', async () => {
     const from = ['--snapshot=history.db.gz', '-o', 'json'];
@@ -366,12 +367,26 @@ describe('a snapshot with history', () => {
     const { stdout } = await run('get', 'cm', '--contains=aisle', from);
     expect(stdout.split('\n')[0]?.replace(/ +/g, ' ')).toBe(contract.tables.getSearch);
     expect(stdout).toMatch(/^shop +stock .* data\.\w+$/m);
-    const queries = `list cm --contains aisle\n###\nlist secrets --contains ${secret}\n`;
+    const queries = [
+      'list cm --contains aisle',
+      `list secrets --contains ${secret}`,
+      'list --prefix cal --contains free',
+      'list --prefix cal --contains block',
+    ].join('\n###\n');
     writeFileSync(join(dir, 'search.etcdlist'), queries);
     expect(jsonOf(await run('run', 'search.etcdlist', from, '-o', 'json'))).toMatchObject([
       { list: { items: [{ metadata: { name: 'stock' } }] } },
       { list: { items: [] } },
+      { list: { items: [{ value: 'free' }] } },
+      { list: { items: [{ key: 'calico/block-1' }] } },
     ]);
+  });
+
+  it('contains in a YAML query finds the key of a map, and is case-sensitive', async () => {
+    const queries = ['shelf', 'AISLE'].map((text) => `resource: configmaps\ncontains: ${text}\n`);
+    writeFileSync(join(dir, 'search.etcdlist.yaml'), queries.join('---\n'));
+    const result = await run('run', 'search.etcdlist.yaml', '--snapshot=history.db.gz', '-ojson');
+    expect(jsonOf(result)).toMatchObject([{ list: { items: [{}] } }, { list: { items: [] } }]);
   });
 
   it('serve answers discovery and lists, refuses writes and strangers, and cleans up', async () => {

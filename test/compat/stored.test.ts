@@ -1,12 +1,14 @@
 /** Revisions, watches, prefixes and storage details on a live etcd. */
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { utf8 } from '#common/bytes';
+import { latin1, utf8 } from '#common/bytes';
+import { Permission_Type } from '#engine/etcd/rpc/generated/rpc_pb';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
+import { etcdRefusals, startFakeEtcd } from '../unit/engine/etcd/fakeEtcd';
 import * as contract from './contract';
 import { each, expectShape } from './shape';
-import { bodyClient, client, jsonOf, lines, outcome, recordsOf } from './support';
+import { bodyClient, jsonOf, lines, outcome, recordsOf, type Listed } from './support';
 
 const time = '2026-01-01T10:00:00Z';
 const secret = {
@@ -93,7 +95,11 @@ describe('an autoscaler that is stored in an old version', () => {
       apiVersion: 'autoscaling/v1',
       kind: 'HorizontalPodAutoscaler',
       metadata: { name: 'till', namespace: 'shop' },
-      spec: { scaleTargetRef: { kind: 'Deployment', name: 'till' }, maxReplicas: 3 },
+      spec: {
+        scaleTargetRef: { kind: 'Deployment', name: 'till' },
+        maxReplicas: 3,
+        targetCPUUtilizationPercentage: 60,
+      },
     };
     store.put(
       utf8('/registry/horizontalpodautoscalers/shop/till'),
@@ -103,18 +109,21 @@ describe('an autoscaler that is stored in an old version', () => {
   }
 
   it.each([
-    ['hpa', 'autoscaling/v2'],
-    ['hpa.v1.autoscaling', 'autoscaling/v1'],
-  ])('is printed by get %s as %s', async (resource, apiVersion) => {
-    expect(jsonOf(await run('get', resource, '-ojson'))).toMatchObject({ items: [{ apiVersion }] });
+    ['hpa', 'autoscaling/v2', { metrics: [{ resource: { target: { averageUtilization: 60 } } }] }],
+    ['hpa.v1.autoscaling', 'autoscaling/v1', { targetCPUUtilizationPercentage: 60 }],
+  ])('is printed by get %s, and served, as %s', async (resource, apiVersion, spec) => {
+    expect(jsonOf(await run('get', resource, '-ojson'))).toMatchObject({
+      items: [{ apiVersion, spec }],
+    });
+    const path = `/apis/${apiVersion}/namespaces/shop/horizontalpodautoscalers/till`;
+    expect(jsonOf(await run('serve', '--', ...bodyClient, path))).toMatchObject({
+      apiVersion,
+      spec,
+    });
   });
 
-  it('is offered by serve in both versions', async () => {
-    const paths = ['v1', 'v2'].map(
-      (version) => `/apis/autoscaling/${version}/horizontalpodautoscalers`,
-    );
-    const result = await run('serve', '--', ...client, ...paths);
-    expect([outcome(result), result.stdout]).toEqual([0, '200\n200\n']);
+  it('is found by a number with --contains', async () => {
+    expect((await run('get', 'hpa', '--contains=60', '-oname')).stdout).toContain('/till');
   });
 });
 
@@ -149,7 +158,7 @@ it('resources --storage has the version and key of a KMS provider', async () => 
     resources: [{ stored: { encryption: unknown }[] }];
   };
   expect(resources[0].stored.map(({ encryption }) => encryption)).toContainEqual(
-    expect.objectContaining({ provider: 'kms', version: 'v2', keyId: 'k1' }),
+    expect.objectContaining({ provider: 'kms', keyName: 'vault', version: 'v2', keyId: 'k1' }),
   );
 });
 
@@ -288,3 +297,99 @@ describe('a watch from more than 5,000 revisions back', () => {
     expect(stderr).toMatch(/^warning: .*revisions/m);
   });
 });
+
+describe('keys that are not UTF-8', () => {
+  async function startWithKeys(prefix: string) {
+    const { store, endpoint } = await startEtcd();
+    for (const name of ['\x90a', '\x90b', '\xf0'])
+      store.put(Buffer.from(prefix + name, 'latin1'), utf8('v'));
+    return (...flags: string[]) =>
+      cli.run(['get', prefix, ...flags, '-ojson', '--receipt=json', `--endpoints=${endpoint}`]);
+  }
+
+  it('get an escaped token outside of the root, which skips no key', async () => {
+    const get = await startWithKeys('/ids/');
+    const token = (jsonOf(await get('--limit=1')) as Listed).metadata.continue ?? '';
+    expect(JSON.parse(Buffer.from(token, 'base64url').toString())).toMatchObject(
+      contract.escapedToken,
+    );
+    expect((jsonOf(await get(`--continue=${token}`)) as Listed).items).toHaveLength(2);
+  });
+
+  it('end a list inside the root with 1 and mayHaveSkipped', async () => {
+    const get = await startWithKeys('/registry/ids/');
+    const { code, stderr } = await get('--chunk-size=1');
+    expect(code).toBe(contract.exitCodes.failed);
+    expect(recordsOf(stderr)['total']).toMatchObject({
+      mayHaveSkipped: true,
+      remainingItemCount: null,
+    });
+  });
+});
+
+describe('a user who may read only a prefix outside of the root', () => {
+  async function run(...args: string[]) {
+    const header = { clusterId: 1n, memberId: 1n, revision: 2n, raftTerm: 1n };
+    const revisions = { createRevision: 2n, modRevision: 2n, version: 1n };
+    const lock = {
+      key: utf8('/locks/a'),
+      value: utf8('v'),
+      lease: 0x694d77aa9e38260fn,
+      ...revisions,
+    };
+    const grant = {
+      permType: Permission_Type.READ,
+      key: utf8('/locks/'),
+      rangeEnd: utf8('/locks0'),
+    };
+    const etcd = await startFakeEtcd({
+      authenticate: () => ({ token: 't' }),
+      status: () => ({ header, version: '3.6.4' }),
+      userGet: () => ({ roles: ['locks'] }),
+      roleGet: () => ({ perm: [grant] }),
+      range: ({ key }) => {
+        if (!latin1(key).startsWith('/locks/')) throw etcdRefusals.denied;
+        return { header, kvs: [lock], count: 1n };
+      },
+    });
+    onTestFinished(() => etcd.stop());
+    return cli.run([...args, `--endpoints=${etcd.endpoint}`], { env: { ETCDCTL_USER: 'dev:pw' } });
+  }
+
+  it('passes doctor', async () => {
+    expect(outcome(await run('doctor'))).toBe(0);
+  });
+
+  it('gets the lease of a key in hex', async () => {
+    const items = [{ key: '/locks/a', lease: '694d77aa9e38260f' }];
+    expect(jsonOf(await run('get', '/locks/', '-ojson'))).toMatchObject({ items });
+  });
+});
+
+it.each([
+  ['cms', 'Custom'],
+  ['machines', 'ConfigMap'],
+])(
+  'get cm, which is also the singular of the custom resource %s, lists the kind %s',
+  async (plural, kind) => {
+    const { store, endpoint } = await startEtcd();
+    const put = (key: string, value: object) =>
+      store.put(utf8(`/registry/${key}`), utf8(JSON.stringify(value)));
+    const group = 'example.com';
+    put(`apiextensions.k8s.io/customresourcedefinitions/${plural}.${group}`, {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: `${plural}.${group}` },
+      spec: {
+        group,
+        scope: 'Namespaced',
+        names: { plural, singular: 'cm', kind: 'Custom' },
+        versions: [{ name: 'v1', served: true, storage: true }],
+      },
+    });
+    put(`${group}/${plural}/shop/db`, { ...secret, apiVersion: `${group}/v1`, kind: 'Custom' });
+    put('configmaps/shop/db', { ...secret, kind: 'ConfigMap' });
+    const result = await cli.run(['get', 'cm', '-ojson', `--endpoints=${endpoint}`]);
+    expect(jsonOf(result)).toMatchObject({ items: [{ kind }] });
+  },
+);

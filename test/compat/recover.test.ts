@@ -1,0 +1,113 @@
+/** The manifests and exit codes of `recover`. */
+import { expect, it, onTestFinished } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
+import { utf8 } from '#common/bytes';
+import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { cli } from '../cli/process';
+import { exitCodes } from './contract';
+import { outcome } from './support';
+
+const volume = {
+  spec: {
+    persistentVolumeReclaimPolicy: 'Delete',
+    claimRef: { namespace: 'shop', name: 'data', uid: 'former-claim' },
+  },
+};
+
+/** An etcd with the namespace `shop`, written at the revisions 2 to 8. */
+async function startShop() {
+  const etcd = await startDemoEtcd();
+  onTestFinished(() => etcd.stop());
+  function put(apiVersion: string, kind: string, path: string, fields = {}, root = '/registry') {
+    const [name, namespace] = path.split('/').reverse();
+    const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: 'former-owner' };
+    const metadata = {
+      name,
+      namespace,
+      uid: `former-${kind}`,
+      ...(kind === 'ConfigMap' && { ownerReferences: [owner] }),
+    };
+    const value = JSON.stringify({ apiVersion, kind, metadata, ...fields });
+    etcd.store.put(utf8(`${root}/${kind.toLowerCase()}s/${path}`), utf8(value));
+  }
+  put('v1', 'Namespace', 'shop');
+  put('v1', 'PersistentVolume', 'disk', volume);
+  put('v1', 'PersistentVolumeClaim', 'shop/data', { spec: { volumeName: 'disk' } });
+  put('batch/v1beta1', 'CronJob', 'shop/report', { spec: { schedule: '@daily' } });
+  put('batch/v1', 'Job', 'shop/migrate', { spec: {} });
+  for (const drink of ['tea', 'café']) put('v1', 'ConfigMap', 'shop/menu', { data: { drink } });
+  return {
+    put,
+    remove: (...paths: string[]) => {
+      for (const path of paths) etcd.store.delete(utf8(`/registry/${path}`));
+    },
+    recover: (...args: string[]) =>
+      cli.run(['recover', ...args, '-n', 'shop', '--yes', `--endpoints=${etcd.endpoint}`]),
+  };
+}
+
+type Shop = Awaited<ReturnType<typeof startShop>>;
+
+it('prints the last state of a deleted object in ASCII, without its uid and owners', async () => {
+  const { remove, recover } = await startShop();
+  remove('configmaps/shop/menu');
+  const result = await recover('configmaps', 'menu');
+  expect(outcome(result)).toBe(0);
+  expect(parse(result.stdout)).toMatchObject({ kind: 'ConfigMap', data: { drink: 'café' } });
+  expect(result.stdout).not.toMatch(/former-|resourceVersion|é/);
+});
+
+it('prints a namespace at a revision, with volumes retained and jobs suspended', async () => {
+  const { recover } = await startShop();
+  const result = await recover('--revision=7');
+  expect(outcome(result)).toBe(0);
+  const objects = parseAllDocuments(result.stdout).map((one) => one.toJS() as { kind: string });
+  expect(Object.fromEntries(objects.map((one) => [one.kind, one]))).toMatchObject({
+    ConfigMap: { data: { drink: 'tea' } },
+    PersistentVolume: { spec: { persistentVolumeReclaimPolicy: 'Retain' } },
+    CronJob: { apiVersion: 'batch/v1', spec: { suspend: true } },
+    Job: { spec: { suspend: true } },
+  });
+  expect(result.stdout).not.toContain('former-');
+});
+
+it('prints the old version that the resource names', async () => {
+  const { recover } = await startShop();
+  const { stdout } = await recover('cronjobs.v1beta1.batch', 'report');
+  expect(parse(stdout)).toMatchObject({ apiVersion: 'batch/v1beta1', spec: { suspend: true } });
+});
+
+it('prints nothing and exits with 1 for an object that never existed', async () => {
+  const { recover } = await startShop();
+  expect(await recover('configmaps', 'none')).toMatchObject({ code: exitCodes.failed, stdout: '' });
+});
+
+it.each<[string, (shop: Shop) => void, string]>([
+  [
+    'a claim was deleted earlier',
+    ({ remove }) => remove('persistentvolumeclaims/shop/data'),
+    'persistentvolumeclaim/data',
+  ],
+  [
+    'a workload was deleted earlier',
+    ({ remove }) => remove('cronjobs/shop/report'),
+    'cronjob/report',
+  ],
+  [
+    'a claim has another volume',
+    ({ put }) => put('v1', 'PersistentVolume', 'spare', volume),
+    'spare',
+  ],
+  [
+    'a second root has keys of it',
+    ({ put }) => put('route.openshift.io/v1', 'Route', 'shop/web', {}, '/openshift.io'),
+    '/openshift.io',
+  ],
+])('prints a namespace and exits with 1 if %s', async (_, change, named) => {
+  const shop = await startShop();
+  change(shop);
+  const { code, stdout, stderr } = await shop.recover();
+  expect(code, stderr).toBe(exitCodes.failed);
+  expect(stdout).toContain('name: menu\n');
+  expect(stderr).toContain(named);
+});
