@@ -316,6 +316,24 @@ describe("the state of the panel's tab", () => {
     const saved = { ...state, run: { ...run, entry: { ...run.entry, sentBy: 'k9s' } } };
     expect(open(saved).run?.sentBy).toBe('k9s');
   });
+
+  // The sample is from VS Code's storage, after two runs of that release on the demo.
+  it('of 0.9.0 restores the last and the pinned run, which have no counted keys', () => {
+    const { run, pinned } = open(panelStates['0.9.0']);
+    expect(sentenceOf(run!)).toBe('10 Pods took 7 requests · 1,270 keys read · 3.5 MB · 317 ms');
+    const pageSizes = chartContent(run!)?.drawing.pages.map(({ keys }) => keys);
+    expect(pageSizes).toEqual([10, 20, 40, 80, 160, 320, 640]);
+    expect(figureTexts(pinned!)).toEqual(['7 requests', '635 keys', '1.7 MB']);
+  });
+
+  it('of 1.0.0 restores the new figures of a request and of the total', () => {
+    const { run, ...state } = panelStates['0.9.0'];
+    const added = { counted: 2000, unused: 3, firstByteMs: 2, decodeMs: 1 };
+    const requests = run.entry.requests.map((request) => ({ ...request, ...added }));
+    const total = { ...run.entry.total, counted: 14_000, mayHaveSkipped: true };
+    const saved = { ...state, run: { entry: { ...run.entry, requests, total } } };
+    expect(open(saved).run).toMatchObject({ requests, total });
+  });
 });
 
 describe('exported files', () => {
