@@ -200,6 +200,8 @@ export const RequestEntry = record({
   firstByteMs: v.exactOptional(number),
   /** Time to decode and match a page. Only the panel has it, from `RequestDetails`. */
   decodeMs: v.exactOptional(number),
+  /** Completion read labels over the same link meanwhile. Also from `RequestDetails`. */
+  sharedLink: v.exactOptional(trueOrAbsent),
   chunks: v.exactOptional(number),
   refused: v.exactOptional(trueOrAbsent),
   /** Our own count or size sample before a list without a limit. */
@@ -209,7 +211,7 @@ export const RequestEntry = record({
 export type RequestEntry = TypeOf<typeof RequestEntry>;
 
 /** What the panel's chart needs beyond the receipt. History does not keep it. */
-export interface RequestDetails extends Pick<RequestEntry, 'decodeMs'> {
+export interface RequestDetails extends Pick<RequestEntry, 'decodeMs' | 'sharedLink'> {
   /** For a stream: its chunks, in order. */
   readonly chunkSizes?: readonly { readonly keys: number; readonly matched: number }[];
 }

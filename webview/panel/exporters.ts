@@ -84,6 +84,7 @@ export function toReceipt(
     arriving: undefined,
     chunkSizes: undefined,
     decodeMs: undefined,
+    sharedLink: undefined,
   };
   const lines = requests.map((request) =>
     JSON.stringify({ type: 'operation' in request ? 'request' : 'page', ...request, ...pageOnly }),

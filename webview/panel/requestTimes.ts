@@ -62,7 +62,15 @@ const SLOW_MS = 500;
 const byteRateText = (reads: readonly RunRequest[], ms: number): string =>
   `${bytesText(Math.round((1000 * sum(reads.map(bytesSoFar))) / ms))}/s`;
 
+const SHARED_LINK = 'Completion read labels meanwhile. Run again to time the list alone.';
+
+/** Another read's bytes make our replies wait, which would look like a slow etcd or link. */
+const mayBeDelayed = (reads: readonly RunRequest[]): boolean =>
+  reads.some(({ sharedLink }) => sharedLink) &&
+  sum(reads.map(({ durationMs }) => durationMs)) > SLOW_MS;
+
 function verdictOf(run: Run, reads: readonly RunRequest[], times: Times): string {
+  if (mayBeDelayed(reads)) return SHARED_LINK;
   const { reading, waiting, receiving, decoding } = times;
   const listMs = run.total && !isRunning(run) ? listCost(run.total).durationMs : 0;
   const mostMs = Math.max(SLOW_MS, listMs / 2, totalMs(times) / 2);
@@ -91,6 +99,7 @@ export function timeSpentBy(run: Run): TimeSpent | undefined {
   if (!isMeasured || requestsMade(run) !== null) return undefined;
   const all = reads.map(timesOf);
   if (reads.some(({ chunks }) => chunks !== undefined)) {
+    if (mayBeDelayed(reads)) return { verdict: SHARED_LINK };
     const ms = sum(all.map(totalMs));
     const rate = `Streamed at ${byteRateText(reads, ms)}, which includes etcd's work.`;
     return { verdict: ms > 0 ? rate : '' };

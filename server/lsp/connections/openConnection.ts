@@ -73,6 +73,8 @@ export abstract class OpenConnection {
   definitionNames: ReadonlySet<string> | undefined;
   /** When they were read, in monotonic milliseconds. */
   definitionNamesReadAt = -Infinity;
+  /** When completion's last read of labels from etcd ended, on that clock. Infinity while one runs. */
+  labelsReadUntil = -Infinity;
   objectsRead: ObjectsRead | undefined;
   /** What the source has shown of its API server so far. */
   serverDescription: ServerDescription = {};

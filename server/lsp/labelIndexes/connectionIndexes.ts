@@ -25,6 +25,7 @@ import { RecentFailures } from './recentFailures';
 import { readServedIndex } from '#engine/sources/sample/servedIndex';
 import { indexedResource, type IndexRequest } from '#engine/sources/sample/indexRequest';
 import { readStoredIndex } from '#engine/sources/sample/storedIndex';
+import type { EtcdAccess } from '#engine/sources/source';
 import type { Services } from '../services';
 
 /** Where to look in one namespace, or in a resource without: names begin with a letter or digit. */
@@ -260,9 +261,17 @@ export class ConnectionIndexes {
       },
     };
     const { etcd } = connection.source;
-    const index = await (etcd ? readStoredIndex(etcd, request) : this.readServed(request, maxKeys));
+    const index = await (etcd ? this.readStored(etcd, request) : this.readServed(request, maxKeys));
     if (signal.aborted) return;
     this.cache.put(wanted.id, index, maxKeys, this.maxAgeMs);
+  }
+
+  private readStored(etcd: EtcdAccess, request: IndexRequest): Promise<LabelIndex> {
+    const { connection } = this;
+    connection.labelsReadUntil = Infinity;
+    return readStoredIndex(etcd, request).finally(() => {
+      connection.labelsReadUntil = connection.clock.monotonic();
+    });
   }
 
   private readServed(request: IndexRequest, maxKeys: number): Promise<LabelIndex> {

@@ -148,6 +148,7 @@ async function list(
   const trackDetails = needsColumns ? trackRequestDetails(clock) : undefined;
   const withStorage = needsColumns && connection.source.cannot.keys === undefined;
   const reportRows = rowReporter(progress, deps.clock);
+  const startedAt = connection.clock.monotonic();
   const handlers: ListHandlers = {
     notice,
     rows: (items) => {
@@ -159,7 +160,9 @@ async function list(
       );
     },
     request: (record, state) => {
-      const details = trackDetails?.(record, state);
+      let details = trackDetails?.(record, state);
+      if (details && connection.labelsReadUntil > startedAt)
+        details = { ...details, sharedLink: true };
       events.request(requestToJson(record, Number), state, details, record.arriving);
       if (state === 'done' && provesRangeStream(record)) connection.noteStream?.('streamed');
     },

@@ -89,6 +89,7 @@ describe('the line above the chart', () => {
 });
 
 describe('the time of a run', () => {
+  const sharedLink = 'Completion read labels meanwhile. Run again to time the list alone.';
   const timed = (firstByteMs: number, receivingMs = 1, decodeMs = 1): Partial<RequestEntry> => ({
     firstByteMs,
     durationMs: firstByteMs + receivingMs,
@@ -105,6 +106,12 @@ describe('the time of a run', () => {
     ],
     [[timed(1, 1, 900)], 'Decoding on this computer is the limit, not etcd or the link.'],
     [[timed(600, 600, 600)], 'No one part is the limit: etcd and the link took 1.2 s.'],
+    [[timed(80), { ...timed(2000), sharedLink: true }], sharedLink],
+    [[{ ...timed(1, 999), chunks: 3, sharedLink: true }], sharedLink],
+    [
+      [{ ...timed(2, 31), sharedLink: true }],
+      'Neither etcd nor the link was slow: 33 ms together.',
+    ],
     [[timed(2, 30)], 'Neither etcd nor the link was slow: 32 ms together.'],
     [[{ ...timed(1, 999), chunks: 3 }], "Streamed at 5.0 MB/s, which includes etcd's work."],
     [[{ ...timed(0, 0, 0), chunks: 0 }], ''],
@@ -145,6 +152,7 @@ describe('the time of a run', () => {
   });
 
   it('is exported as the command line prints it', () => {
-    expect(toReceipt(runOf([timed(1)]).requests, null)).not.toContain('decodeMs');
+    const { requests } = runOf([{ ...timed(1), sharedLink: true }]);
+    expect(toReceipt(requests, null)).not.toMatch(/decodeMs|sharedLink/);
   });
 });
