@@ -20,7 +20,7 @@ export async function snapshotNotes(
   const ages = at === undefined ? 'count up to now' : 'include the time since then';
   const notes = [`${describeWriteTime(at, now, source, revision)}. Ages and durations ${ages}`];
   const key = concatBytes(rootBytes(source.root), utf8('events/'));
-  const events = { key, rangeEnd: prefixEnd(key), countOnly: true };
+  const events = { key, rangeEnd: prefixEnd(key), countOnly: true, revision: revision ?? 0n };
   if ((await source.etcd.reader.range(events, { signal })).count === 0n)
     notes.push(source.snapshot.damage ? NO_EVENTS_LEFT : NO_EVENTS);
   return notes;

@@ -154,7 +154,7 @@ function printFooter(history: History, plan: HistoryPlan, context: Context): voi
     const command = lastStateCommand(deletion, plan, context);
     context.notes.line(`to print the last state of ${cellText(objectName(deletion))}: ${command}`);
     if (plan.deleted && (history.hasKubernetes || !isPrefix(plan.request)))
-      context.notes.line(`to get it back: ${recoverCommand(deletion, plan, context)}`);
+      context.notes.line(recoverHint(deletion, plan, context));
   }
   if (hasMore) note(context, 'there are older changes: --limit=0 shows all');
   for (const text of historyNotes(history)) note(context, text);
@@ -170,11 +170,14 @@ function isIncomplete({ changes, unsearched }: History, { limit }: HistoryPlan):
   return changes.length !== (limit ?? DEFAULT_CHANGES);
 }
 
-function recoverCommand({ namespace, name }: Change, plan: HistoryPlan, context: Context): string {
+function recoverHint({ namespace, name }: Change, plan: HistoryPlan, context: Context): string {
   const place = namespace === '' ? [] : ['-n', namespace];
-  // A key does not show how its resource is called.
-  const resource = isPrefix(plan.request) ? 'RESOURCE' : plan.request.resource;
-  return sameSourceCommand(['recover', `${resource}/${name}`, ...place], plan, context);
+  const command = (object: string): string =>
+    sameSourceCommand(['recover', object, ...place], plan, context);
+  if (!isPrefix(plan.request))
+    return `to get it back: ${command(`${plan.request.resource}/${name}`)}`;
+  // A key does not show how its resource is called, and the last deletion is often a workload's Pod.
+  return `to get an object back, fill in RESOURCE/NAME: ${command('RESOURCE/NAME')}`;
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): string {

@@ -92,6 +92,19 @@ it('says nothing about Events if the backup has one', async () => {
   ]);
 });
 
+it('looks for Events at the revision that is served', async () => {
+  const depot = join(import.meta.dirname, '../../../samples/depot.db');
+  expect((await run('serve', depot)).said).toContain('no Events');
+  const { code, said } = await run('serve --revision=107', depot);
+  expect([code, said.includes('no Events')]).toEqual([0, false]);
+});
+
+it('says that the command to recover a key of a prefix must be filled in', async () => {
+  expect((await run('history /registry/ -n shop --deleted', whole)).said).toContain(
+    'fill in RESOURCE/NAME: etcd-list recover RESOURCE/NAME -n shop',
+  );
+});
+
 it('says once that a data file has no checksum', async () => {
   const { code, said } = await run('get pods', save('db', shop.subarray(0, -32)));
   expect([code, said.match(/no checksum.*wal/g)?.length]).toEqual([0, 1]);
