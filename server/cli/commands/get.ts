@@ -104,7 +104,10 @@ export async function getInSession(
       await explainEmptyList(outcome, listing);
       return outcome.last;
     });
-    if (last !== undefined) await watch?.follow(source, list, last.resourceVersion, engine);
+    // A watch would hide that its list is incomplete: that error is printed when the command ends.
+    const isIncomplete = Boolean(context.lateErrors?.length);
+    if (last !== undefined && !isIncomplete)
+      await watch?.follow(source, list, last.resourceVersion, engine);
     return last?.continueToken ?? '';
   } catch (error) {
     throw withoutSkipHint(plan, error);

@@ -78,6 +78,7 @@ describe('a prefix outside the root', () => {
 describe('a prefix inside the root', () => {
   it.each([
     [['/registry/ids', '--chunk-size=1']],
+    [['/registry/ids', '--chunk-size=1', '-w']],
     [['/app', '--root=/app', '--chunk-size=7']],
     [['/registry/ids', from('\ufffda\0')]],
     [['/registry/ids', from('/a\0')]],
