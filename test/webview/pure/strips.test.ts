@@ -97,7 +97,7 @@ describe('the time of a run', () => {
     bytes: 5_000_000,
   });
 
-  it.each([
+  it.each<[Partial<RequestEntry>[], string]>([
     [[timed(80, 1000)], 'The link is the limit, not etcd: it delivers 5.0 MB/s.'],
     [[timed(80), timed(2000)], 'etcd is the limit, not the link: the average wait is 1.0 s.'],
     [
