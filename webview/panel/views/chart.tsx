@@ -91,10 +91,10 @@ function legendOf({ name: chart, drawing }: ChartContent, hasRange: boolean): VN
   );
   return (
     <p class="legend quiet" aria-hidden="true">
+      {pinned.length > 0 && item('outline', 'pinned run')}
       {showsKeys && hasMatches && item('matched', 'matched')}
       {showsKeys && item('fetched', hasRange ? 'evaluated' : 'fetched')}
       {clientPages.includes(2) && item('page-start', 'next page of the client')}
-      {pinned.length > 0 && item('outline', 'pinned run')}
       {pages.some(({ asked, keys }) => asked > keys) && item('asked', 'asked for, not read')}
     </p>
   );
