@@ -59,7 +59,7 @@ describe.skipIf(etcdMissing('3.7'))('on an etcd without Kubernetes', () => {
       await panel.frame.getByText('db-1.internal').waitFor();
       await pictures(code, 'plain-etcd');
       await panel.frame.getByRole('gridcell', { name: 'config/db/pool' }).dblclick();
-      await code.page.getByRole('tab', { name: /pool\.json/ }).waitFor();
+      await code.page.getByRole('tab', { name: /pool \(shop\)\.json/ }).waitFor();
     });
   });
 });

@@ -77,7 +77,7 @@ describeVSCode([newestVSCode], { name: 'saved queries', files, settings }, (work
     await panel.untilEnded(() => runAtCursor(code));
     await panel.totalsSay(/^7 Pods took /);
 
-    await page.locator('.activitybar').getByRole('tab', { name: 'LIST Explorer' }).click();
+    await code.palette('LIST Explorer: Focus on Queries View');
     await page.locator('.welcome-view').getByRole('button', { name: 'New query file' }).click();
     await editorShows(code, '### The first 100 nginx Pods');
     await panel.untilEnded(() => runAtCursor(code));
