@@ -73,7 +73,10 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
         .getByRole('tab', { name: /shop\/checkout \(staging, revision 3 ↔ 4\)/ })
         .waitFor();
       await code.page.locator('.monaco-diff-editor .char-insert').first().waitFor();
+      // The focused row's tooltip would cover the other revisions.
+      const style = await code.page.addStyleTag({ content: '.context-view { opacity: 0 }' });
       await code.screenshot('history', { x: 352, y: 30, width: 924, height: 660 });
+      await style.evaluate((element) => element.parentNode?.removeChild(element));
       await keyboard.press('ArrowDown');
       await keyboard.press('Enter');
       await code.page.getByRole('tab', { name: /revision 2 ↔ 3/ }).waitFor();

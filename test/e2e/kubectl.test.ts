@@ -1,6 +1,6 @@
 /** Real kubectl on the demo cluster. The screenshot "kubectl" is the one in docs/images. */
 import { existsSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
@@ -40,6 +40,10 @@ describe.skipIf(requireOrSkip('kubectl', findKubernetes(), 'see test/README.md')
       const panel = await ListPanel.open(code);
       await panel.connect('Demo cluster');
       const file = await openTerminal(code, /Hide Secrets/);
+      // The requests need room between the chart and the terminal.
+      const size = code.page.viewportSize()!;
+      onTestFinished(() => code.page.setViewportSize(size));
+      await code.page.setViewportSize({ ...size, height: 920 });
       await run(code, SECRET_VALUES, /Forbidden/);
       await code.screenshot('refused');
       await run(code, `${KUBECTL} get deploy -n checkout-prod | head -1; echo ended`, /^ended/m);

@@ -153,7 +153,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
       await suggestions.getByText('frontend').first().waitFor(brief);
       return true;
     });
-    await crop(code, 'completion', [tabs(code), suggestions], 10);
+    await crop(code, 'stored values', [tabs(code), suggestions], 10);
     await code.page.keyboard.press('Escape');
   });
 
@@ -400,5 +400,59 @@ describeVSCode([newestVSCode], withCluster, (workbench) => {
     await code.palette('etcd LIST: Disconnect');
     await problem.waitFor({ state: 'hidden' });
     await page.locator('.squiggly-warning').first().waitFor({ state: 'hidden' });
+  });
+});
+
+const workload = (kind: string, name: string, labels: string): string => `apiVersion: apps/v1
+kind: ${kind}
+metadata: { name: ${name}, namespace: shop }
+spec:
+  selector:
+    matchLabels: { ${labels} }
+  template:
+    metadata:
+      labels: { ${labels} }
+`;
+
+const shop = {
+  'api.yaml': workload('Deployment', 'orders-api', 'app: orders, tier: api'),
+  'db.yaml': workload('StatefulSet', 'orders-db', 'app: orders, tier: db'),
+  'service.yaml': `apiVersion: v1
+kind: Service
+metadata: { name: orders-api, namespace: shop }
+spec:
+  ports: [{ port: 80 }]
+  selector:
+    `,
+};
+
+describeVSCode([newestVSCode], { name: 'completion', files: shop, settings }, (workbench) => {
+  it("shows the whole selector of a Service's workload as the first suggestion", async () => {
+    const code = workbench();
+    const { keyboard, mouse } = code.page;
+    await openAlone(code, 'service.yaml');
+    if (await code.page.locator('.part.sidebar').isVisible())
+      await code.palette('View: Toggle Primary Side Bar Visibility');
+    await resize(code, 820);
+    await code.page.locator('.view-line', { hasText: 'selector:' }).click();
+    await keyboard.press('Control+End');
+    const suggestions = code.page.locator('.suggest-widget');
+    const first = suggestions.locator('.monaco-list-row').first();
+    const suggest = () =>
+      retry('the whole selector as the first suggestion', async (brief) => {
+        await keyboard.press('Escape');
+        await keyboard.press('Control+Space');
+        await first.filter({ hasText: /app: orders, tier: api.*Deployment/ }).waitFor(brief);
+        return true;
+      });
+    await suggest();
+    // At its default width, the list cuts off the names of the workloads.
+    await suggestions.locator('.monaco-sash.vertical:not(.disabled)').first().hover();
+    await mouse.down();
+    await mouse.move(790, 250, { steps: 5 });
+    await mouse.up();
+    await mouse.move(0, 0);
+    await suggest();
+    await crop(code, 'completion', [tabs(code), suggestions], 10);
   });
 });
