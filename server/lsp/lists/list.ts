@@ -161,7 +161,7 @@ async function list(
     },
     request: (record, state) => {
       let details = trackDetails?.(record, state);
-      if (details && connection.labelsReadUntil > startedAt)
+      if (trackDetails && connection.labelsReadUntil > startedAt)
         details = { ...details, sharedLink: true };
       events.request(requestToJson(record, Number), state, details, record.arriving);
       if (state === 'done' && provesRangeStream(record)) connection.noteStream?.('streamed');

@@ -23,7 +23,7 @@ it("marks a list's requests only while completion reads labels", async () => {
     const params = { listId: 'a', query: query(), follow: false, confirmed: true, cells: true };
     await client.request('etcdList/list', params);
     const events = client.events.splice(0);
-    return events.some(({ body }) => body.kind === 'request' && body.details?.sharedLink);
+    return events.every(({ body }) => body.kind !== 'request' || body.details?.sharedLink);
   }
   expect(await isShared()).toBe(false);
 
