@@ -171,13 +171,13 @@ function isIncomplete({ changes, unsearched }: History, { limit }: HistoryPlan):
 }
 
 function recoverHint({ namespace, name }: Change, plan: HistoryPlan, context: Context): string {
-  const place = namespace === '' ? [] : ['-n', namespace];
-  const command = (object: string): string =>
-    sameSourceCommand(['recover', object, ...place], plan, context);
-  if (!isPrefix(plan.request))
-    return `to get it back: ${command(`${plan.request.resource}/${name}`)}`;
+  const { request } = plan;
+  const command = (object: string, place: string): string =>
+    sameSourceCommand(['recover', object, ...(place === '' ? [] : ['-n', place])], plan, context);
+  if (!isPrefix(request))
+    return `to get it back: ${command(`${request.resource}/${name}`, namespace)}`;
   // A key does not show how its resource is called, and the last deletion is often a workload's Pod.
-  return `to get an object back, fill in RESOURCE/NAME: ${command('RESOURCE/NAME')}`;
+  return `to get an object back, fill in: ${command('RESOURCE/NAME', request.namespace || 'NAMESPACE')}`;
 }
 
 function lastStateCommand(change: Change, plan: HistoryPlan, context: Context): string {

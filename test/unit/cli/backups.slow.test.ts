@@ -101,8 +101,9 @@ it('looks for Events at the revision that is served', async () => {
 
 it('says that the command to recover a key of a prefix must be filled in', async () => {
   expect((await run('history /registry/ -n shop --deleted', whole)).said).toContain(
-    'fill in RESOURCE/NAME: etcd-list recover RESOURCE/NAME -n shop',
+    'fill in: etcd-list recover RESOURCE/NAME -n shop',
   );
+  expect((await run('history /registry/ --deleted', whole)).said).toContain('NAME -n NAMESPACE');
 });
 
 it('says once that a data file has no checksum', async () => {
