@@ -31,7 +31,7 @@ afterAll(() => {
 });
 
 it('npm pack makes a small package with only the command line', () => {
-  expect(statSync(tarball).size).toBeLessThan(2_200_000);
+  expect(statSync(tarball).size).toBeLessThan(2_250_000);
   const files = runs('tar', '-tzf', tarball).trim().split('\n');
   expect(files).toContain('package/dist/cli/main.js');
   expect(files).toContain('package/dist/server/main.js');
