@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { concatBytes, utf8 } from '#common/bytes';
 import type { WantedForm } from '#engine/kube/convert/convert';
@@ -200,9 +201,9 @@ describe('a search', () => {
 });
 
 /** The strings and numbers of the printed JSON, with their paths. */
-function printedStrings(json: unknown, path = ''): (readonly [string, string | number])[] {
+function printedStrings(json: unknown, path = ''): (readonly [string, string | number | bigint])[] {
   if (/^\.metadata\.resourceVersion$|\.fieldsV1$/.test(path)) return [];
-  if (typeof json === 'number') return [[path.slice(1), json]];
+  if (typeof json === 'number' || typeof json === 'bigint') return [[path.slice(1), json]];
   if (typeof json === 'string') return [[path.slice(1), json.replace(/\(masked\)$/, '')]];
   if (Array.isArray(json)) return json.flatMap((each, i) => printedStrings(each, `${path}[${i}]`));
   return Object.entries(json ?? {}).flatMap(([name, each]) =>
@@ -219,7 +220,8 @@ describe('a search and the printed JSON', () => {
   const printed = values.map((value) => {
     const whole = toPrintable(decodeObject(value, fields), { key: KEY, modRevision: 7n }).value;
     const text = jsonText(whole, 'compact', 'kubectl');
-    return { value, strings: printedStrings(JSON.parse(text)) };
+    // JSON.parse would round integers above 2^53.
+    return { value, strings: printedStrings(parse(text, { intAsBigInt: true })) };
   });
   const anyPrinted = fc.constantFrom(...printed);
 
