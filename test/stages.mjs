@@ -92,8 +92,6 @@ export const BREADTH = [
   }),
   tests('macos', ['package'], ['.ci/with-node', '24', '.ci/like-macos', 'npm', 'test'], {
     env: quick,
-    // There is no Go on this PATH.
-    skips: ['test/unit/selectors/language/manifest/selectorFields.test.ts'],
   }),
   stage('coverage', ['package'], ['npm', 'run', 'test:coverage']),
   vitest('drill-others', onOtherKubernetes, projects('drill-others'), others),
