@@ -51,7 +51,6 @@ export const EACH_COMMIT = [
   get('vscode'),
   get('oracle'),
   get('kubernetes'),
-  get('duckdb'),
   get('helm'),
   get('client-go', ['get-oracle']),
   tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
@@ -59,15 +58,16 @@ export const EACH_COMMIT = [
     // With `--all`, one test runs kubectl.
     after: ['get-kubernetes'],
   }),
-  vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp')),
+  vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp'), {
+    shortened: quick,
+  }),
   vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
   vitest('cluster', [...onKubernetes, ...clients], projects('cluster')),
   vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
-  vitest('install', ['get-kubernetes'], projects('install')),
-  vitest('duckdb', ['get-duckdb'], projects('duckdb')),
+  vitest('install', ['get-kubernetes'], projects('install'), { shortened: quick }),
   vitest('helm', ['package', 'get-helm'], projects('helm')),
   vitest('compat', ['package'], projects('compat')),
   vitest('linux', ['package'], projects('linux')),
@@ -77,9 +77,10 @@ export const EACH_COMMIT = [
   stage('unused', ['generated'], node('test/unused.mjs')),
 ];
 
-/** What `--all` adds: other systems, other releases, other projects' manifests, and the floors of coverage. */
+/** What `--all` adds: other systems, other releases, DuckDB, other projects' manifests, and the floors of coverage. */
 export const BREADTH = [
   get('nodes'),
+  get('duckdb'),
   get('older-vscode', ['get-vscode']),
   get('older-helm'),
   // After the oracle, Go's build cache has half of the newest API server.
@@ -104,5 +105,6 @@ export const BREADTH = [
   }),
   vitest('windows', ['get-nodes'], projects('windows'), { after: ['install'] }),
   vitest('helm-older', ['package', 'get-older-helm'], projects('helm'), others),
+  vitest('duckdb', ['get-duckdb'], projects('duckdb')),
   stage('corpus', [], node('test/corpus/run.mjs')),
 ];

@@ -8,6 +8,7 @@ import type { History } from '#protocol/history';
 import { etcdMissing, etcdVersions, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 import { seeded } from '../support/seeded';
+import { bySize } from '../support/testSize';
 import { runCommand } from './inProcess';
 
 const MAPS = '/registry/configmaps/';
@@ -42,7 +43,9 @@ async function history(words: string, source: string): Promise<History> {
   return JSON.parse(stdout) as History;
 }
 
-describe.each(etcdVersions)('etcd %s', (version) => {
+const versions = bySize(['3.4', '3.7'] as const, etcdVersions);
+
+describe.each(versions)('etcd %s', (version) => {
   if (etcdMissing(version)) return;
 
   it("equals etcd's own watch after random writes and compactions", async () => {

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
+import { isFull } from '../support/testSize';
 import { npmInBox, packedClone } from './box';
 
 /** Tests every way to install the command line, from a clean clone into folders outside it. */
@@ -118,8 +119,10 @@ describe('after npm install -g', () => {
   );
 });
 
-it('npm install of the git URL builds an etcd-list that npx runs', () => {
-  npmIn('git', 'install', `git+${pathToFileURL(clone).href}`);
-  const output = npmIn('git', 'exec', '--no-install', '--', 'etcd-list', '--version');
-  expect(output.split('\n')).toContain(version);
-});
+// This installs all packages and builds once more, so only `--all` runs it.
+if (isFull)
+  it('npm install of the git URL builds an etcd-list that npx runs', () => {
+    npmIn('git', 'install', `git+${pathToFileURL(clone).href}`);
+    const output = npmIn('git', 'exec', '--no-install', '--', 'etcd-list', '--version');
+    expect(output.split('\n')).toContain(version);
+  });

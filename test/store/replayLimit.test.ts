@@ -8,11 +8,14 @@ import { allEtcdVersions, etcdMissing, startEtcd } from '../support/etcdServer';
 import { startFaultProxy } from '../support/faultProxy';
 import { follow, openEtcd } from '../support/followedList';
 import { startGrpcProxy } from '../support/grpcProxy';
+import { bySize } from '../support/testSize';
 import { PATIENT, runningWatch } from '../unit/cli/runningWatch';
 
 const APP = { resource: '/app/' };
 
-describe.each(allEtcdVersions)('on etcd %s', (version) => {
+const versions = bySize(['3.4', '3.7'] as const, allEtcdVersions);
+
+describe.each(versions)('on etcd %s', (version) => {
   const test = it.skipIf(etcdMissing(version));
 
   async function start() {

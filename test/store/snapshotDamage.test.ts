@@ -15,6 +15,7 @@ import {
   withoutHash,
   writeUpTo,
 } from '../support/snapshotDamage';
+import { bySize } from '../support/testSize';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
 const file = join(folder, 'snapshot.db');
@@ -29,7 +30,9 @@ function saveForUnitTests(snapshots: readonly Buffer[]): void {
   writeFileSync(path, brotliCompressSync(json));
 }
 
-describe.each(allEtcdVersions)('the snapshots of etcd %s', (version) => {
+const versions = bySize(['3.4', '3.7'] as const, allEtcdVersions);
+
+describe.each(versions)('the snapshots of etcd %s', (version) => {
   describe.skipIf(etcdMissing(version))('', () => {
     let snapshots: Buffer[];
     let defragmented: Buffer;
