@@ -23,7 +23,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** `RECORD_SNAPSHOTS=1` saves the snapshots of etcd 3.6 for the unit tests. */
+/** `RECORD_SNAPSHOTS=1 TEST_SIZE=full` saves the snapshots of etcd 3.6 for the unit tests. */
 function saveForUnitTests(snapshots: readonly Buffer[]): void {
   const json = JSON.stringify(snapshots.map((bytes) => bytes.toString('latin1')));
   const path = join(import.meta.dirname, '../unit/engine/sources/snapshot/written.json.br');
