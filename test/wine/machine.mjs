@@ -27,9 +27,9 @@ const COMMAND_TIMEOUT_MS = 3_600_000;
 const cache = join(cacheDir(), 'wine');
 const prngSource = join(import.meta.dirname, 'processPrng.c');
 
-/** Debian has them in the packages wine, wine64 and gcc-mingw-w64-x86-64-win32. */
+/** Debian has them in the packages wine, wine64, gcc and gcc-mingw-w64-x86-64-win32. */
 export const missingPrograms = () =>
-  ['wine', COMPILER].filter((program) => spawnSync(program, ['--version']).error);
+  ['wine', 'gcc', COMPILER].filter((program) => spawnSync(program, ['--version']).error);
 
 const hashOf = (...parts) => createHash('sha256').update(parts.join()).digest('hex').slice(0, 12);
 
@@ -113,6 +113,8 @@ export function startMachine() {
     copy(join(installed, entry.name), join(prefix, entry.name));
   }
   const driveC = join(prefix, 'drive_c');
+  const sendmsg = join(prefix, 'sendmsg.so');
+  execFileSync('gcc', ['-shared', '-fPIC', '-o', sendmsg, join(import.meta.dirname, 'sendmsg.c')]);
   // The server stays between two commands, and ends by itself a minute after the last one.
   execFileSync('wineserver', ['--persistent=60'], { env: environmentOf(prefix), stdio: 'ignore' });
 
@@ -121,7 +123,7 @@ export function startMachine() {
     // Windows' Node.js cannot use a pipe or a file that Linux has opened.
     const child = spawn('wine', ['cmd', '/c', `${line} <NUL >C:\\output.txt 2>&1`], {
       cwd,
-      env: { ...environmentOf(prefix), ...variables },
+      env: { ...environmentOf(prefix), LD_PRELOAD: sendmsg, ...variables },
       stdio: 'ignore',
       timeout: COMMAND_TIMEOUT_MS,
     });
