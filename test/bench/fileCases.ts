@@ -148,7 +148,7 @@ const kubeLinterFindings = fromJson((json) => {
 export function* lint(scale: number, dir: string): Generator<Case> {
   yield lintRepository(dir);
   const [apps, folder] = [Math.ceil(1000 * scale), join(dir, 'manifests')];
-  writeManifests(folder, apps);
+  writeManifests([folder], apps);
   yield {
     name: `lint of ${thousands(2 * apps)} files with one wrong Service`,
     ours: etcdList(['lint', folder, '-ojson'], ourFindings),
@@ -236,29 +236,43 @@ spec:
 const WRONG_FILE = 'app-0-service.yaml';
 const FINDING = `${WRONG_FILE}: selects-no-pod`;
 
-function writeManifests(folder: string, apps: number): void {
-  mkdirSync(folder, { recursive: true });
+/** Writes a Deployment and a Service for each app. The wrong Service is in the first folder. */
+function writeManifests(folders: readonly [string, ...string[]], apps: number): void {
+  for (const folder of folders) mkdirSync(folder, { recursive: true });
   for (let i = 0; i < apps; i++) {
+    const folder = folders[i % folders.length]!;
     writeFileSync(join(folder, `app-${i}.yaml`), deployment(`app-${i}`));
     writeFileSync(join(folder, `app-${i}-service.yaml`), service(`app-${i}`));
   }
-  writeFileSync(join(folder, WRONG_FILE), service('app-0', 'shoq'));
+  writeFileSync(join(folders[0], WRONG_FILE), service('app-0', 'shoq'));
 }
 
-export function* editor(scale: number, dir: string): Generator<Case> {
-  const client = join(import.meta.dirname, 'firstFinding.mjs');
-  const [apps, folder] = [Math.ceil(1000 * scale), join(dir, 'manifests')];
-  writeManifests(folder, apps);
-  yield {
-    name: `language server: first finding across ${thousands(2 * apps)} files`,
+function firstFinding(files: string, workspace: string, wrongFolder: string): Case {
+  const client = [join(import.meta.dirname, 'firstFinding.mjs'), programs.languageServer];
+  return {
+    name: `language server: first finding across ${files}`,
     ours: {
       name: 'the language server',
-      command: [process.execPath, client, programs.languageServer, join(folder, WRONG_FILE)],
+      command: [process.execPath, ...client, workspace, join(wrongFolder, WRONG_FILE)],
       answer: wholeText,
     },
     peers: [],
     expected: FINDING,
   };
+}
+
+const TEAMS = 100;
+
+export function* editor(scale: number, dir: string): Generator<Case> {
+  const [apps, folder] = [Math.ceil(1000 * scale), join(dir, 'manifests')];
+  writeManifests([folder], apps);
+  yield firstFinding(`${thousands(2 * apps)} files in one folder`, folder, folder);
+
+  const workspace = join(dir, 'teams');
+  const team = (i: number): string => join(workspace, `team-${i}`);
+  writeManifests([team(0), ...Array.from({ length: TEAMS - 1 }, (_, i) => team(i + 1))], apps);
+  yield firstFinding(`${thousands(2 * apps)} files in ${TEAMS} folders`, workspace, team(0));
+
   const typing = [join(import.meta.dirname, 'typing.mjs'), programs.languageServer];
   const files = [WRONG_FILE, 'app-0.yaml'].map((name) => join(folder, name));
   yield {
