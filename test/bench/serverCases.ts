@@ -221,6 +221,7 @@ export async function* context(scale: number): AsyncGenerator<Case> {
         ours: etcdList(['get', 'pods', '-okubectl', '--context=test', kubeconfig], tableNames),
         floor: kubectl('kubectl get --raw', '--raw=/api/v1/pods'),
         peers: [{ ...kubectl('kubectl', 'pods', '-A'), answer: tableNames }],
+        since: '1.1.0',
       };
     } finally {
       await server.stop();
