@@ -141,8 +141,12 @@ describe.skipIf(etcdMissing('3.7'))('with etcd', () => {
       await rowMenu(code, /^deployments/, 'Show deleted objects', treeRow(code, deleted));
       const unsaved = code.page.locator('.tab.dirty').first();
       await rowMenu(code, deleted, 'Show manifests for recovery', unsaved);
-      expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('deployment/search');
+      expect(await editorShows(code, '# Printed 1 of 1 object')).toContain('Keep the disks');
       await code.screenshot('manifests for recovery');
+      // The objects are named below the manifests.
+      await code.page.locator('.view-line', { hasText: 'Printed' }).first().click();
+      await code.page.keyboard.press('Control+End');
+      await editorShows(code, 'deployment/search');
     });
 
     it('offers the recovery of a volume on its row, and warns above its YAML', async () => {
