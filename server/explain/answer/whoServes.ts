@@ -54,8 +54,8 @@ function usualServer({ likely, otherwise }: Plans, work?: EtcdPages): Server | u
   }
   const scanned = work && scannedObjects(likely, work);
   const scans = scanned ? `, which scans ${objectsText(exactly(scanned), asked.resource)}` : '';
-  const needs = otherwise ? ' That needs a snapshot of the revision.' : '';
-  return { text: `${who} answers this from its watch cache${scans}.${needs}` };
+  const fallback = otherwise ? ' If that cache lacks the revision, it reads etcd.' : '';
+  return { text: `${who} answers this from its watch cache${scans}.${fallback}` };
 }
 
 /** Undefined where the cache scans other objects than those of the range, or some of them twice. */

@@ -28,7 +28,7 @@ describe('whoServes', () => {
     [
       'v1.34.3',
       { resourceVersion: '7', resourceVersionMatch: 'Exact' },
-      '1.34 probably answers this from its watch cache, which scans 250 Pods. That needs a snapshot of the revision',
+      '1.34 probably answers this from its watch cache, which scans 250 Pods. If that cache lacks the revision, it reads etcd',
     ],
   ])('follows the rules of %s for %o', (version, overrides, expected) => {
     expect(whoServes(list(overrides), { version }, { requests: 1 }, WORK)).toBe(
@@ -43,7 +43,7 @@ describe('whoServes', () => {
     ],
     [
       'v1.38.0',
-      '1.38 probably answers this from its watch cache. That needs a snapshot of the revision',
+      '1.38 probably answers this from its watch cache. If that cache lacks the revision, it reads etcd',
     ],
   ])('gives only the sum of keys for a walk on %s', (version, expected) => {
     expect(
