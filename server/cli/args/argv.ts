@@ -30,13 +30,23 @@ export function normalizeArgv(argv: readonly string[], program: Command): string
   return withDemoSeparator([...ordered, ...tail], program);
 }
 
-/** etcdctl's `--prefix` has no value, and its `-w` has one, which gets the advice for `--write-out`. */
+/**
+ * etcdctl's `--prefix` has no value, and its `-w` has one, which gets the advice for `--write-out`.
+ * Without a key, the word after `--prefix` is its value, even `-old`, unless it is a flag's name.
+ */
 function withEtcdctlSpellings(words: string[], flags: ReadonlyMap<string, Option>): string[] {
   if (words[0] !== 'get' && words[0] !== 'history') return words;
+  const isValue = (at: number): boolean =>
+    flags.get(words[at - 1] ?? '')?.required === true && words[at - 1] !== '--prefix';
+  const hasKey = words.some((word, at) => at > 0 && !word.startsWith('-') && !isValue(at));
+  const isWriteOut = (word: string): boolean => isEtcdctlFormat(/^-w=?(.*)/.exec(word)?.[1] ?? '');
+  const isFlag = (word: string): boolean =>
+    hasKey ? /^--?[a-z]/i.test(word) : flags.has(word.replace(/=.*/s, '')) || isWriteOut(word);
   return words.map((word, at) => {
-    if (flags.get(words[at - 1] ?? '')?.required && words[at - 1] !== '--prefix') return word;
-    if (isEtcdctlFormat(/^-w=?(.*)/.exec(word)?.[1] ?? '')) return '--write-out';
-    const lacksValue = /^--?[a-z]/i.test(words[at + 1] ?? '--end');
+    if (isValue(at)) return word;
+    if (isWriteOut(word)) return '--write-out';
+    const next = words[at + 1];
+    const lacksValue = next === undefined || isFlag(next);
     return word === '--prefix' && lacksValue ? '--key-is-prefix' : word;
   });
 }

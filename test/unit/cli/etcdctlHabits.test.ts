@@ -30,6 +30,9 @@ it.each([
   ['/ --prefix --keys-only', ['/barn', '/barn/cow', POD]],
   ['--prefix true --keys-only', ['true']],
   ['--prefix=-a --keys-only', ['-a']],
+  ['--prefix -a --keys-only --limit 5', ['-a']],
+  ['--prefix -l5 --keys-only', []],
+  ['--prefix --limit=5 --keys-only /bar', ['/barn', '/barn/cow']],
   ['/registry/pods/ --keys-only', [POD]],
   ['pods --keys-only', [POD]],
   ['pods --keys-only --contains --prefix', []],
@@ -40,6 +43,8 @@ it.each([
 
 it.each([
   ['--prefix --keys-only', 'For every key, use --prefix='],
+  ['--prefix --limit=5', 'For every key, use --prefix='],
+  ['--prefix -wjson', '-o json'],
   ['/a /b --prefix', 'leave out "/b"'],
   ['/a /b', 'no key ranges'],
   ['greeting', 'add --prefix'],
