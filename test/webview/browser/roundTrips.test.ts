@@ -148,7 +148,8 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await last.locator('.matches').textContent()).toBe('37');
     expect(await last.locator('title').textContent()).toContain('but not evaluated: 2,799 keys');
     expect(await panel.page.locator('.chart .unused').count()).toBe(1);
-    expect(await panel.page.locator('.chart-box .legend').innerText()).toContain('evaluated');
+    const legend = await panel.page.locator('.chart-box .legend > span').allInnerTexts();
+    expect(legend).toEqual(['matched', 'evaluated', 'not needed']);
   });
 
   const strip = () => panel.page.locator('.strip').first();

@@ -4,11 +4,11 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import { chartContent, type ChartContent } from '../chartContent';
 import { keyRangeOf } from '../keyRange';
 import { isPinned } from '../pinnedRun';
-import { requestsOf } from '../run';
+import { requestsOf, type Run } from '../run';
 import { hidesRun } from '../state';
 import { whyInShort } from '../whyRun';
 import { PageBars, useWidth } from './pageBars';
-import { KeyStrip } from './strips';
+import { KeyStrip, unusedName } from './strips';
 import { focusById, type ViewProps } from './view';
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
@@ -67,7 +67,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
               <span class="chevron" aria-hidden="true" />
             </button>
             <p class="chart-sizes">{shown?.line}</p>
-            {shown && legendOf(shown, range !== undefined)}
+            {run && shown && legendOf(shown, run, range !== undefined)}
           </div>
           {width > 0 && bars}
         </div>
@@ -80,7 +80,7 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
 }
 
 /** Without a range, as in an old run, a bar may include keys that were not evaluated. */
-function legendOf({ drawing }: ChartContent, hasRange: boolean): VNode {
+function legendOf({ drawing }: ChartContent, run: Run, hasRange: boolean): VNode {
   const { hasMatches, pages, pinned = [], clientPages = [] } = drawing;
   const item = (name: string, text: string): VNode => (
     <span>
@@ -93,7 +93,7 @@ function legendOf({ drawing }: ChartContent, hasRange: boolean): VNode {
       {pinned.length > 0 && item('outline', 'pinned run')}
       {hasMatches && item('matched', 'matched')}
       {item('fetched', hasRange ? 'evaluated' : 'fetched')}
-      {pages.some(({ unused = 0 }) => unused > 0) && item('unused', 'not evaluated')}
+      {pages.some(({ unused = 0 }) => unused > 0) && item('unused', unusedName(run))}
       {clientPages.includes(2) && item('page-start', 'next page of the client')}
       {pages.some(({ asked, keys }) => asked > keys) && item('asked', 'asked for, not read')}
     </p>

@@ -63,12 +63,15 @@ function ticksOf({ steps }: KeyRange, whole: number): number[] {
   });
 }
 
-function keyParts({ evaluated, unused, unread, refetched }: KeyRange, { phase }: Run): Part[] {
+/** The name of the hatched keys, in the strip and in the chart's legend. */
+export const unusedName = ({ phase }: Run): string =>
+  phase === 'done' ? 'not needed' : 'not evaluated';
+
+function keyParts({ evaluated, unused, unread, refetched }: KeyRange, run: Run): Part[] {
   const again = refetched > 0 ? ` (${thousands(refetched)} fetched again)` : '';
-  const why = phase === 'done' ? 'not needed' : 'not evaluated';
   return [
     { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} evaluated${again}` },
-    { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${why}` },
+    { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${unusedName(run)}` },
     unread === undefined
       ? { kind: 'open', size: 1 + evaluated * OPEN_END_SHARE, label: 'end unknown' }
       : { kind: 'unread', size: unread, label: `${thousands(unread)} not read` },
