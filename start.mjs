@@ -21,6 +21,7 @@ What to try next
   see the 100 Pods      node start.mjs demo get pods -l app=nginx --limit=100
   another selector      node start.mjs demo get pods -l "tier in (batch,cache),app!=nginx" --limit=100
   all pages             node start.mjs demo get pods -l app=nginx --limit=100 --follow
+  your own cluster      node start.mjs get pods -n NAMESPACE -l KEY=VALUE --limit=2 --context .
   your own etcd         node start.mjs get pods --endpoints 127.0.0.1:2379 --limit=100
   every option          node start.mjs --help
   inside VS Code        npm run package, then code --install-extension ${name}-${version}.vsix
