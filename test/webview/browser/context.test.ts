@@ -142,6 +142,21 @@ describe.skipIf(noBrowser)('the panel', () => {
       expect(await textOf('.served-by')).toBe("A stopped list has no chart of etcd's pages.");
     });
 
+    it("says why a stored run without etcd's pages has no chart", async () => {
+      await open(withContext({}));
+      await panel.host.tell('showPast', {
+        at: data.now,
+        connection: 'prod',
+        query: emptyQuery,
+        requests: [],
+        pages: [served.page(1)],
+        total: served.servedTotal(served.fromCache),
+      });
+      expect(await textOf('.served-by')).toBe(
+        "etcd's pages were not stored with this run. Run it again to work them out.",
+      );
+    });
+
     it('says in one line why it draws nothing', async () => {
       await open(withContext({}));
       panel.host.handlers.etcdCost = () =>

@@ -119,10 +119,11 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
 }
 
 /** Who serves the list, and what it takes from etcd or why that is unknown. */
-function etcdText({ etcdCost, isWorkingOut, phase }: Run): string {
+function etcdText({ etcdCost, isWorkingOut, phase, past }: Run): string {
   if (isWorkingOut) return "Working out etcd's pages…";
   if (etcdCost) return etcdCostText(etcdCost);
-  return phase === 'stopped' ? "A stopped list has no chart of etcd's pages." : '';
+  if (phase === 'stopped') return "A stopped list has no chart of etcd's pages.";
+  return past ? "etcd's pages were not stored with this run. Run it again to work them out." : '';
 }
 
 function CountersLink(view: ViewProps & { readonly run: Run }): VNode | null {
