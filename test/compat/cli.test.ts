@@ -419,12 +419,14 @@ describe('connections', () => {
     expect(result.stdout).not.toBe('');
   });
 
-  it('doctor and get exit with 1 when nothing listens', async () => {
+  it('doctor and get exit with 1 when nothing listens, also for an unknown resource', async () => {
     const env = { ...(await elsewhere()), ETCDCTL_DIAL_TIMEOUT: '1s' };
-    const [doctor, get] = await Promise.all([
+    const [doctor, get, unknown] = await Promise.all([
       cli.run(['doctor'], { env }),
       cli.run(onePod, { env }),
+      cli.run(['get', 'unicorns'], { env }),
     ]);
+    expect(unknown.code).toBe(exitCodes.failed);
     expect(doctor.code).toBe(exitCodes.failed);
     expect(doctor.stdout).not.toBe('');
     expect(get).toMatchObject({ code: exitCodes.failed, stdout: '' });

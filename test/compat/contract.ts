@@ -108,7 +108,7 @@ export const contextFlags = words('--context=prod --kubeconfig=kubeconfig');
 /** Commands that take them, each with other flags that no other test passes. */
 export const contextCommands = {
   get: [],
-  run: [],
+  run: words('--server-counters'),
   resources: [],
   usage: [],
   audit: words('--print-query=duckdb --requests --suffered --slow=50ms --status=429'),
@@ -148,6 +148,8 @@ export const failures = {
   'get unicorns': exitCodes.usage,
   'get pods --no-such-flag': exitCodes.usage,
   'get pods --contains=': exitCodes.usage,
+  'get pods --shard-selector=shardRange()': exitCodes.usage,
+  'get --prefix --keys-only': exitCodes.usage,
   'compare pods --limit=2': exitCodes.usage,
   'usage --exact': exitCodes.usage,
   'resources --storage': exitCodes.usage,
@@ -167,7 +169,7 @@ export const fileFailures = {
 export const tables = {
   get: 'NAMESPACE NAME AGE REVISION SIZE',
   getKubectl: 'NAMESPACE NAME READY STATUS RESTARTS AGE REVISION SIZE',
-  getWide: 'NAMESPACE NAME AGE REVISION SIZE LABELS',
+  getWide: 'NAMESPACE NAME AGE REVISION SIZE LABELS READY STATUS',
   getSearch: 'NAMESPACE NAME AGE REVISION SIZE FOUND IN',
   getPrefix: 'KEY REVISION SIZE',
   getPrefixWide: 'KEY REVISION SIZE KIND LEASE',
@@ -241,6 +243,12 @@ export const receipt = {
     ...each('number', 'requests rows'),
     etcd: each('number', 'lists fetched evaluated returned requests'),
     watchCache: each('number', 'lists evaluated returned'),
+  },
+  /** `workedOut` of `apiServer`. Without `etcd`, it has `why`. */
+  workedOut: {
+    etcd: { ...each('number', 'keys evaluated'), pages: [each('number', 'limit keys')] },
+    ownRequests: [each('number', 'rows bytes durationMs')],
+    summary: 'string',
   },
   query: { name: 'string', request: 'string', line: 'number' },
   run: { way: 'string', round: 'number' },

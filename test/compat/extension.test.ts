@@ -27,7 +27,7 @@ import { chartContent } from '../../webview/panel/chartContent';
 import { allColumns } from '../../webview/panel/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/exporters';
 import { reservePort } from '../support/ports';
-import { figureTexts } from '../../webview/panel/pinnedRun';
+import { figuresOf, figureTexts } from '../../webview/panel/pinnedRun';
 import { readSaved } from '../../webview/panel/savedState';
 import { initialState } from '../../webview/panel/state';
 import { sentenceOf } from '../../webview/panel/totalsText';
@@ -324,6 +324,29 @@ describe("the state of the panel's tab", () => {
     const pageSizes = chartContent(run!)?.drawing.pages.map(({ keys }) => keys);
     expect(pageSizes).toEqual([10, 20, 40, 80, 160, 320, 640]);
     expect(figureTexts(pinned!)).toEqual(['7 requests', '635 keys', '1.7 MB']);
+  });
+
+  // Both samples are from VS Code's storage, after that release listed 200 Pods of Kubernetes 1.34.
+  it('of 1.0.0 restores the last and the pinned run on an etcd', () => {
+    const state = panelStates['1.0.0 on an etcd'];
+    const { run, pinned } = open(state);
+    expect(run).toMatchObject({ requests: state.run.entry.requests, total: state.run.entry.total });
+    expect(sentenceOf(run!)).toBe('5 Pods took 4 requests · 75 keys read · 67.5 kB · 114 ms');
+    expect(chartContent(run!, pinned)?.drawing).toMatchObject({
+      pages: [5, 10, 20, 40].map((keys) => ({ keys })),
+      pinned: [2, 4, 8, 16].map((keys) => ({ keys })),
+    });
+    expect(figureTexts(pinned!)).toEqual(['4 requests', '30 keys', '27.1 kB']);
+  });
+
+  it("of 1.0.0 restores the last and the pinned run on a context, with the server's counters", () => {
+    const state = panelStates['1.0.0 on a context'];
+    const { run, pinned } = open(state);
+    const { pages, total } = state.run.entry;
+    expect(run).toMatchObject({ pages, total: { counts: total.counts } });
+    expect(sentenceOf(run!)).toBe('10 Pods in 2 requests to the API server · 14.4 kB · 284 ms');
+    expect(figureTexts(figuresOf(run!))).toEqual(['2 requests', '150 keys', '14.4 kB']);
+    expect(figureTexts(pinned!)).toEqual(['1 request', '30 keys', '3.0 kB']);
   });
 
   it('of 1.0.0 restores the new figures of a request and of the total', () => {

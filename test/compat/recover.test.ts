@@ -117,6 +117,15 @@ it.each<[string, (shop: Shop) => void, string]>([
     'vault',
   ],
   [
+    'a claim is lost',
+    ({ put }) =>
+      put('v1', 'PersistentVolumeClaim', 'shop/data', {
+        spec: { volumeName: 'disk' },
+        status: { phase: 'Lost' },
+      }),
+    'Lost',
+  ],
+  [
     'a second root has keys of it',
     ({ put }) => put('route.openshift.io/v1', 'Route', 'shop/web', {}, '/openshift.io'),
     '/openshift.io',

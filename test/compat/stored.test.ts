@@ -5,6 +5,7 @@ import { latin1, utf8 } from '#common/bytes';
 import { Permission_Type } from '#engine/etcd/rpc/generated/rpc_pb';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { cli } from '../cli/process';
+import { END, range } from '../support/shards';
 import { etcdRefusals, startFakeEtcd } from '../unit/engine/etcd/fakeEtcd';
 import * as contract from './contract';
 import { each, expectShape } from './shape';
@@ -184,6 +185,48 @@ it.each([
   const result = await cli.run(['get', ...args.split(' '), `--endpoints=${endpoint}`]);
   expect(result.code, result.stderr).toBe(0);
   expect(lines(result.stdout).map((row) => row.split(' ')[0])).toEqual(['KEY', key]);
+});
+
+it.each([
+  ['/farm/barn -oname', '/farm/barn/cow'],
+  ['/farm/barn/cow -oname', '/farm/barn/cow'],
+  ['--prefix /farm/ba -oname', '/farm/barn /farm/barn/cow'],
+  ['/farm/ba --prefix --keys-only', '/farm/barn /farm/barn/cow'],
+  ['--prefix=-a --keys-only', '-a'],
+])('get %s prints %s', async (args, keys) => {
+  const { store, endpoint } = await startEtcd();
+  for (const key of ['-a', '/farm/barn', '/farm/barn/cow']) store.put(utf8(key), utf8('v'));
+  const result = await cli.run(['get', ...args.split(' '), `--endpoints=${endpoint}`]);
+  expect([outcome(result), lines(result.stdout)]).toEqual([0, keys.split(' ')]);
+});
+
+describe('a shard', () => {
+  /** It has the namespace `default`, but not `kube-system`. */
+  const shard = range('e', END, 'namespace');
+
+  async function namesOf(args: string[], input = ''): Promise<string[]> {
+    const { store, endpoint } = await startEtcd();
+    for (const name of ['default', 'kube-system']) {
+      const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: name } };
+      store.put(utf8(`/registry/configmaps/${name}/${name}`), utf8(JSON.stringify(map)));
+    }
+    const result = await cli.run([...args, '-oname', `--endpoints=${endpoint}`], { input });
+    expect(outcome(result)).toBe(0);
+    return lines(result.stdout);
+  }
+
+  it('is selected by get', async () => {
+    expect(await namesOf(['get', 'cm', '--shard-selector', shard])).toEqual(['configmap/default']);
+  });
+
+  it('is selected by list and GET in a query file', async () => {
+    const queries = [
+      `list cm --shard-selector "${shard}"`,
+      `GET /api/v1/configmaps?shardSelector=${encodeURIComponent(shard)}`,
+    ];
+    const names = await namesOf(['run', '-'], queries.join('\n###\n'));
+    expect(names).toEqual(['configmap/default', 'configmap/default']);
+  });
 });
 
 it('get --revision exits with 3 for a compacted revision', async () => {
