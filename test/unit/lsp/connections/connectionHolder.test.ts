@@ -100,3 +100,22 @@ it('sends a status only if the gate changes', () => {
   for (const on of [true, false, false]) holder.setGate(on);
   expect(publish).toHaveBeenCalledOnce();
 });
+
+it('opens the demo without trust, and nothing else', async () => {
+  const holder = new ConnectionHolder(() => undefined);
+  const opening = vi.fn(() => Promise.resolve(fakeConnection('demo')));
+  await expect(holder.replace('a', opening, signal)).rejects.toThrow('Trust this workspace');
+  expect(opening).not.toHaveBeenCalled();
+  await holder.replaceByDemo(opening, signal);
+  expect(holder.required().name).toBe('demo');
+});
+
+it('closes its connection when the server ends, and sends no more status', async () => {
+  const { holder, publish, open } = startHolder();
+  const connection = fakeConnection('a');
+  await open(connection);
+  publish.mockClear();
+  holder.end();
+  holder.setGate(false);
+  expect([connection.closed.aborted, publish.mock.calls]).toEqual([true, []]);
+});

@@ -4,6 +4,7 @@ import { EtcdError } from '#engine/etcd/errors';
 import { createFeatureChecker } from '#engine/etcd/features';
 import type { EtcdReader, MemberStatus } from '#engine/etcd/interfaces';
 import { EtcdConnection } from '#lsp/connections/etcdConnection';
+import type { MeasuredList } from '#lsp/connections/openConnection';
 import { etcdSource } from '#engine/sources/etcdSource';
 import { scriptedError, scriptedEtcd, type ScriptStep } from '../../../support/scriptedEtcd';
 
@@ -157,4 +158,21 @@ it('refuses an etcd that needs a user, if the connection has none', async () => 
   await expect(open.requireAnswer(new AbortController().signal)).rejects.toMatchObject({
     code: 'userEmpty',
   });
+});
+
+it('gives a list the count of its own prefix, and only once', () => {
+  const { open } = connection([answer]);
+  const [pods, nodes] = [Uint8Array.of(1), Uint8Array.of(2)];
+  const measured = { keyPrefix: pods } as unknown as MeasuredList;
+  open.noteMeasured(measured);
+  const taken = [nodes, pods, pods].map((prefix) => open.takeMeasured(prefix));
+  expect(taken).toEqual([undefined, measured, undefined]);
+});
+
+it('sends a status for the first streamed list, but not for each one', () => {
+  const { open, onChange } = connection([answer]);
+  open.noteStream('streamed');
+  open.noteStream('streamed');
+  expect(onChange).toHaveBeenCalledOnce();
+  expect(open.status(true)).toMatchObject({ probeCause: 'list' });
 });

@@ -110,12 +110,15 @@ const OWN_FLAGS = [...connectionFlags, '--context', '--kubeconfig', '--metrics']
 describe('each flag of get', () => {
   it.each(Object.entries(PLACES))('works, warns or is refused in %s', async (place, ask) => {
     const silent: string[] = [];
+    const plainAnswers = new Map<string, Answer>();
     for (const flag of flags) {
       if (place === 'a resource of explain' && OWN_FLAGS.includes(flag)) continue;
       const [plain, flagged] = lists(flag);
       const { isRefused, messages, result } = await ask(flagged);
       if (isRefused || new RegExp(`warning: .*(?:${flag}|of a watch)`).test(messages)) continue;
-      if (JSON.stringify(result) === JSON.stringify((await ask(plain)).result)) silent.push(flag);
+      const without = plainAnswers.get(plain.join()) ?? (await ask(plain));
+      plainAnswers.set(plain.join(), without);
+      if (JSON.stringify(result) === JSON.stringify(without.result)) silent.push(flag);
     }
     expect(silent).toEqual([]);
   });

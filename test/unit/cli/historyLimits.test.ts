@@ -5,17 +5,19 @@ import { MAX_REPLAYED, type History } from '#protocol/history';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { runCommand } from '../../cli/inProcess';
 
-/** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites `/busy/key`. */
+const WRITES_PER_KEY = 100;
+
+/** Writes `/app/kept` twice, deletes `/app/gone`, and then rewrites keys below `/busy/`. */
 async function startBusyEtcd(laterWrites: number) {
   const etcd = await startDemoEtcd();
   onTestFinished(() => etcd.stop());
   const value = utf8('1');
   for (const name of ['gone', 'kept', 'kept']) etcd.store.put(utf8(`/app/${name}`), value);
   etcd.store.delete(utf8('/app/gone'));
-  etcd.store.putAll(
-    utf8('/busy/key'),
-    Array.from({ length: laterWrites }, () => value),
-  );
+  // The demo replays many versions of one key slowly.
+  for (let n = 0; n < laterWrites / WRITES_PER_KEY; n++) {
+    etcd.store.putAll(utf8(`/busy/key${n}`), Array<Uint8Array>(WRITES_PER_KEY).fill(value));
+  }
   return etcd;
 }
 
@@ -70,7 +72,7 @@ it('requires a snapshot above the limit, except for an existing key or recent ch
   expect(await history('/busy/')).toMatchObject({ code: 0, found: 20, replayed: 500 });
 });
 
-it('counts what etcd rereads for a busy key, and stops at the limit', async () => {
+it('counts what etcd rereads for busy keys, and stops at the limit', async () => {
   const history = await start(30_000);
   const stopped = await history('/busy/', '--deleted', '--yes');
   expect(stopped.unsearched).toEqual({

@@ -11,6 +11,7 @@ import { FORMS } from '../../../vectors/language/forms';
 import { placeOf, Unwritten } from '../../../vectors/language/pieces';
 import { labelErrorPlace } from '../../../vectors/language/places';
 import { nothingStored } from './support';
+import { someOf } from '../../../support/testSize';
 
 /** The diagnostics that the editor receives, without a delay or a worker thread. */
 async function published(document: TextDocument): Promise<PublishDiagnosticsParams> {
@@ -61,7 +62,7 @@ describe('the diagnostic for an invalid selector', () => {
   // `test/vectors/language.slow.test.ts` checks the positions of all cases in every form.
   const cases = refused().filter((_, i) => i % 4 === 0);
 
-  it.each(FORMS)('marks the exact characters, written as $name', async (form) => {
+  it.each(someOf(FORMS, 4))('marks the exact characters, written as $name', async (form) => {
     let checked = 0;
     for (const { selector, error } of cases) {
       const written = form.write('label', selector);
