@@ -5,7 +5,7 @@ import { unlessAborted } from '#lsp/failures';
 
 function startRead(parts: Partial<OpenConnection> = {}) {
   const [request, closing] = [new AbortController(), new AbortController()];
-  const connection = { closed: closing.signal, ...parts } as OpenConnection;
+  const connection = { closed: closing.signal, ...parts } as unknown as OpenConnection;
   const reading = onConnection(connection, request.signal, (signal) =>
     unlessAborted(new Promise(() => undefined), signal),
   );
