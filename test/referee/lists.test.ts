@@ -46,6 +46,7 @@ const focuses: readonly Focus[] = [
   {
     family: families.written,
     what: 'with concurrent writes',
+    least: 500,
     toMeet: ['written meanwhile', 'after writes meanwhile', 'three reads or more'],
   },
   {
