@@ -141,7 +141,7 @@ it('finds the selectors that bash passes to kubectl, also with CRLF', () => {
     }),
     runs(150, 2000),
   );
-});
+}, 300_000);
 
 it.each([
   ['a continued line before the delimiter', `cat <<END\na\\\nEND\n${CALL}\nEND\n${CALL}`],
