@@ -156,6 +156,12 @@ describe('gets and lists', () => {
     expect(warnings).toHaveLength(1);
   });
 
+  it('warns in discovery of a definition that it cannot read', async () => {
+    const { get, put } = await serve();
+    put('apiextensions.k8s.io/customresourcedefinitions/carts.shop.test', 'k8s:enc:aescbc:v1:k:x');
+    expect((await get('/apis')).warning).toContain('left out 1 of 1 custom resources');
+  });
+
   it('runs few lists at once, and ends the etcd calls of clients that leave', async () => {
     const { get, gate } = await serve();
     let release = (): void => undefined;

@@ -141,6 +141,17 @@ it('samples labels in a few pages of metadata, and never during a list', async (
   ]);
 });
 
+it('samples labels again as soon as the server is back', async () => {
+  const { client, state } = await connect(LISTS);
+  const events = query({ resource: 'events', labelSelector: 'team=pya' });
+  state.isDown = true;
+  await client.request('etcdList/probe', null);
+  expect(await client.request('etcdList/checkMatches', events)).toEqual([]);
+  state.isDown = false;
+  await client.request('etcdList/probe', null);
+  expect(await client.request('etcdList/checkMatches', events)).toHaveLength(1);
+});
+
 it('estimates a list from a small page, with a budget unless it has a selector', async () => {
   const { client } = await connect(403);
   const measure = (labelSelector: string) =>

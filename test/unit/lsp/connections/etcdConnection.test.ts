@@ -125,6 +125,17 @@ describe('a probe', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
+  it('no longer reports RangeStream as supported during an outage', async () => {
+    const { open, reader } = connection([answer]);
+    await open.probe(new AbortController().signal, 'refresh');
+    expect(open.status(true).rangeStream.answer).toBe('supported');
+    reader.status = () => Promise.reject(scriptedError('unavailable', 'Connection dropped'));
+    await open.probe(new AbortController().signal, 'refresh');
+    const { rangeStream, unreachable } = open.status(true);
+    expect(rangeStream).toEqual({ answer: 'unknown', reason: unreachable!.reason });
+    open.close();
+  });
+
   it('changes nothing if it is cancelled', async () => {
     const { open } = connection([answer]);
     await open.probe(new AbortController().signal, 'refresh');

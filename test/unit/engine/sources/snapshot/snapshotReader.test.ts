@@ -121,6 +121,13 @@ it('reports the alarms as a running etcd does', async () => {
   ]);
 });
 
+it('reads the write of one key at one revision, also from before the compaction', async () => {
+  const key = [put(2, 'first'), put(2, 'second', 1), put(3), put(4)];
+  const reader = await openBuckets({ key, meta: [compactedAt(4)] });
+  expect(latin1(reader.readWrite(utf8('/0002-1'), 2n)!.value)).toBe('second');
+  expect(reader.readWrite(utf8('/0002-1'), 3n)).toBeUndefined();
+});
+
 it('begins at a compaction that was scheduled and has not finished', async () => {
   const meta = [compactedAt(3), compactedAt(5, 'scheduledCompactRev')];
   const reader = await openBuckets({ key: puts(6), meta });
