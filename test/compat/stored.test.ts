@@ -188,14 +188,14 @@ it.each([
 });
 
 it.each([
-  ['/farm/barn -oname', '/farm/barn/cow'],
-  ['/farm/barn/cow -oname', '/farm/barn/cow'],
-  ['--prefix /farm/ba -oname', '/farm/barn /farm/barn/cow'],
-  ['/farm/ba --prefix --keys-only', '/farm/barn /farm/barn/cow'],
+  ['/ranch/barn -oname', '/ranch/barn/cow'],
+  ['/ranch/barn/cow -oname', '/ranch/barn/cow'],
+  ['--prefix /ranch/ba -oname', '/ranch/barn /ranch/barn/cow'],
+  ['/ranch/ba --prefix --keys-only', '/ranch/barn /ranch/barn/cow'],
   ['--prefix=-a --keys-only', '-a'],
 ])('get %s prints %s', async (args, keys) => {
   const { store, endpoint } = await startEtcd();
-  for (const key of ['-a', '/farm/barn', '/farm/barn/cow']) store.put(utf8(key), utf8('v'));
+  for (const key of ['-a', '/ranch/barn', '/ranch/barn/cow']) store.put(utf8(key), utf8('v'));
   const result = await cli.run(['get', ...args.split(' '), `--endpoints=${endpoint}`]);
   expect([outcome(result), lines(result.stdout)]).toEqual([0, keys.split(' ')]);
 });
