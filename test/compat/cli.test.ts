@@ -5,6 +5,7 @@ import { createSecureServer, type ServerHttp2Session } from 'node:http2';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
@@ -98,6 +99,19 @@ describe('get', () => {
     expect(list.items.map(({ kind }) => kind)).toEqual(['Pod', 'Pod']);
     expect(list.metadata.continue).toMatch(/^[\w-]+$/);
     expectShape(list, { items: [{ metadata: { namespace: 'string' }, spec: 'object' }] });
+  });
+
+  it('puts outputMs in the receipt of a stream that waited for its reader', async () => {
+    const args = ['get', 'pods', '-A', '-o', 'json', '--chunk-size=0', '--receipt=json'];
+    const { stderr } = await cli.run([...args, `--endpoints=${endpoint}`], {
+      whileRunning: async ({ stdout }) => {
+        stdout!.pause();
+        await expect.poll(() => stdout!.readableLength).toBeGreaterThan(0);
+        await sleep(3000);
+        stdout!.resume();
+      },
+    });
+    expectShape(receiptOf(stderr).requests, [{ chunks: 'number', outputMs: 'number' }]);
   });
 
   it('prints a receipt as JSON lines', async () => {

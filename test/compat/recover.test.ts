@@ -9,6 +9,7 @@ import { outcome } from './support';
 
 const volume = {
   spec: {
+    hostPath: { path: '/data' },
     persistentVolumeReclaimPolicy: 'Delete',
     claimRef: { namespace: 'shop', name: 'data', uid: 'former-claim' },
   },
@@ -87,6 +88,15 @@ it.each([
   expect([result.code, parse(result.stdout)]).toMatchObject([code, { kind: 'ConfigMap' }]);
 });
 
+it('prints a workload and exits with 1 if its Pods refer to a deleted object', async () => {
+  const { put, remove, recover } = await startShop();
+  const spec = { template: { spec: { volumes: [{ configMap: { name: 'menu' } }] } } };
+  put('apps/v1', 'Deployment', 'shop/web', { spec });
+  remove('deployments/shop/web', 'configmaps/shop/menu');
+  const { code, stdout } = await recover('deployments', 'web');
+  expect([code, parse(stdout)]).toMatchObject([exitCodes.failed, { kind: 'Deployment' }]);
+});
+
 it('prints nothing and exits with 1 for an object that never existed', async () => {
   const { recover } = await startShop();
   expect(await recover('configmaps', 'none')).toMatchObject({ code: exitCodes.failed, stdout: '' });
@@ -115,6 +125,27 @@ it.each<[string, (shop: Shop) => void, string]>([
         spec: { claimRef: { namespace: 'bank', name: 'vault' } },
       }),
     'vault',
+  ],
+  [
+    'a later volume has its disk',
+    ({ put, remove }) => {
+      remove('persistentvolumes/disk');
+      const claimRef = { namespace: 'bank', name: 'vault' };
+      put('v1', 'PersistentVolume', 'later', { spec: { ...volume.spec, claimRef } });
+    },
+    'persistentvolume/later',
+  ],
+  [
+    'it was made again without its workloads',
+    ({ put, remove }) => {
+      const metadata = { name: 'shop', deletionTimestamp: '2026-05-04T09:00:00Z' };
+      put('v1', 'Namespace', 'shop', { metadata });
+      remove('cronjobs/shop/report', 'jobs/shop/migrate', 'configmaps/shop/menu');
+      remove('persistentvolumeclaims/shop/data', 'namespaces/shop');
+      put('v1', 'Namespace', 'shop');
+      put('v1', 'ConfigMap', 'shop/menu');
+    },
+    'namespace/shop',
   ],
   [
     'a claim is lost',
