@@ -1,14 +1,14 @@
-/** What the `wine` stage runs: its own tests, and quick tests of paths, processes, files and signals. It cannot run a `*.slow.test.ts` file. */
+/** What the `wine` stage runs: its own tests, and tests of paths, processes, files and signals. */
 export const chosenFiles = [
   'test/wine',
   'test/smoke',
-  'test/unit/cli/audit.test.ts',
+  'test/unit/cli/audit.slow.test.ts',
   'test/unit/cli/binaryFiles.test.ts',
   'test/unit/cli/encodings.test.ts',
-  'test/unit/cli/lint.test.ts',
+  'test/unit/cli/lint.slow.test.ts',
   'test/unit/cli/lintHidden.test.ts',
   'test/unit/cli/printQueryFolder.test.ts',
-  'test/unit/cli/recognize.test.ts',
+  'test/unit/cli/recognize.slow.test.ts',
   'test/unit/cli/streams.test.ts',
   'test/unit/cli/tls.test.ts',
   'test/unit/cli/windowsShells.test.ts',

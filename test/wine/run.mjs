@@ -56,7 +56,9 @@ const { module } = await runnerImport(join(root, 'test/support/etcdServer.ts'), 
 const etcd = await module.startEtcd(ETCD_VERSION);
 try {
   const flags = '--config=test/wine/vitest.config.mts --project=installed --maxWorkers=1';
-  const variables = { TEST_SIZE: 'quick', ETCD_LIST_REPORT: '', WINE_ETCD_URL: etcd.url };
+  // Some chosen files are slow ones, which the quick size leaves out.
+  const size = files === chosenFiles ? '' : 'quick';
+  const variables = { TEST_SIZE: size, ETCD_LIST_REPORT: '', WINE_ETCD_URL: etcd.url };
   await run(`npm test -- ${flags} ${files.join(' ')}`, variables);
 } finally {
   await etcd.stop();
