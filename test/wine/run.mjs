@@ -56,8 +56,8 @@ const { module } = await runnerImport(join(root, 'test/support/etcdServer.ts'), 
 const etcd = await module.startEtcd(ETCD_VERSION);
 try {
   const flags = '--config=test/wine/vitest.config.mts --project=installed --maxWorkers=1';
-  // Some chosen files are slow ones, which the quick size leaves out.
-  const size = files === chosenFiles ? '' : 'quick';
+  // The quick size leaves out a slow file, even if it is named.
+  const size = files.some((file) => file.endsWith('.slow.test.ts')) ? '' : 'quick';
   const variables = { TEST_SIZE: size, ETCD_LIST_REPORT: '', WINE_ETCD_URL: etcd.url };
   await run(`npm test -- ${flags} ${files.join(' ')}`, variables);
 } finally {
