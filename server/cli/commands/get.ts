@@ -106,6 +106,8 @@ export async function getInSession(
     engine,
     asTable,
     metadataOnly: asksFor === 'metadata',
+    // An estimate is for the API server's list, so it is compared with a list of the values.
+    keysOnly: plan.keysOnly === true && !plan.explain,
     countsCost: serverReceipt.countsCost,
     onServedPage: serverReceipt.onPage,
   });

@@ -224,3 +224,13 @@ export function storeConfig(
     }),
   };
 }
+
+/** Only for a list without a filter: its rows have keys, and no objects. */
+export function withoutValues(config: StoreConfig<StoredValue>): StoreConfig<StoredValue> {
+  const decoder: StoreConfig<StoredValue>['decoder'] = {
+    transform: (value) => value,
+    decode: (value) => ({ object: undefined, value }),
+    attributes: (stored) => config.decoder.attributes(stored),
+  };
+  return { ...config, decoder, keysOnly: true };
+}

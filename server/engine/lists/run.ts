@@ -43,6 +43,8 @@ export interface RunOptions {
   readonly servedFrom: 'etcd' | 'watchCache' | 'apiServer';
   /** Counting a snapshot's keys loads no etcd. */
   readonly isSnapshot?: boolean;
+  /** `store` fetches no values, so its receipt does not show how large they are. */
+  readonly keysOnly?: boolean;
   /** Counts of values that are not objects. The decoder of `store` updates them. */
   readonly nonObjects?: NonObjectCounts;
   /** An earlier read that counted the keys. It comes first in the receipt, as a sample. */
@@ -130,11 +132,12 @@ function warnOfCounting(
   { request }: PreparedList,
   { receipt }: Page,
   { notice }: ListHandlers,
-  { etcd, isSnapshot }: RunOptions,
+  { etcd, isSnapshot, keysOnly }: RunOptions,
 ): void {
   if (!request.toEnd || isSnapshot || !receipt || !etcd) return;
   const costly = findCostlyWalk(receipt, request.limit, etcd.byteBudget);
-  if (costly) notice(costly);
+  // Before 3.7, etcd loads a page's values anyway, so a larger page may not fit in its memory.
+  if (costly) notice(keysOnly ? { ...costly, pageSize: undefined } : costly);
 }
 
 function createPageHooks(

@@ -10,6 +10,7 @@ import {
   findTarget,
   prepareList,
   storeConfig,
+  withoutValues,
   type ListEngine,
   type NonObjectCounts,
 } from '#engine/lists/prepare';
@@ -17,6 +18,7 @@ import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { Cannot } from '#protocol/sources';
 import { isStoreError } from '#engine/store/errors';
 import { createStore } from '#engine/store/list';
+import { isUnfiltered } from '#engine/store/predicate';
 import { readKeys } from '#engine/store/readPages';
 import { isRetryable } from '#engine/store/watchErrors';
 import {
@@ -62,11 +64,12 @@ export function etcdSource(
     byteBudget: reader.byteBudget,
     findTarget: (request, options) => findTarget(request, etcd, options),
     prepare: (request, options) => prepareList(request, etcd, options),
-    open: (list, { engine = plainEngine() }) => {
+    open: (list, { engine = plainEngine(), keysOnly: wantsKeys = false }) => {
       const nonObjects: NonObjectCounts = { values: 0, encoded: 0 };
       const config = storeConfig(list, etcd, engine, nonObjects);
-      const store = recentLists.track(createStore(config));
-      const reading = { etcd: reader, isSnapshot: etcd.snapshot !== undefined };
+      const keysOnly = wantsKeys && isUnfiltered(list.options.predicate);
+      const store = recentLists.track(createStore(keysOnly ? withoutValues(config) : config));
+      const reading = { etcd: reader, isSnapshot: etcd.snapshot !== undefined, keysOnly };
       return Promise.resolve({ ...reading, store, config, nonObjects, servedFrom: 'etcd' });
     },
     async *watch(list, options) {

@@ -101,6 +101,8 @@ export interface OpenOptions {
   readonly countsCost?: boolean;
   /** Labels and names are enough. */
   readonly metadataOnly?: boolean;
+  /** etcd's keys are enough. Unless a filter needs the values, rows have no object and no size. */
+  readonly keysOnly?: boolean;
   /** Ask an API server for the rows of its `Table`. Whole objects may still come. */
   readonly asTable?: boolean;
   readonly onServedPage?: OnServedPage;

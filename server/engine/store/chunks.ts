@@ -22,6 +22,7 @@ export interface ListChunk {
 export interface ReadContext {
   readonly etcd: EtcdReader;
   readonly keyPrefix: Uint8Array;
+  readonly keysOnly?: boolean;
   /** Defaults to Kubernetes' encoding. */
   readonly encodeToken?: typeof encodeContinue;
   /** The resource prefix without a trailing slash. Used to read the current revision. */

@@ -43,6 +43,11 @@ export interface StoreConfig<T> {
    * above the byte budget. Upstream does not, so turn this off to compare requests with upstream's.
    */
   readonly guardUnlimitedReads: boolean;
+  /**
+   * Not in upstream: pages and streams ask for no values, so the decoder gets empty ones and the
+   * items' sizes mean nothing. The guard still samples values: before 3.7, etcd loads them anyway.
+   */
+  readonly keysOnly?: boolean;
 }
 
 /** The list's position in etcd. */
@@ -93,7 +98,7 @@ export function acceptList<T>(
   hooks: ListHooks<T>,
   receipt: ReceiptBuilder,
 ): ListRun<T> {
-  const { groupResource, metrics, clock, decoder, etcd, resourcePrefix } = config;
+  const { groupResource, metrics, clock, decoder, etcd, resourcePrefix, keysOnly = false } = config;
   const keyPrefix = fullKey(config, options.key, options.recursive);
   const { revision, continueKey } = validateListOptions(keyPrefix, options);
   const resourceKey = prefixStart(fullKey(config, resourcePrefix, false));
@@ -104,7 +109,7 @@ export function acceptList<T>(
   return {
     options,
     hooks,
-    read: { ...shared, etcd, keyPrefix, resourceKey, receipt, encodeToken },
+    read: { ...shared, etcd, keyPrefix, keysOnly, resourceKey, receipt, encodeToken },
     append: {
       ...shared,
       decoder,

@@ -20,10 +20,11 @@ function readPage(
   { revision, limit, continueKey }: ReadRange,
   recursive: boolean,
 ): Promise<RecordedReply> {
-  const { keyPrefix } = context;
-  if (!recursive) return recordedRange(context, 'get', { key: keyPrefix, limit: 1n, revision });
+  const { keyPrefix, keysOnly } = context;
+  const shared = { revision, ...(keysOnly && { keysOnly }) };
+  if (!recursive) return recordedRange(context, 'get', { key: keyPrefix, limit: 1n, ...shared });
   const key = continueKey ?? prefixStart(keyPrefix);
-  return recordedRange(context, 'list', { key, rangeEnd: prefixEnd(keyPrefix), limit, revision });
+  return recordedRange(context, 'list', { key, rangeEnd: prefixEnd(keyPrefix), limit, ...shared });
 }
 
 /**

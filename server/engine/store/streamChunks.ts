@@ -39,7 +39,7 @@ export async function nextStep(iterator: AsyncIterator<RangeStreamChunk>): Promi
 }
 
 export function openStream(context: ReadContext, range: ReadRange): OpenStream {
-  const { etcd, keyPrefix, receipt, clock } = context;
+  const { etcd, keyPrefix, keysOnly, receipt, clock } = context;
   const key = range.continueKey ?? prefixStart(keyPrefix);
   const rangeEnd = prefixEnd(keyPrefix);
   const { limit, revision } = range;
@@ -57,6 +57,7 @@ export function openStream(context: ReadContext, range: ReadRange): OpenStream {
     rangeEnd,
     ...(limit > 0n ? { limit } : {}),
     ...(revision > 0n ? { revision } : {}),
+    ...(keysOnly && { keysOnly }),
   };
   const startedAt = clock.monotonic();
   const iterator = resumableStream(context, rangeRequest, request);
