@@ -80,8 +80,8 @@ export const inEditor =
     }
   };
 
-async function completeLabel(ask: Ask): Promise<string> {
-  const place = { resource: 'pods', namespace: '', text: 'version=', offset: 8 };
+export async function completeLabel(ask: Ask, resource: string): Promise<string> {
+  const place = { resource, namespace: '', text: 'version=', offset: 8 };
   return waitFor(async () => {
     const { items } = await ask('etcdList/completeSelector', { ...place, field: 'labelSelector' });
     return items
@@ -110,7 +110,7 @@ const JOBS: Readonly<Record<string, Job>> = {
   "the panel's resource names": inEditor(async (ask) =>
     JSON.stringify(await ask('etcdList/resources', null)),
   ),
-  'first completion of a label': inEditor(completeLabel),
+  'first completion of a label': inEditor((ask) => completeLabel(ask, 'pods')),
   '`get deploy -n X`': inTerminal('get deploy -n team-00 -oname', asItIs),
   '`resources`': inTerminal('resources', asItIs),
   '`usage`': inTerminal('usage -ojson', (output) => {

@@ -1,4 +1,5 @@
 /** etcd's peak heap during our own reads, when it holds many large objects. */
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row } from '../../generate/docs/markdown';
@@ -6,9 +7,11 @@ import { fillWithLargeObjects, heapMb } from '../support/etcdMemory';
 import { startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { dist } from '../support/programs';
 import { startSlowLink } from '../support/slowLink';
-import { inEditor, inTerminal, type Job } from './farCases';
+import { completeLabel, inEditor, inTerminal, type Job } from './farCases';
+import { runSide } from './measure';
+import { etcdctl } from './peers';
 
-export const HEAP_HEAD = ['case', 'etcd', 'objects', "etcd's peak heap, MB", 'trips'];
+export const HEAP_HEAD = ['case', 'etcd', 'objects', "etcd's peak heap, MB", 'trips', 'kB'];
 
 const OBJECTS = 900;
 const OBJECT_BYTES = 500_000;
@@ -24,12 +27,29 @@ const LAYOUTS = {
   },
 };
 
+const keysOnly = (path: string): string => `get /registry/${path}/ --prefix --keys-only`;
+
+const inEtcdctl =
+  (words: string): Job =>
+  async ({ link, dir }) => {
+    // Its default of 5 s can be too short for etcd to load all values.
+    const flags = [`--endpoints=${link.endpoint}`, '--command-timeout=60s'];
+    const command = [etcdctl(), ...words.split(' '), ...flags] as const;
+    const { outputFile } = await runSide({ name: 'etcdctl', command }, dir);
+    return readFileSync(outputFile, 'utf8');
+  };
+
 const jobsFor = (path: string): Record<string, Job> => ({
   'the tree': inEditor(async (ask) => `${(await ask('etcdList/storedResources', null)).length}`),
   'expanding a resource': inEditor(async (ask) => {
     const prefix = `/registry/${path}/`;
     return `${(await ask('etcdList/storedNamespaces', { prefix })).namespaces.length}`;
   }),
+  'first completion of a label': inEditor((ask) =>
+    completeLabel(ask, path.split('/').toReversed().join('.')),
+  ),
+  '`get --keys-only`': inTerminal(keysOnly(path), (output) => output),
+  'the same with etcdctl': inEtcdctl(keysOnly(path)),
   '`usage`': inTerminal('usage -ojson', (output) => output),
   '`recover -n`': inTerminal('recover -n shop', (output) => output),
 });
@@ -41,13 +61,14 @@ async function dropRaftLog(etcd: RunningEtcd): Promise<void> {
   await etcd.restart();
 }
 
-/** Returns the peak heap and the trips. */
+/** Returns the peak heap, the trips and the kB. */
 async function measureJob(job: Job, folder: string, dir: string, etcd: RunningEtcd) {
   // Collects the garbage of the last job. Pooled buffers go in the second round.
   for (let i = 0; i < 2; i++) await (await fetch(`${etcd.url}/debug/pprof/heap?gc=1`)).blob();
   const link = await startSlowLink(etcd.endpoint, LINK);
   const done = new AbortController();
-  let [peak, tripsBefore] = [0, 0];
+  let peak = 0;
+  let before = { ...link.count };
   const polling = (async () => {
     while (!done.signal.aborted) {
       peak = Math.max(peak, await heapMb(etcd));
@@ -56,8 +77,10 @@ async function measureJob(job: Job, folder: string, dir: string, etcd: RunningEt
   })();
   try {
     const build = { name: 'etcd-list', dist: folder, sizesInTurn: false };
-    await job({ build, link, dir, startCounting: () => (tripsBefore = link.count.trips) });
-    return [Math.round(Math.max(peak, await heapMb(etcd))), link.count.trips - tripsBefore];
+    await job({ build, link, dir, startCounting: () => (before = { ...link.count }) });
+    const { trips, bytes } = link.count;
+    peak = Math.max(peak, await heapMb(etcd));
+    return [peak, trips - before.trips, (bytes - before.bytes) / 1000].map(Math.round);
   } finally {
     done.abort();
     await Promise.all([polling, link.close()]);
