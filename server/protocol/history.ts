@@ -105,7 +105,7 @@ export function historyNotes(history: History): string[] {
 
 export function liveHistoryNotes(cost: HistoryCost): string[] {
   return [
-    'to keep this history, run "etcdctl snapshot save FILE" now on the same endpoint, as root if etcd has users',
+    'to keep this history, run "etcdctl snapshot save NEW_SNAPSHOT" now on the same endpoint, as root if etcd has users',
     `read ${bytesText(cost.bytes)} in ${counted(cost.requests, 'request')}; etcd replayed ${counted(cost.replayedRevisions, 'revision')}`,
   ];
 }

@@ -3,7 +3,7 @@ import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { checks } from './account/doubts';
 import { lacks, obstacles } from './account/lacks';
-import { createSteps, retainStep } from './account/steps';
+import { createSteps, mayLoseDisks, retainStep } from './account/steps';
 import { labelled, listObjects, numbered, section, volumeNamed } from './account/wording';
 import type { AccountOptions, ListObjects } from './account/wording';
 import { CHANGE_TEXTS, describeChosenValue, type Change } from './manifests/changes';
@@ -81,13 +81,15 @@ function details({ plan: { entries, volumes } }: Recovery, list: ListObjects): s
   ];
 }
 
-function warnings({ plan, search, backupTime }: Recovery, list: ListObjects): string[] {
+function warnings(recovery: Recovery, list: ListObjects): string[] {
+  const { plan, search, backupTime } = recovery;
   const { entries, workloads, volumes, podClaims, helmJobs, needs } = plan;
   const erased = volumes
     .filter(({ policy }) => policy === 'Delete' || policy === 'Recycle')
     .map(({ name }) => volumeNamed(name));
   const suspended = entries.filter(({ changes }) => changes.includes('suspended'));
-  const lines = backupTime === undefined ? [] : [asSentence(backupTime)];
+  const blindSpot = mayLoseDisks(recovery) ? ' We cannot see who uses the disks now.' : '';
+  const lines = backupTime === undefined ? [] : [asSentence(backupTime) + blindSpot];
   if (search.replacedAt !== undefined)
     lines.push(
       `This is an earlier namespace: an empty one replaced it at revision ${search.replacedAt}.`,

@@ -19,6 +19,7 @@ import {
   findDeletedNamespace,
   findNamespace,
   findOtherRoots,
+  findTerminatingNamespaces,
   readNamespace,
 } from './states/namespaceState';
 import { findOtherDeletions } from './states/otherDeletions';
@@ -132,6 +133,7 @@ export async function findObjects(
     ...(await checkVolumes(finder, printed, searches, earlier.deletedEarlier)),
     otherRoots,
     deletedNamespaces,
+    terminatingNamespaces: await findTerminatingNamespaces(finder),
     writtenAt: await findWriteTime(source, options.signal, query.revision || undefined),
     gaps,
     oldestRevision: window.oldest,

@@ -119,6 +119,8 @@ export interface FoundObjects {
   readonly otherRoots: readonly OtherRoot[];
   /** The objects' namespaces that are deleted or terminating, or were made again since. */
   readonly deletedNamespaces: readonly string[];
+  /** All namespaces that are terminating at the source's latest revision. */
+  readonly terminatingNamespaces?: readonly string[];
   /** What `findWriteTime` gives for a snapshot and the query's revision. */
   readonly writtenAt?: number | undefined;
   readonly gaps: readonly Gap[];

@@ -122,6 +122,20 @@ export const shop = (disks: string): string =>
 export const newUploads = (disks: string): string =>
   list([volume(disks, 'disk-e', 'shared'), claim('uploads', 'shared')]);
 
+/** A namespace whose claim outlasts its deletion, until the Pod loses its finalizer. */
+export const branch = (disks: string, name: string): string =>
+  list([
+    object('v1', 'Namespace', name),
+    volume(disks, `disk-${name}`, name),
+    claim('orders', name),
+    object('v1', 'Pod', 'slow', {
+      ...pods('slow', {
+        volumes: [{ name: 'orders', persistentVolumeClaim: { claimName: 'orders' } }],
+      }),
+      metadata: { name: 'slow', finalizers: ['example.com/slow'] },
+    }),
+  ]);
+
 export const storeDefinition = JSON.stringify(
   object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'stores.example.com', {
     spec: {

@@ -13,6 +13,7 @@ import { longDialTimeout } from '../support/longDialTimeout';
 import { dist } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import {
+  branch,
   depot,
   DEPOT_VOLUMES,
   fileOf,
@@ -452,6 +453,33 @@ describe.skipIf(isMissing)('the guide to backups', () => {
     expect(await runSteps(steps)).toEqual([alreadyExists('disk-f')]);
     await expectCheckPasses(steps, VAULT_VOLUMES);
     await expectDataKept('vault', VAULT_VOLUMES);
+  });
+
+  it('loses no file of two namespaces that are deleted at once, by the summary of one', async () => {
+    const inBoth = (run: (name: string) => Promise<unknown>): Promise<unknown> =>
+      Promise.all(['north', 'south'].map(run));
+    await inBoth(async (name) => {
+      fillDisk(dir, `disk-${name}`);
+      await kubectl(`create -n ${name} -f -`, branch(dir, name));
+      await soon(async () => expect(await phases(`pods -n ${name}`)).toEqual({ slow: 'Running' }));
+    });
+    await kubectl('delete namespace north south --wait=false');
+    await save('both.db');
+    const { text, steps, keepDisks } = await summarize('-n north --snapshot both.db');
+    const others = /(?<=which are terminating: ).*/.exec(text)?.[0].split(', ') ?? [];
+    const repeated = others.map((name) => keepDisks[0]!.replace("'north'", `'${name}'`));
+    const letDeletionEnd = (): Promise<unknown> =>
+      inBoth(async (name) => {
+        await kubectl(`patch pod slow -n ${name} -p {"metadata":{"finalizers":null}}`);
+        await soon(async () => expect(await phases('namespaces')).not.toHaveProperty(name));
+      });
+    const all = [...keepDisks, ...repeated, ...steps.slice(keepDisks.length)];
+    expect(await runSteps(all, letDeletionEnd)).toEqual([alreadyExists('disk-north')]);
+    await expectCheckPasses(steps, { orders: 'disk-north' });
+    expect(await phases('pv')).toMatchObject({ 'disk-south': 'Released' });
+    expect(await policies()).toMatchObject({ 'disk-north': 'Retain', 'disk-south': 'Retain' });
+    for (const volume of ['disk-north', 'disk-south'])
+      expect(readFileSync(fileOf(dir, volume), 'utf8')).toBe(volume);
   });
 
   it('recovers into a second cluster by the summary, and the old one deletes no file', async () => {

@@ -15,7 +15,7 @@ import { badRequest } from '../failures';
 import { parseKey } from './openObject';
 
 const COMPACTED =
-  "etcd has compacted that state. List again, or open a snapshot from before the deletion. To keep the disks, first set the reclaim policy of the namespace's volumes to Retain.";
+  'etcd has compacted that state. List again, or open a snapshot from before the deletion. To keep the disks, first set the reclaim policy to Retain for the volumes of each namespace in which something was deleted, or that shares a disk.';
 const RUN_AGAIN = 'Run "Show manifests for recovery" again, and choose';
 
 export async function recoveryDocument(

@@ -3,7 +3,7 @@ import { qualifiedName } from '#common/groupResource';
 import type { ObjectName, OtherDeletions, RivalVolume, TakenDisk } from '../found';
 import type { Recovery } from '../recover';
 import { builtInKindOf, isMissed } from '../verdict';
-import { labelled, MAX_NAMED, recoverInto, volumeNamed } from './wording';
+import { labelled, MAX_NAMED, recoverIntoNewFile, volumeNamed } from './wording';
 import type { AccountOptions, Item, ListObjects } from './wording';
 
 /** What the user must judge. */
@@ -74,10 +74,9 @@ function printCommands(objects: OtherDeletions['objects'], options: AccountOptio
   const print = (revision: number, object?: ObjectName): Item => {
     const resource = object && qualifiedName(object);
     const name = object?.name;
-    const file = `${[namespace, resource, name, revision].filter(Boolean).join('-')}.yaml`;
     // Without the flag, the file of a Secret would be empty.
     const hasSecrets = options.hasSecrets || (object ? [object] : objects).some(isSecret);
-    return recoverInto(file, { resource, name, namespace }, revision, { ...options, hasSecrets });
+    return recoverIntoNewFile({ resource, name, namespace }, revision, { ...options, hasSecrets });
   };
   const commands =
     objects.length > MAX_NAMED

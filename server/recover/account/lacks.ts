@@ -8,7 +8,7 @@ import type { EarlierDeletion, Gap } from '../found';
 import type { Reason } from '../manifests/model';
 import type { Recovery } from '../recover';
 import { isBackupFromBefore, isMissed } from '../verdict';
-import { labelled, MAX_NAMED, recoverInto } from './wording';
+import { labelled, MAX_NAMED, recoverIntoNewFile } from './wording';
 import type { AccountOptions, Item, ListObjects } from './wording';
 
 const REASONS: Readonly<Record<Exclude<Reason, 'finished' | 'madeAgain'>, string>> = {
@@ -57,12 +57,9 @@ function extraFiles({ plan, search }: Recovery, options: AccountOptions): Item[]
     const { namespace } = entry;
     const resource = qualifiedName(entry);
     const subject = isAccount ? { resource: 'serviceaccount', name: 'default' } : { resource };
-    const file = `${namespace}-${resource}.yaml`;
     const withoutSecrets = { ...options, hasSecrets: false };
-    commands.set(
-      file,
-      recoverInto(file, { ...subject, namespace }, search.revision, withoutSecrets),
-    );
+    const item = recoverIntoNewFile({ ...subject, namespace }, search.revision, withoutSecrets);
+    commands.set(item.command, item);
   }
   if (commands.size === 0) return [];
   return [

@@ -7,7 +7,8 @@ import { JOBS, WORKLOADS } from '../planRecovery';
 import type { Recovery } from '../recover';
 import { builtInKindOf, isMissed, lacksNeeded } from '../verdict';
 import { adviseRevision } from './lacks';
-import { MAX_NAMED, recoverInto, type AccountOptions, type Item, type Step } from './wording';
+import { labelled, MAX_NAMED, recoverIntoNewFile } from './wording';
+import type { AccountOptions, Item, Step } from './wording';
 
 const KUBECTL = 'kubectl --context CONTEXT';
 // The patches are YAML, since Windows shells cannot pass on the double quotes of JSON.
@@ -31,11 +32,16 @@ export function retainStep(recovery: Recovery, options: AccountOptions): Step | 
   const { resource, name, namespace } = options.query;
   // A whole resource, such as `recover pv`, would name every volume of the cluster.
   const isWholeCluster = Boolean(resource) && !name && !namespace;
-  return keepDisks(namespacesOf(recovery, options), isWholeCluster ? [] : namedVolumes(recovery));
+  const volumes = isWholeCluster ? [] : namedVolumes(recovery);
+  return keepDisks(namespacesOf(recovery, options), volumes, recovery.search.terminatingNamespaces);
 }
 
 /** Asks the live cluster for the namespaces' volumes, since the source may not show them all. */
-export function keepDisks(namespaces: readonly string[], volumes: readonly string[] = []): Step {
+export function keepDisks(
+  namespaces: readonly string[],
+  volumes: readonly string[] = [],
+  terminating: readonly string[] = [],
+): Step {
   const valid = namespaces.filter(isNamespaceName);
   // With many namespaces, only the user knows which of them lost something.
   const isKnown = valid.length > 0 && valid.length <= MAX_NAMED;
@@ -43,10 +49,16 @@ export function keepDisks(namespaces: readonly string[], volumes: readonly strin
   if (userShell() === 'cmd')
     items.push('Run this step in PowerShell, since cmd.exe has no $(...).');
   if (!isKnown) items.push('For NAMESPACE, write each namespace in which something was deleted.');
-  items.push(...(isKnown ? valid : ['NAMESPACE']).map(retainNamespace));
+  const covered = isKnown ? valid : ['NAMESPACE'];
+  items.push(...covered.map(retainNamespace));
   if (volumes.length > 0) items.push(kubectl('patch', ...operands('pv', volumes), '-p', RETAIN));
+  // The user pastes these names into the command, so they must be valid too.
+  const others = terminating.filter((name) => isNamespaceName(name) && !covered.includes(name));
   items.push(
-    'NotFound or "no name was specified" can mean a wrong context, so that no disk was protected.',
+    'NotFound or "no name was specified" can mean a wrong context, or that a volume is already deleted.',
+    'Repeat this step for each other namespace in which something was deleted, or that shares a disk.',
+    labelled('Start with these namespaces, which are terminating', others.join(', ')),
+    'Pause Argo CD, Flux or whatever else deploys there. It would make new claims, with empty disks.',
     'Before you create anything in a new cluster, make sure that the old one no longer uses the disks.',
   );
   return {
@@ -63,7 +75,7 @@ function retainNamespace(name: string): Item {
   };
 }
 
-function mayLoseDisks({ plan, search, verdict }: Recovery): boolean {
+export function mayLoseDisks({ plan, search, verdict }: Recovery): boolean {
   if (verdict !== 'complete' || search.deletedNamespaces.length > 0) return true;
   return plan.entries.some((each) => {
     const kind = builtInKindOf(each);
@@ -117,8 +129,8 @@ export function createSteps(recovery: Recovery, options: AccountOptions): Step[]
 }
 
 const revisionStep = (revision: number, options: AccountOptions): Step => ({
-  heading: 'Print the file again with the missing objects, and follow that summary instead',
-  items: [recoverInto('FILE', options.query, revision, options)],
+  heading: 'Print a new file with the missing objects, and follow its summary instead',
+  items: [recoverIntoNewFile(options.query, revision, options)],
 });
 
 /** Not `kubectl wait`, which would also wait for an object that nobody is deleting. */
@@ -131,7 +143,11 @@ function waitStep({ plan }: Recovery, namespaces: readonly string[]): Step {
   return {
     heading:
       'Wait until nothing has a DELETED time or is Terminating. A claim stays while a Pod uses it',
-    items: [...items, getClaims(namespaces)],
+    items: [
+      ...items,
+      getClaims(namespaces),
+      'Do not delete that Pod: a StatefulSet would take a new, empty disk. See docs/backups.md.',
+    ],
   };
 }
 
@@ -166,7 +182,7 @@ function checkStep({ plan }: Recovery, namespaces: readonly string[]): Step {
   if (hasDisks || lacksClaims) {
     goals.push(`each claim is Bound to ${hasDisks ? 'its volume in the file' : 'its old volume'}`);
     items.push(
-      'Another VOLUME is another disk: delete nothing, and see docs/backups.md. If a claim stays Pending, free its volume again. Only the log of kube-controller-manager shows if a LimitRange blocks it.',
+      'Look at the data too, because an erased disk is also Bound. Another VOLUME is another disk: delete nothing, and see docs/backups.md. If a claim stays Pending, free its volume again.',
     );
   }
   if (workloads.length > 0) {

@@ -1,6 +1,6 @@
 /** What all parts of the account share: the front end's advice, sections, and names of objects. */
+import { createHash } from 'node:crypto';
 import { qualifiedName } from '#common/groupResource';
-import { programWord } from '#common/shellWord';
 import { cellText } from '#common/text/escape';
 import { thousands } from '#common/text/numbers';
 import { wrapText } from '#common/text/wrapText';
@@ -46,9 +46,12 @@ export function section(heading: string, items: readonly Item[]): string[] {
 export const numbered = (steps: readonly Step[], first = 1): string[] =>
   steps.flatMap(({ heading, items }, index) => section(`${first + index}. ${heading}:`, items));
 
-/** The command that prints another recovery from the same source into a file. */
-export function recoverInto(
-  file: string,
+/**
+ * The command that prints another recovery from the same source. The shell empties the file even if
+ * the command fails, so each command gets its own file name. A hash keeps them apart, since an
+ * object's name may have a colon, which Windows refuses.
+ */
+export function recoverIntoNewFile(
   { resource = '', name = '', namespace }: RecoveryQuery,
   revision: number | undefined,
   { command, hasSecrets }: AccountOptions,
@@ -57,7 +60,9 @@ export function recoverInto(
   if (namespace !== '') words.push('-n', namespace);
   if (revision !== undefined) words.push(`--revision=${revision}`);
   if (hasSecrets) words.push('--show-secrets');
-  return { command: `${command(words)} > ${programWord(file)}` };
+  const line = command(words);
+  const hash = createHash('sha256').update(line).digest('hex').slice(0, 6);
+  return { command: `${line} > recovered-${revision ?? 'latest'}-${hash}.yaml` };
 }
 
 /** Empty if there are no names. */

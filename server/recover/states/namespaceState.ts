@@ -56,6 +56,12 @@ export async function findDeletedNamespace(
   return { isDeleted: kv !== undefined, state: kv && (await finder.beforeDeletion(kv, revision)) };
 }
 
+/** One accident often hits several namespaces. We read only the Namespaces, and search no history. */
+export async function findTerminatingNamespaces(finder: StateFinder): Promise<string[]> {
+  const kvs = await finder.timeline.list(keyOf(finder, 'namespaces', ''), finder.window.latest);
+  return kvs.filter((kv) => finder.isBeingDeleted(kv)).map((kv) => finder.nameOf(rawKey(kv)).name);
+}
+
 export async function readNamespace(
   finder: StateFinder,
   name: string,

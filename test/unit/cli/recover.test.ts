@@ -68,7 +68,7 @@ it('exits with 1 after an earlier deletion of a claim, and prints a command that
   expect([code, stderr]).toEqual([1, expect.stringContaining('Objects are missing')]);
   expect(stderr).toContain('patch pv/disk -p');
   const [, again = ''] =
-    /etcd-list (recover .*) \S*--endpoints.* > FILE\n[^]*create -f/.exec(stderr) ?? [];
+    /etcd-list (recover .*) \S*--endpoints.* > recovered-\S+\n[^]*create -f/.exec(stderr) ?? [];
   expect(documents((await run(again)).stdout)).toEqual(
     expect.arrayContaining(
       ['PersistentVolumeClaim', 'Secret'].map((kind): unknown => expect.objectContaining({ kind })),

@@ -103,7 +103,9 @@ describe('the summary', () => {
       expect.stringMatching(/^1\. Keep the disks.*in the old cluster/),
       retainIn('shop'),
       `${KUBECTL} patch pv/a pv/b -p ${RETAIN}`,
-      expect.stringContaining('a wrong context, so that no disk was protected'),
+      expect.stringContaining('a wrong context, or that a volume is already deleted'),
+      expect.stringMatching(/Repeat this step for each other namespace.*shares a disk/),
+      expect.stringContaining('Pause Argo CD, Flux'),
       expect.stringContaining('the old one no longer uses the disks'),
       'About this recovery:',
       '  Had no Retain, so the data may be gone: persistentvolume/a',
@@ -113,6 +115,7 @@ describe('the summary', () => {
       expect.stringMatching(/get -f FILE --ignore-not-found .*DELETED:.metadata.deletionTimestamp/),
       `${KUBECTL} get namespace/shop`,
       `${KUBECTL} get pvc --namespace=shop`,
+      expect.stringMatching(/Do not delete that Pod.*docs\/backups.md/),
       expect.stringMatching(/^3\. Free/),
       `${KUBECTL} patch pv/a pv/b --type=json -p ${FREE}`,
       '4. Create the objects:',
@@ -120,13 +123,13 @@ describe('the summary', () => {
       '5. Check that each claim is Bound to its volume in the file, and that each workload is ready:',
       `${KUBECTL} get -f FILE`,
       `${KUBECTL} get pvc --namespace=shop`,
-      expect.stringMatching(/delete nothing.*Pending.*LimitRange/),
+      expect.stringMatching(/Look at the data.*delete nothing.*Pending/),
       expect.stringContaining('If a workload is not ready'),
     ]);
   });
 
   it('accounts for every object and edit after step 1 if verbose', () => {
-    expect(text(objects, {}, true).split('\n').slice(6, 14)).toEqual([
+    expect(text(objects, {}, true).split('\n').slice(8, 16)).toEqual([
       'Printed, without status, uid and finalizers:',
       '  persistentvolume/a, persistentvolume/b, deployment/web, job/migrate',
       'In the file:',
@@ -137,6 +140,24 @@ describe('the summary', () => {
       'About volumes:',
     ]);
     expect(text([web], {}, true)).not.toContain('About volumes');
+  });
+
+  it('names the terminating namespaces that have no command, if their names are valid', () => {
+    const terminatingNamespaces = ['bank', 'shop', "x'$(y)", 'zoo'];
+    expect(text([web], { terminatingNamespaces })).toContain('are terminating: bank, zoo\n');
+    expect(text([web], { terminatingNamespaces: ['shop'] })).not.toContain('are terminating');
+    const many = ['a', 'b', 'c', 'shop'].map((namespace) => ({ ...web, namespace }));
+    expect(text(many, { terminatingNamespaces })).toContain('are terminating: bank, shop, zoo\n');
+  });
+
+  it("shows a backup's time, and that it cannot see who uses the disks, if one may be at risk", () => {
+    const ofBackup = (each: FoundObject[]): string[] =>
+      accountLines(
+        { ...recoveryOf(each), backupTime: 'it is from noon' },
+        { ...ADVICE, verbose: false },
+      );
+    expect(ofBackup([web])).toContain('  It is from noon. We cannot see who uses the disks now.');
+    expect(ofBackup(maps(1))).toContain('  It is from noon.');
   });
 
   it('has three steps for an object without disks', () => {
@@ -368,11 +389,6 @@ it('says why there is nothing to create', () => {
   expect(text([found('Event', 'e')])).toMatch(/All objects are left out\.$/);
 });
 
-it("shows a backup's time", () => {
-  const recovery = { ...recoveryOf([web]), backupTime: 'it is from noon' };
-  expect(accountLines(recovery, { ...ADVICE, verbose: false })).toContain('  It is from noon.');
-});
-
 it('names a cluster IP that its author may have chosen', () => {
   const service = found('Service', 'dns', { spec: { clusterIP: '10.0.0.10' } });
   expect(text([service])).toContain('service/dns had the clusterIP 10.0.0.10');
@@ -526,10 +542,10 @@ describe('the commands', () => {
   ])('print a missing claim before they create (%#)', (query, words) => {
     const deletedEarlier = [deleted('PersistentVolumeClaim', 'data', 20)];
     const [, after] = ofQuery(query, [web], { deletedEarlier }).split(
-      `\n  etcd-list recover ${words} --revision=20 SOURCE > FILE\n`,
+      `\n  etcd-list recover ${words} --revision=20 SOURCE > recovered-20-`,
     );
     expect(after).toContain(`only if you deleted the missing objects on purpose:\n${CREATE}`);
-    expect(text([web], { deletedEarlier: [deleted('Secret', 'a', 20)] })).not.toContain('> FILE');
+    expect(text([web], { deletedEarlier: [deleted('Secret', 'a', 20)] })).not.toContain('SOURCE >');
   });
 
   it('create the file if the default account is left out', () => {
@@ -573,9 +589,9 @@ describe('what the file lacks', () => {
       found('Policy', 'b', {}, cilium),
       found('ServiceAccount', 'default', { automountServiceAccountToken: false }),
     ];
-    expect(lacks(objects, { revision: 7 }).match(/etcd-list.*/g)).toEqual([
-      'etcd-list recover serviceaccount default -n shop --revision=7 SOURCE > shop-serviceaccounts.yaml',
-      'etcd-list recover ciliumnetworkpolicies.cilium.io -n shop --revision=7 SOURCE > shop-ciliumnetworkpolicies.cilium.io.yaml',
+    expect(lacks(objects, { revision: 7 }).match(/etcd-list.*(?=-\w+\.yaml)/g)).toEqual([
+      'etcd-list recover serviceaccount default -n shop --revision=7 SOURCE > recovered-7',
+      'etcd-list recover ciliumnetworkpolicies.cilium.io -n shop --revision=7 SOURCE > recovered-7',
     ]);
     expect(lacks(objects)).not.toContain('--revision');
     expect(recoveryOf(objects).verdict).toBe('complete');
@@ -675,6 +691,16 @@ describe('what the user must check', () => {
     expect(commands(map, map, map, secret)).toEqual([
       'recover -n shop --revision=20 --show-secrets',
     ]);
+  });
+
+  it("prints each object into its own file, whose name lacks the object's name", () => {
+    const objects = ['system:a', 'system:b'].map((name) => ({
+      ...deleted('RoleBinding', name, 30),
+      isNeeded: false,
+    }));
+    const account = text([web], { otherDeletions: { objects, isPartial: false } });
+    const fileName: unknown = expect.stringMatching(/^recovered-30-[\da-f]+\.yaml$/);
+    expect([...new Set(account.match(/(?<= > ).*/g))]).toEqual([fileName, fileName]);
   });
 
   it('asks for no check of a complete recovery', () => {

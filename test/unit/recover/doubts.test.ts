@@ -74,7 +74,7 @@ describe("the other deletions of a named object's namespace", () => {
       expect(text).toMatch(/First recover what is "probably needed"[^:]*: kubectl \S+ \S+ create/);
       expect(text).toContain(`probably needed: ${resource.slice(0, -1)}/a`);
       expect(text).toContain(
-        `recover ${resource} a -n shop --revision=${before + 1} --show-secrets > shop-`,
+        `recover ${resource} a -n shop --revision=${before + 1} --show-secrets > recovered-`,
       );
     }
   });
@@ -131,8 +131,8 @@ describe("the other deletions of a named object's namespace", () => {
     for (const path of paths) await put(path);
     const revision = await web({ imagePullSecrets: [named] });
     await remove(...paths);
-    expect((await run(WEB)).text.match(/recover .*?yaml/g)).toEqual([
-      `recover -n shop --revision=${revision + 1} --show-secrets > shop-${revision + 1}.yaml`,
+    expect((await run(WEB)).text.match(/recover .*?(?=-\w+\.yaml)/g)).toEqual([
+      `recover -n shop --revision=${revision + 1} --show-secrets > recovered-${revision + 1}`,
     ]);
   });
 
@@ -254,4 +254,13 @@ it('fails for a namespace that was made again, until it has its workloads', asyn
   expect((await run({})).verdict).toBe('needsCheck');
   await web();
   expect((await run({})).verdict).toBe('complete');
+});
+
+it('names the other namespaces that are terminating now, also for an earlier revision', async () => {
+  const { put, web, mark, run } = await startCluster();
+  for (const name of ['bank', 'calm', 'zoo']) await put(`namespaces/${name}`);
+  const revision = BigInt(await web());
+  for (const name of ['bank', 'shop', 'zoo']) await mark(`namespaces/${name}`);
+  for (const query of [{}, WEB, { revision }])
+    expect((await run(query)).text).toContain('which are terminating: bank, zoo Pause');
 });
