@@ -11,6 +11,7 @@ import {
   type WatchCost,
 } from '#engine/lists/followList';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
+import type { ListEngine } from '#engine/lists/prepare';
 import { runList } from '#engine/lists/run';
 import type { StoredValue } from '#engine/lists/targets/target';
 import type { ClientOptions } from '#engine/sources/apiServer/client/contextClient';
@@ -63,6 +64,8 @@ async function readRows(source: Source, query: Partial<ListRequest>) {
     { ...plainRequest('configmaps', '', 500n), toEnd: true, ...query },
     options,
   );
+  // It marks the list as the user's. An API server's source uses nothing of it.
+  const asUser = source.etcd ? options : { ...options, engine: {} as ListEngine };
   const rows: Rows = new Map();
   const { last, error } = await runList(
     list,
@@ -75,7 +78,7 @@ async function readRows(source: Source, query: Partial<ListRequest>) {
       request: () => undefined,
       page: () => Promise.resolve(),
     },
-    { ...(await source.open(list, options)), ...options },
+    { ...(await source.open(list, asUser)), ...options },
   );
   if (error) throw error;
   return { list, rows, revision: last!.resourceVersion };

@@ -44,5 +44,7 @@ export interface ServedSample {
   readonly at: readonly number[] | undefined;
   /** 0 if the server gives none. */
   readonly revision: bigint;
+  /** Only one Secret was read, since kubectl cannot list their metadata alone. */
+  readonly sparedSecrets: boolean;
   readonly cost: { readonly requests: number; readonly bytes: number };
 }

@@ -95,7 +95,10 @@ export interface UsageRequest extends Pick<UsageOptions, 'signal' | 'isExact' | 
 
 export interface OpenOptions {
   readonly signal: AbortSignal;
-  /** Without it, the list counts in no metrics and uses no feature gate. */
+  /**
+   * Set for a list that the user asked for. Our own lists count in no metrics, use no feature gate,
+   * and fetch at most one whole Secret from an API server.
+   */
   readonly engine?: ListEngine;
   /** Read an API server's counters before the list, so that `cost` can be called. */
   readonly countsCost?: boolean;

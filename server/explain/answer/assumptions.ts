@@ -116,14 +116,17 @@ export function sourceTexts({ source, keys }: StoredKeys): string[] {
   ];
 }
 
+export const SPARED_SECRETS = 'at most one Secret, since kubectl can only fetch them whole';
+
 function servedText(
-  { objects, matches, cost }: Extract<StoredKeys['source'], { kind: 'served' }>,
+  { objects, matches, cost, sparedSecrets }: Extract<StoredKeys['source'], { kind: 'served' }>,
   keys: number,
 ): string {
   const sized = objects === 0 ? '' : `, the size from ${thousands(objects)} of them`;
   const matched = matches === undefined ? '' : ', the matches among all';
   const took = `${counted(cost.requests, 'list')} of our own, ${bytesText(cost.bytes)}`;
-  return `Measured through the API server: ${counted(keys, 'object')}${sized}${matched}. That took ${took}.`;
+  const spared = sparedSecrets ? ` We read ${SPARED_SECRETS}.` : '';
+  return `Measured through the API server: ${counted(keys, 'object')}${sized}${matched}. That took ${took}.${spared}`;
 }
 
 /** What was sampled, with its verb. */

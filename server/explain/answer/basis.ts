@@ -9,6 +9,7 @@ import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import { requestedResourceOf } from '#explain/ways/parseRequest';
 import type { EstimateBasis } from './summary';
+import { SPARED_SECRETS } from './assumptions';
 
 /** `stored` takes precedence over the counts in `facts`. */
 export function findBasis(
@@ -48,6 +49,7 @@ function sourceText(stored: StoredKeys, asked: ExplainRequest | undefined): stri
   if (source.kind === 'index') return `${count}, and labels that were read before`;
   if (source.kind === 'served') {
     const own = `${counted(source.cost.requests, 'list')} of our own, ${bytesText(source.cost.bytes)}`;
+    if (source.sparedSecrets) return `${count} and ${SPARED_SECRETS} (${own})`;
     return `${count} and ${source.objects === 0 ? 'metadata' : `a sample of ${thousands(source.objects)}`} (${own})`;
   }
   return source.objects >= keys

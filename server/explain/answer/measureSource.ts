@@ -121,7 +121,7 @@ const LATEST_PAGE = {
 } as const;
 
 function servedKeys(sample: ServedSample): StoredKeys {
-  const { keys, resourceKeys, sizes, matches, revision, cost } = sample;
+  const { keys, resourceKeys, sizes, matches, revision, cost, sparedSecrets } = sample;
   const objects = sizes.reduce((sum, place) => sum + place.objects, 0);
   const metadata = sizes.map((place) => ({ ...place, bytes: place.metadataBytes }));
   const isAll = objects >= keys;
@@ -134,7 +134,7 @@ function servedKeys(sample: ServedSample): StoredKeys {
     }),
     ...(revision > 0n && { revision: String(revision) }),
     matches: servedMatches(sample),
-    source: { kind: 'served', objects, matches, cost },
+    source: { kind: 'served', objects, matches, cost, sparedSecrets },
   };
 }
 

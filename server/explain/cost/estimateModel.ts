@@ -69,7 +69,7 @@ export interface StoredKeys extends ResourceFacts {
     /** Measured through an API server. `objects` were read whole, for their size. */
     | ({ readonly kind: 'served'; readonly objects: number } & Pick<
         ServedSample,
-        'matches' | 'cost'
+        'matches' | 'cost' | 'sparedSecrets'
       >)
     /** Read before, for completion or for counts. */
     | { readonly kind: 'index'; readonly objects: number; readonly places: number };

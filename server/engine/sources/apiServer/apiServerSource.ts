@@ -45,6 +45,7 @@ import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery } from './discovery';
 import type { ScrapeOptions } from './scrapeServers';
 import { pageGetter, readNamespaces, readServedObject } from './smallReads';
+import { sparingSecrets } from './sparingSecrets';
 import { checkTokenOnServer } from './tokenOnServer';
 import { workOutPages, type CountingServer } from './workOutPages';
 
@@ -112,8 +113,13 @@ export class ApiServerSource implements Source {
     await this.client.readContext?.();
   }
 
-  /** Sends GET requests until the signal aborts. */
+  /** Sends our own GET requests until the signal aborts. */
   getter(signal: AbortSignal): GetPath {
+    return sparingSecrets(this.userGetter(signal));
+  }
+
+  /** Only for a list or a watch that the user asked for. */
+  private userGetter(signal: AbortSignal): GetPath {
     return (path, options) => {
       const either = options?.signal ? AbortSignal.any([signal, options.signal]) : signal;
       return this.observeReply(this.client.get(path, { ...options, signal: either }), either);
@@ -222,7 +228,8 @@ export class ApiServerSource implements Source {
   async open(list: PreparedList, options: OpenOptions): Promise<OpenList> {
     const { signal, countsCost = false, onServedPage } = options;
     const { clock } = this;
-    const get = countsCost ? onOneServer(this.getter(signal)) : this.getter(signal);
+    const getter = options.engine ? this.userGetter(signal) : this.getter(signal);
+    const get = countsCost ? onOneServer(getter) : getter;
     const readCost = countsCost
       ? await startCounting(get, list.target, { clock, signal })
       : undefined;
@@ -235,7 +242,7 @@ export class ApiServerSource implements Source {
     );
     // Our own reads bypass `getter`: if they fail, the connection is still good.
     const server: CountingServer = {
-      get: this.client.get,
+      get: sparingSecrets(this.client.get),
       version: (until) => this.serverVersion(until),
       keyCounts: this.keyCounts,
       clock,
@@ -257,7 +264,7 @@ export class ApiServerSource implements Source {
     options: ListWatchOptions,
   ): AsyncGenerator<ListWatchEvent<StoredValue>, void> {
     const { watchServer } = await import('./serverWatch');
-    yield* watchServer(this.getter(options.signal), list, options, this.byteBudget);
+    yield* watchServer(this.userGetter(options.signal), list, options, this.byteBudget);
   }
 
   isTransient(error: unknown): boolean {

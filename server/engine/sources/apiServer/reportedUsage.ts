@@ -113,7 +113,7 @@ async function countObjects(
   { group, plural, versions }: CustomDefinition,
 ): Promise<number | undefined> {
   const path = `${versionPath(group, versions[0]?.name ?? 'v1')}/${encodeURIComponent(plural)}`;
-  const options = { accept: TABLE, needsAccept: group === '' && plural === 'secrets' };
+  const options = { accept: TABLE };
   try {
     const reply = await getJson((each) => get(each, options), `${path}?limit=1&includeObject=None`);
     if (!/(?:List|^Table)$/.test(textAt(reply, 'kind'))) return undefined;

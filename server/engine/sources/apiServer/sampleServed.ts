@@ -8,7 +8,7 @@ import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { decodeContinue, encodeContinue } from '#engine/store/continueToken';
 import { MAX_METADATA_BYTES, SampleBudget } from '#engine/samples/sampleBudget';
 import { getJson, requestPath } from './apiPath';
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, NeedsAcceptError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { readPageEnd } from './pageEnd';
 import { resourceVersionOf } from './servedItem';
@@ -41,6 +41,7 @@ export class ServedSampler {
   private readonly keyPrefix: Uint8Array;
   private readonly startToken: string;
   private namespaces: Promise<string[]> | undefined;
+  private sparedSecrets = false;
 
   constructor(
     get: GetPath,
@@ -68,19 +69,34 @@ export class ServedSampler {
   async read(): Promise<ServedSample> {
     const { target, namespace, storedBytes } = this.request;
     const isSecret = target.name === 'secrets';
-    // Read at most one full Secret, and only if nothing else gives their size.
+    // Ask for a whole Secret only if nothing else gives their size or their count.
     const needsSizes = !isSecret || storedBytes === undefined;
-    const first = await this.readPage(
-      { limit: isSecret ? 1n : BigInt(MAX_OBJECTS_PER_PLACE) },
-      !needsSizes,
-    );
+    const first =
+      (needsSizes ? undefined : await this.unlessSpared(this.readPage({}, true))) ??
+      (await this.readPage({ limit: BigInt(MAX_OBJECTS_PER_PLACE) }, false));
     const keys = countObjects(first);
     const later = isSecret || first.token === '' ? [] : await this.readExtraPlaces(first);
     const sizes = needsSizes ? measureSizes([first, ...later]) : [];
-    const resourceKeys = namespace === '' && this.startToken === '' ? keys : await this.countAll();
+    const isAll = namespace === '' && this.startToken === '';
+    const resourceKeys = isAll ? keys : await this.unlessSpared(this.countAll());
     const isFiltered = activeFilters(this.request).length > 0 && keys > 0;
-    const { matches, at } = (isFiltered ? await this.findMatches(keys, sizes) : undefined) ?? {};
-    return { keys, resourceKeys, sizes, matches, at, revision: first.revision, cost: this.cost };
+    const found = isFiltered ? await this.unlessSpared(this.findMatches(keys, sizes)) : undefined;
+    const { matches, at } = found ?? {};
+    const { cost, sparedSecrets } = this;
+    const { revision } = first;
+    return { keys, resourceKeys, sizes, matches, at, revision, cost, sparedSecrets };
+  }
+
+  /** Undefined if the list was not sent, because it would have fetched whole Secrets. */
+  private async unlessSpared<T>(read: Promise<T>): Promise<T | undefined> {
+    try {
+      return await read;
+    } catch (error) {
+      if (!(error instanceof NeedsAcceptError)) throw error;
+      this.cost.requests--;
+      this.sparedSecrets = true;
+      return undefined;
+    }
   }
 
   private listRequest(overrides: Partial<ListRequest>): ListRequest {

@@ -177,8 +177,7 @@ class KeyCounter {
   }
 
   private async read(path: string, sent: { bytes: number }): Promise<string> {
-    const needsAccept = this.list.target.name === 'secrets';
-    const options = { signal: this.signal, connection: 0, noRetries: true, needsAccept };
+    const options = { signal: this.signal, connection: 0, noRetries: true };
     let text = '';
     for await (const piece of metadataOnlyRead(this.server.get)(path, options)) {
       sent.bytes += Buffer.byteLength(piece);

@@ -266,7 +266,8 @@ export class ContextClient {
     { needsAccept, onStream }: GetOptions,
     call: Call,
   ): AsyncGenerator<Uint8Array, void> {
-    if (needsAccept === true) throw new NeedsAcceptError('kubectl can only ask for whole objects');
+    if (needsAccept === true)
+      throw new NeedsAcceptError('this context goes through kubectl, which fetches whole Secrets');
     if (onStream) {
       // kubectl does not show when a quiet watch begins, so check that it reaches the server.
       await shortOutput(this.readWithKubectl('/version', {}, call));

@@ -66,7 +66,7 @@ export class KubeconfigFileError extends ClusterError {
 
 export class LoginCancelledError extends ClusterError {}
 
-/** Nothing was sent: the request needs an Accept header, which kubectl cannot set. */
+/** Nothing was sent: it would fetch whole Secrets without an Accept header, which kubectl cannot set. */
 export class NeedsAcceptError extends ClusterError {}
 
 /** kubectl or a login plugin is missing, or did not start. */

@@ -8,7 +8,7 @@ export interface GetOptions {
   readonly signal?: AbortSignal;
   /** The Accept header. kubectl cannot send it, so expect plain JSON too. */
   readonly accept?: string;
-  /** Fail with `ClusterError` rather than send the request without `accept`. */
+  /** Throw `NeedsAcceptError` rather than send no `accept`. Only `sparingSecrets` sets it. */
   readonly needsAccept?: boolean;
   /**
    * Requests with the same number share a connection, and so an API server. Without a number, they

@@ -59,7 +59,8 @@ it('needs two requests for a full page, and one for the next', async () => {
     ownRequests: [{ rows: 1 }],
   });
   expect(sent[1]?.url.search).toBe('?limit=1&resourceVersion=7&resourceVersionMatch=Exact');
-  expect(sent[1]?.options).toMatchObject({ connection: 0, noRetries: true, needsAccept: false });
+  expect(sent[1]?.options).toMatchObject({ connection: 0, noRetries: true });
+  expect(sent[1]?.options?.needsAccept).toBeUndefined();
   expect(sent[1]?.options?.accept).toContain('PartialObjectMetadataList');
 });
 
