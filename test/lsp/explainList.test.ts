@@ -85,7 +85,7 @@ it('reads nothing by default, and only a bounded sample when asked to measure', 
   expect(proxy.calls).toEqual([]);
   const { estimate } = await client.request('etcdList/explainList', params({ measure: true }));
   // The first request looks for the kube-apiserver Pod.
-  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range', 'Range']);
+  expect(proxy.calls.map(({ method }) => method)).toEqual(['Range', 'Range', 'Status', 'Range']);
   expect(estimate?.stored).toMatch(/^400 keys of about .*, of which 10 match$/);
   expect(estimate?.rows.find(({ name }) => name === 'atEtcd')?.cost).toMatchObject({
     requests: { likely: 6, low: 6, high: 6 },

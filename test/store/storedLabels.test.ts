@@ -68,7 +68,10 @@ describe('LabelStore', () => {
     await etcd.stop();
   });
 
-  const ranges = () => proxy.calls.map(({ requests }) => decodeRange(requests[0]!));
+  const ranges = () =>
+    proxy.calls
+      .filter(({ method }) => method === 'Range')
+      .map(({ requests }) => decodeRange(requests[0]!));
   const count = (index: LabelIndex | undefined, text: string) =>
     index?.countMatches([{ label: parseLabelSelector(text), field: undefined }]);
 
@@ -82,7 +85,9 @@ describe('LabelStore', () => {
     });
     expect(index?.labelKeys.all).toContain('app.kubernetes.io/name');
     expect(index?.fieldValues('metadata.namespace')?.size).toBeGreaterThan(5);
-    expect(new Set(proxy.methods())).toEqual(new Set(['Range']));
+    // On a busy machine, the connection pings etcd with MemberList.
+    const methods = proxy.methods().filter((method) => method !== 'MemberList');
+    expect(new Set(methods)).toEqual(new Set(['Range', 'Status']));
     const all = ranges();
     const values = all.filter(({ keysOnly }) => !keysOnly);
     expect(values.length).toBeLessThanOrEqual(501);

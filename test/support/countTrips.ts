@@ -1,7 +1,7 @@
 /** Counts what a job would cost over a distant link, without any delay. */
 import { compareBytes, nextKey, utf8 } from '#common/bytes';
 import { firstIndex } from '#common/firstIndex';
-import type { EtcdReader, KeyValue } from '#engine/etcd/interfaces';
+import type { EtcdReader, KeyValue, MemberStatus } from '#engine/etcd/interfaces';
 import { KeyReads } from '#engine/etcd/keyReads';
 import { ReadQueue } from '#engine/etcd/readQueue';
 
@@ -49,7 +49,8 @@ export interface TripCount {
 export function countTrips(
   reader: Reader,
   version = '3.7.0',
-): Reader & { readonly count: TripCount } {
+  dbSizeInUseBytes = 1n,
+): Reader & Pick<EtcdReader, 'safePages'> & { readonly count: TripCount } {
   const [work, load] = [
     { trips: 0, requests: 0, bytes: 0, countedKeys: 0, loadedKeys: 0 },
     { maxInFlight: 0, maxExpectedBytes: 0 },
@@ -84,10 +85,18 @@ export function countTrips(
     count.loadedKeys += reply.kvs.length;
     return reply;
   };
-  const server = { currentEndpoint: 'memory:1', status: () => Promise.reject(new Error('unused')) };
+  const status = () => {
+    count.trips++;
+    return Promise.resolve({ dbSizeInUseBytes } as MemberStatus);
+  };
+  const server = { currentEndpoint: 'memory:1', status };
   const reads = new KeyReads(server, (request, options) =>
     queue.run(() => send(request, options), options),
   );
   reads.noteVersion(server.currentEndpoint, version);
-  return { count, range: (request, options) => reads.range(request, options) };
+  return {
+    count,
+    range: (request, options) => reads.range(request, options),
+    safePages: (signal) => reads.safePages(signal),
+  };
 }

@@ -47,3 +47,24 @@ export async function fillWithLargeObjects(
   }
   await writer.bulkLoad(large(), { putsPerTxn: 2, concurrency: 2 });
 }
+
+/** Stores 6,000 small ConfigMaps in the namespaces `n10` to `n49`, and 180 of 500 kB in this one. */
+export async function fillWithMixedSizes({ writer }: RunningEtcd, large: string): Promise<void> {
+  function* configMaps(count: number, bytes: number, namespaceOf: (i: number) => string) {
+    const data = { text: 'x'.repeat(bytes) };
+    for (let i = 0; i < count; i++) {
+      const metadata = {
+        name: `c${i}`,
+        namespace: namespaceOf(i),
+        labels: { version: `${i % 3}` },
+      };
+      const value = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+      yield [`/registry/configmaps/${metadata.namespace}/c${i}`, utf8(value)] as const;
+    }
+  }
+  await writer.bulkLoad(
+    configMaps(180, 500_000, () => large),
+    { putsPerTxn: 2, concurrency: 2 },
+  );
+  await writer.bulkLoad(configMaps(6000, 100, (i) => `n${10 + (i % 40)}`));
+}

@@ -139,6 +139,9 @@ export interface WatchStream extends AsyncIterable<WatchBatch> {
   cancel(): void;
 }
 
+/** Which long pages load little into etcd's memory, whatever the range holds. */
+export type SafePages = 'all' | 'keysOnly' | 'none';
+
 export interface MemberStatus {
   readonly endpoint: string;
   /** Server version, such as `3.6.16`; untrusted text. */
@@ -228,6 +231,8 @@ export interface EtcdReader {
   readonly serializable: boolean;
   /** Largest reply accepted in bytes. */
   readonly byteBudget: number;
+  /** Costs a round trip. Absent for a snapshot, which has no server to protect. */
+  readonly safePages?: ((signal: AbortSignal) => Promise<SafePages>) | undefined;
   /** Whether kine answers in place of etcd, as far as its replies have shown. */
   readonly isKine?: boolean;
   range(request: RangeRequest, options?: CallOptions): Promise<RangeReply>;

@@ -2,8 +2,11 @@
  * Before 3.7, etcd loads the value of every key that it returns, even for a keys-only read. Such
  * reads therefore get short pages, unless the member is known to be newer.
  */
-import type { CallOptions, EtcdReader, RangeReply, RangeRequest } from './interfaces';
+import type { CallOptions, EtcdReader, RangeReply, RangeRequest, SafePages } from './interfaces';
 import { isAtLeast, parseSemantic } from './semver';
+
+/** No page can load more than the database holds, so any page is safe up to this size. */
+const SMALL_DATABASE_BYTES = 64_000_000n;
 
 export class KeyReads {
   /** By endpoint, once its status was asked for. True if the version is unknown. */
@@ -34,6 +37,16 @@ export class KeyReads {
       limit < wanted && this.#askVersionOnce(endpoint, options.signal),
     ]);
     return reply;
+  }
+
+  /** Asks each time, since a database grows. Without an answer, it assumes the worst. */
+  async safePages(signal: AbortSignal): Promise<SafePages> {
+    const { currentEndpoint: endpoint, isKine } = this.server;
+    if (isKine) return 'all';
+    const status = await this.server.status(endpoint, { signal }).catch(() => undefined);
+    const bytes = status && (status.dbSizeInUseBytes || status.dbSizeBytes);
+    if (bytes && bytes <= SMALL_DATABASE_BYTES) return 'all';
+    return this.#loadsValues.get(endpoint) === false ? 'keysOnly' : 'none';
   }
 
   async #askVersionOnce(endpoint: string, signal: AbortSignal | undefined): Promise<void> {

@@ -62,6 +62,7 @@ export class Reader implements EtcdReader {
   readonly #keyReads = new KeyReads(this, (request, options) =>
     this.#queue.run(() => this.#reads.range(request, options), options),
   );
+  readonly safePages = this.#keyReads.safePages.bind(this.#keyReads);
   readonly endpoints: readonly string[];
   readonly serializable: boolean;
   readonly byteBudget: number;

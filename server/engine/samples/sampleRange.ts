@@ -1,7 +1,8 @@
 /**
  * Samples the objects of a range in etcd. It reads all of a small range. Of a larger one it lists the
  * keys and draws some at random, because neighbours have similar labels. A range with too many keys
- * for that is read at a few places, which is not fair.
+ * for that is read at a few places, which is not fair. So is a range in a large database before etcd
+ * 3.7: listing its keys would load its values, and small first objects say nothing of the others.
  */
 import { copyBytes, nextKey } from '#common/bytes';
 import { seededRandom } from '#common/seededRandom';
@@ -14,18 +15,21 @@ import type {
   KeyValue,
   RangeReply,
   RangeRequest,
+  SafePages,
 } from '#engine/etcd/interfaces';
 import { readKeyPages, UNSEEN_VALUE_BYTES } from '#engine/store/readPages';
 import { FIRST_PAGE_SIZE, MAX_PLACES, SampleBudget } from './sampleBudget';
 import { findSplitKeys, type RankedKey } from './samplePlaces';
 
 export interface RangeToSample {
-  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget' | 'visitOldRevisions'>;
+  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget' | 'safePages' | 'visitOldRevisions'>;
   readonly start: Uint8Array;
   readonly end: Uint8Array;
   readonly signal: AbortSignal;
   /** Called with the number of keys of each reply. */
   readonly onExamined?: (keys: number) => void;
+  /** Lists the keys even if that makes etcd load their values. Only for a sample that was asked for. */
+  readonly mayLoadRange?: boolean;
   /** Overrides parts of `DEFAULT_SHAPE`. */
   readonly sample?: Partial<SampleShape>;
 }
@@ -71,6 +75,8 @@ const DEFAULT_SHAPE: SampleShape = {
 };
 /** Larger ranges are not listed: before 3.7, etcd loads the values of a keys-only read. */
 const MAX_LISTED_BYTES = 1024 ** 3;
+/** etcd limits a page only by its keys, so this bounds a page that runs into large objects. */
+const SHORT_PAGE = 16;
 const FIRST_READS = 8;
 const DRAWS_PER_PART = 10;
 
@@ -102,6 +108,7 @@ class Sampler<R> {
   private revisionChanged = false;
   /** Bytes that a reply adds to each key and value. */
   private framing: number | undefined;
+  private safePages: SafePages = 'all';
   private readonly budget: SampleBudget;
   private readonly shape: SampleShape;
 
@@ -114,33 +121,40 @@ class Sampler<R> {
   }
 
   async read(): Promise<RangeSample<R>> {
-    const { budget, shape, cost } = this;
+    const { budget, shape } = this;
     const head: Run<R> = { objects: [], next: this.range.start, end: this.range.end };
     const first = await this.readPage(head, Math.min(FIRST_PAGE_SIZE, shape.objects));
     const keys = (this.total = Number(first.count));
-    // Later objects may be larger, so check the size again after each page.
-    const fits = (): boolean =>
-      keys <= Math.min(budget.capacity, Math.max(shape.objects, shape.exactUpTo));
-    await this.readRun(head, () => (fits() ? keys : 0));
-    if (head.objects.length >= keys) {
-      const places = keys === 0 ? [] : [head.objects];
-      return {
-        keys,
-        places,
-        isFair: true,
-        isWhole: !this.revisionChanged,
-        revision: this.revision,
-        cost,
-      };
+    if (keys > FIRST_PAGE_SIZE + SHORT_PAGE) {
+      this.safePages = (await this.range.etcd.safePages?.(this.range.signal)) ?? 'all';
     }
+    const readAll = (maxKeys: number, maxPage: number): Promise<void> =>
+      // Later objects may be larger, so check the size again after each page.
+      this.readRun(head, () => (keys <= Math.min(budget.capacity, maxKeys) ? keys : 0), maxPage);
+    const exactUpTo = Math.max(shape.objects, shape.exactUpTo);
+    if (this.safePages === 'all') await readAll(exactUpTo, Infinity);
+    else if (!this.canListKeys) await readAll(shape.objects, SHORT_PAGE);
+    if (head.objects.length >= keys) return this.wholeSample(head.objects);
+
     const drawn = this.canListKeys ? await this.readRandom(head) : [];
+    if (drawn.length >= keys) return this.wholeSample(drawn);
     const isFair = drawn.length > 0;
+    // Unlike the first objects, a fair sample shows whether long pages are small.
+    if (isFair) await readAll(exactUpTo, Infinity);
+    if (head.objects.length >= keys) return this.wholeSample(head.objects);
     const places = isFair ? splitIntoParts(drawn) : await this.readPlaces(head, first);
-    return { keys, places, isFair, isWhole: false, revision: this.revision, cost };
+    return { keys, places, isFair, isWhole: false, revision: this.revision, cost: this.cost };
+  }
+
+  private wholeSample(objects: readonly SampledObject<R>[]): RangeSample<R> {
+    const { total: keys, revision, cost } = this;
+    const places = keys === 0 ? [] : [objects];
+    return { keys, places, isFair: true, isWhole: !this.revisionChanged, revision, cost };
   }
 
   private get canListKeys(): boolean {
     const { total, shape, budget, range } = this;
+    if (this.safePages === 'none' && !range.mayLoadRange) return false;
     const isSnapshot = range.etcd.visitOldRevisions !== undefined && shape.listedKeys > 0;
     return isSnapshot || (total <= shape.listedKeys && total * budget.mean <= MAX_LISTED_BYTES);
   }
@@ -174,8 +188,9 @@ class Sampler<R> {
     head: Run<R>,
     ranks: ReadonlySet<number>,
   ): Promise<Map<number, Uint8Array>> {
+    const longPages = this.safePages === 'all' && { ifValuesLoad: undefined };
     const etcd = {
-      range: (request: Read, options?: CallOptions) => this.send(request, options),
+      range: (request: Read, load?: CallOptions) => this.send(request, { ...load, ...longPages }),
     };
     const rest = { ...this.range, etcd, start: head.next };
     const keys = new Map<number, Uint8Array>();
@@ -210,9 +225,10 @@ class Sampler<R> {
     const meanBytes = sum(runs.map((run) => run.keys * (run.objects[0]?.bytes ?? 0))) / total;
     const fitting = runs.length + budget.bytesLeft / meanBytes;
     const goal = Math.min(total, shape.objects, budget.capacity, fitting);
+    const maxPage = this.safePages === 'all' ? Infinity : SHORT_PAGE;
     const places = await sideBySide(runs, async (run) => {
       const share = Math.min(run.keys, Math.max(1, Math.round((goal * run.keys) / total)));
-      await this.readRun(run, () => share);
+      await this.readRun(run, () => share, maxPage);
       // More of the first page would outweigh the other places, and may overlap them.
       return run.objects.slice(0, share);
     });
@@ -226,9 +242,10 @@ class Sampler<R> {
     return found && { key: copyBytes(found.key), rank: Math.max(0, this.total - Number(count)) };
   }
 
-  private async readRun(run: Run<R>, goal: () => number): Promise<void> {
+  private async readRun(run: Run<R>, goal: () => number, maxPage: number): Promise<void> {
     while (run.objects.length < goal() && !this.budget.isUsedUp) {
-      const { kvs } = await this.readPage(run, this.budget.pageSize(goal() - run.objects.length));
+      const wanted = Math.min(maxPage, goal() - run.objects.length);
+      const { kvs } = await this.readPage(run, this.budget.pageSize(wanted));
       if (kvs.length === 0) return;
     }
   }

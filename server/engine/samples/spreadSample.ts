@@ -30,7 +30,9 @@ export interface SpreadSample extends Pick<RangeSample<unknown>, 'keys' | 'isFai
 
 /** Passes transport errors on. */
 export async function spreadSample<T>(range: SampledRange<T>): Promise<SpreadSample> {
-  const { isWhole, places, ...sample } = await sampleRange(range, (kv) => classify(range, kv));
+  // The user asked for a match rate, which only a fair sample gives.
+  const fair = { ...range, mayLoadRange: true };
+  const { isWhole, places, ...sample } = await sampleRange(fair, (kv) => classify(range, kv));
   const results = places.flat().map(({ result }) => result.outcome);
   return {
     ...sample,

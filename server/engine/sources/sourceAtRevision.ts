@@ -32,6 +32,7 @@ function readerAtRevision(reader: EtcdReader, revision: bigint): EtcdReader {
     currentEndpoint,
     serializable,
     byteBudget,
+    safePages: reader.safePages,
     get isKine() {
       return reader.isKine === true;
     },

@@ -12,7 +12,7 @@ const PER_NAMESPACE: Partial<SampleShape> = { objects: 8, places: 4, probes: 6 }
 
 /** `names` are like `deployments.apps`, or `pods/web` for a namespace. Reads a few objects of each. */
 export async function countStored(
-  etcd: Pick<EtcdReader, 'range' | 'byteBudget'>,
+  etcd: Pick<EtcdReader, 'range' | 'byteBudget' | 'safePages'>,
   storage: EncryptedStorage,
   names: Iterable<string>,
   signal: AbortSignal,

@@ -5,7 +5,7 @@ import { sampleRange, type SampleShape } from '#engine/samples/sampleRange';
 import type { Usage } from '#protocol/etcdUsage';
 
 export interface SizedRange {
-  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget'>;
+  readonly etcd: Pick<EtcdReader, 'range' | 'byteBudget' | 'safePages'>;
   readonly start: Uint8Array;
   readonly end: Uint8Array;
   readonly signal: AbortSignal;

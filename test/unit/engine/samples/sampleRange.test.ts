@@ -1,6 +1,7 @@
 /** What a sample costs over a distant link. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { prefixEnd, utf8 } from '#common/bytes';
+import { sum } from '#common/sum';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { sampleRange, type SampleShape } from '#engine/samples/sampleRange';
 import { countTrips, memoryEtcd } from '../../../support/countTrips';
@@ -9,6 +10,8 @@ const MB = 1_000_000;
 const ZEROS = new Uint8Array(MB);
 const start = utf8('/registry/pods/');
 const end = prefixEnd(start);
+const LARGE = { databaseBytes: 400 * MB };
+const COMPLETION = { exactUpTo: 5000 };
 const AT_PLACES = { listedKeys: 0 };
 
 const pods = (count: number, sizeOf: (i: number) => number) =>
@@ -23,39 +26,82 @@ async function sampleOf(
   near: Pick<EtcdReader, 'range'>,
   sample: Partial<SampleShape> = {},
   version?: string,
+  { databaseBytes = 1, mayLoadRange = false } = {},
 ) {
-  const { range, count } = countTrips(near, version);
+  const { count, ...reader } = countTrips(near, version, BigInt(databaseBytes));
   const { signal } = new AbortController();
-  const etcd = { range, byteBudget: -1 };
-  const { places } = await sampleRange({ etcd, start, end, signal, sample }, () => 0);
-  return { ...count, places: places.length, objects: places.flat().length };
+  const etcd = { ...reader, byteBudget: -1 };
+  const range = { etcd, start, end, signal, sample, mayLoadRange };
+  const { places, isFair, isWhole } = await sampleRange(range, () => 0);
+  return { ...count, isFair, isWhole, places: places.length, objects: places.flat().length };
 }
 
-it('draws 500 of 20,000 objects in 12 trips', async () => {
+it('draws 500 of 20,000 objects in 13 trips', async () => {
   const sample = await sampleOf(pods(20_000, () => 5000));
-  expect(sample).toMatchObject({ objects: 500, trips: 12, maxInFlight: 64 });
+  expect(sample).toMatchObject({ objects: 500, trips: 13, maxInFlight: 64 });
   expect(sample.bytes).toBeLessThan(3.5 * MB);
 });
 
 it.each([
   ['large objects', 1000, () => 400_000, 40],
   ['large objects after small ones', 1000, (i: number) => (i < 20 ? 100 : 400_000), 100],
-])('lists the keys of %s in short pages on etcd 3.6', async (_, count, sizeOf, longest) => {
-  const [etcd, limits] = [pods(count, sizeOf), [] as number[]];
-  const range: EtcdReader['range'] = (request) => {
-    if (request.keysOnly) limits.push(Number(request.limit));
-    return etcd.range(request);
-  };
-  await sampleOf({ range }, {}, '3.6.0');
-  expect(Math.max(...limits)).toBe(longest);
+])(
+  'lists the keys of %s in short pages on a large etcd 3.6, if asked to',
+  async (_, count, sizeOf, longest) => {
+    const [etcd, limits] = [pods(count, sizeOf), [] as number[]];
+    const range: EtcdReader['range'] = (request) => {
+      if (request.keysOnly) limits.push(Number(request.limit));
+      return etcd.range(request);
+    };
+    await sampleOf({ range }, {}, '3.6.0', { ...LARGE, mayLoadRange: true });
+    expect(Math.max(...limits)).toBe(longest);
+  },
+);
+
+it.each([
+  ['a small', '3.6.0', 6000, { objects: 500, isFair: true, trips: 12 }],
+  ['a small', '3.6.0', 5000, { objects: 5000, isWhole: true, trips: 7 }],
+  ['a large', '3.6.0', 24, { objects: 24, isWhole: true, trips: 2 }],
+  ['a large', '3.6.0', 500, { objects: 500, isWhole: true, trips: 33 }],
+  ['a large', '3.6.0', 501, { isWhole: false, isFair: false }],
+  ['a large', '3.7.0', 500, { objects: 500, isWhole: true, trips: 12 }],
+  ['a large', '3.7.0', 5000, { objects: 5000, isWhole: true, trips: 17 }],
+  ['a large', '3.7.0', 6000, { objects: 500, isFair: true, trips: 12 }],
+])('reads for completion from %s etcd %s with %i Pods', async (size, version, count, expected) => {
+  const etcd = pods(count, () => 2000);
+  const database = size === 'a large' ? LARGE : {};
+  expect(await sampleOf(etcd, COMPLETION, version, database)).toMatchObject(expected);
 });
+
+describe.each(['3.6.0', '3.7.0'])(
+  'with 200 values of 1 MB among small ones on etcd %s',
+  (version) => {
+    it.each([400, 3000, 8000])(
+      'loads few of them from %i objects, wherever they are',
+      async (count) => {
+        for (const from of [0, count / 2 - 100, count - 200]) {
+          const etcd = pods(count, (i) => (i >= from && i < from + 200 ? MB : 200));
+          const loaded: number[] = [];
+          const range: EtcdReader['range'] = async (request) => {
+            const keysOnly = request.keysOnly === true && version === '3.7.0';
+            loaded.push((await etcd.range({ ...request, keysOnly })).bytes);
+            return etcd.range(request);
+          };
+          await sampleOf({ range }, COMPLETION, version, LARGE);
+          expect(Math.max(...loaded), `from ${from}`).toBeLessThan(17 * MB);
+          expect(sum(loaded), `from ${from}`).toBeLessThan(45 * MB);
+        }
+      },
+    );
+  },
+);
 
 it.each([5000, 50_000])('reads the places of %i objects side by side', async (count) => {
   const { trips, objects } = await sampleOf(
     pods(count, () => 5000),
     AT_PLACES,
   );
-  expect(trips).toBeLessThanOrEqual(27);
+  expect(trips).toBeLessThanOrEqual(28);
   expect(Math.abs(objects - 500)).toBeLessThan(10);
 });
 
