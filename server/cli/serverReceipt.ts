@@ -92,8 +92,8 @@ export class ServerReceipt {
     const { source, list } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
     const server = (await source.serverVersion?.(this.context.signal)) ?? {};
-    const who = whoServes(list, server, total, workedOut.etcd);
-    return `${who} ${whyNoPagesText(workedOut)}`.trim();
+    const { summary } = whoServes(list, server, total, workedOut.etcd);
+    return `${summary} ${whyNoPagesText(workedOut)}`.trim();
   }
 
   private print(lines: readonly string[]): void {

@@ -56,12 +56,13 @@ export function registerExplainList(router: Router, services: Services): void {
 }
 
 function parseRequest(
-  { query, follow, inFile }: ExplainParams,
+  { query, follow, inFile, run }: ExplainParams,
   connection: OpenConnection | undefined,
 ): ExplainRequest {
   const request = toListRequest(query, follow);
   if (request.resource === '') throw new RequestError({ kind: 'noResource' });
-  const why = whyNoResource(request.resource) ?? whyNotServed(request);
+  const servedBy = run?.served?.workedOut?.why === 'otherServer' ? 'otherServer' : undefined;
+  const why = whyNoResource(request.resource) ?? whyNotServed({ ...request, servedBy });
   if (why !== undefined) throw badRequest(asSentence(why));
   const asked = withFileContext(explainRequestOf(request), inFile);
   return { ...asked, ...knownResource(request.resource, connection) };
@@ -90,6 +91,8 @@ async function measureStoredKeys(
   const known = connectionFacts(holder, settings.current);
   const measure = () => measureSource(asked, source, known, { signal, notice: () => undefined });
   const list = await (connection.turns?.sample(measure, signal) ?? measure());
+  const why = list && whyNotServed(list.asked);
+  if (why !== undefined) throw badRequest(why);
   return list?.stored;
 }
 

@@ -7,8 +7,10 @@ import { ownRequestsText, whyNoPagesText } from './workedOutText';
 export const EtcdCost = record({
   /** One for the first list of the run, and one for each that continued it. */
   lists: listOf(WorkedOut, Infinity),
-  /** Who normally serves the run, and what it takes from etcd; empty if neither is known. */
+  /** Who serves the run, and what it takes from etcd; empty if neither is known. */
   summary: text(),
+  /** etcd serves the whole run, as it does for Events. */
+  isFromEtcd: v.exactOptional(flag),
   isMetricsForbidden: v.exactOptional(flag),
 });
 export type EtcdCost = TypeOf<typeof EtcdCost>;

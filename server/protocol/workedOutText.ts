@@ -2,12 +2,15 @@
 import { bytesText, counted } from '#common/text/numbers';
 import type { WhyNoPages, WorkedOut } from './served';
 
-const WHY: Readonly<Record<WhyNoPages, string>> = {
+export const SHORT_PAGE = 'a page has a continue token but is not full, so a proxy may hide rows';
+
+const WHY: Readonly<Record<Exclude<WhyNoPages, 'otherServer'>, string>> = {
   oneKey: 'a list of one name reads at most one key',
-  anyRevision: 'with resourceVersion=0, the watch cache answers and ignores the limit',
+  anyRevision: 'with resourceVersion=0, a watch cache may answer, which ignores the limit',
   oldRelease: 'that needs Kubernetes 1.30 or later',
   limitIgnored: 'the server ignored the limit',
   otherStorage: "the server's tokens or revisions are not those of etcd",
+  shortPage: SHORT_PAGE,
   wholeSecret: 'this context goes through kubectl, which would fetch a whole Secret to count keys',
   failed: 'our request to count the keys failed',
   timeout: 'the server did not count the keys in time',
@@ -15,9 +18,9 @@ const WHY: Readonly<Record<WhyNoPages, string>> = {
   impossibleCount: "the server's count of objects cannot be true",
 };
 
-/** A sentence; empty if there are pages. */
+/** A sentence; empty if there are pages, or if the summary says that another server answers. */
 export function whyNoPagesText({ why, message }: WorkedOut): string {
-  if (why === undefined) return '';
+  if (why === undefined || why === 'otherServer') return '';
   const detail = message === undefined ? '' : ` (${message.replace(/\.$/, '')})`;
   return `etcd's pages are not worked out: ${WHY[why]}${detail}.`;
 }

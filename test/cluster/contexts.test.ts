@@ -138,7 +138,7 @@ describe.skipIf(under === undefined)('--context', () => {
 
   it("works out etcd's pages for a user without the metrics", async () => {
     const { stderr } = await run('get', 'pods', '-l', 'no-such', '--limit=10', '--context=reader');
-    expect(stderr).toMatch(/^Kubernetes 1\.\d+ normally .* takes 3 requests and 61 keys\.$/m);
+    expect(stderr).toMatch(/^Kubernetes 1\.\d+ .* by default.* takes 3 requests and 61 keys\.$/m);
     expect(stderr).toContain(
       "etcd's pages: 10 + 20 + 31 · 61 of 61 keys evaluated · worked out from 1 one-row",
     );

@@ -127,7 +127,10 @@ describeVSCode([newestVSCode], options, (workbench) => {
       /For later pages, yes\. Kubernetes 1\.33 \(from setting .* Later pages come from etcd\./,
     );
     code.server.changeSettings({ 'etcdList.featureGates': { ConsistentListFromCache: false } });
-    await says(panel, /Yes\. Kubernetes 1\.33 \(from setting \S+ serves this list from etcd: /);
+    await says(
+      panel,
+      /Yes\. Kubernetes 1\.33 \(from setting \S+ serves this list from etcd by default: /,
+    );
     await code.screenshot('1.33 without consistent reads from the cache');
     code.server.changeSettings({ 'etcdList.kubernetesVersion': '1.37' });
     const newest = await says(panel, /Steps of Kubernetes 1\.37 /);

@@ -107,7 +107,7 @@ function workedOutSizes(run: Run, pinned: readonly PageRead[]): ChartContent | u
     return undefined;
   const sizes = sizesText(pages);
   return {
-    caption: 'Page size of each round trip, if read from etcd (worked out)',
+    caption: `Page size of each round trip${run.etcdCost?.isFromEtcd ? ' to' : ', if read from'} etcd (worked out)`,
     line: `${sizes} keys per request (worked out)`,
     summary: `Chart of ${counted(pages.length, 'request')} to etcd, worked out and not measured. Sizes: ${sizes}. The matches of each request are unknown.${pinnedText(pinned)}`,
     drawing: {

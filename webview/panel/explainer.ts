@@ -197,8 +197,10 @@ function runOf({ run: shown, query, explain, status }: PanelState): ExplainParam
     const given = !hasTyped && isComparable(run, status) && givenByRun(run);
     return given ? { isWalk, given, ...pace } : undefined;
   }
-  const etcd = joinEtcdPages(wholeEtcdCost(run)?.lists);
-  const served = etcd ? { ...total, workedOut: { etcd, ownRequests: [] } } : total;
+  const { lists = [] } = wholeEtcdCost(run) ?? {};
+  const etcd = joinEtcdPages(lists);
+  const workedOut = etcd ? { etcd, ownRequests: [] } : lists.find(({ why }) => why !== undefined);
+  const served = workedOut ? { ...total, workedOut } : total;
   return isComparable(run, status)
     ? { isWalk: isWhole && total.requests > 1, served, ...pace }
     : undefined;

@@ -56,7 +56,7 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
   const until = `${growth} until ${counted(limit, 'matches', 'match')}`;
   return run.served
-    ? `etcd cannot filter by ${filterName(run)}, so requests to it would ${until}.`
+    ? `etcd cannot filter by ${filterName(run)}, so requests to it ${run.etcdCost?.isFromEtcd ? '' : 'would '}${until}.`
     : `${cause} So requests ${until}.`;
 }
 

@@ -59,7 +59,7 @@ async function estimateAll(
     const { asked, facts } = one;
     const list =
       asked && (await measureSource(asked, source, facts, options).catch(onMeasureFailed));
-    if (list?.stored.keys === 0 && !isKeyPrefix(asked?.resource ?? '')) {
+    if (list?.stored?.keys === 0 && !isKeyPrefix(asked?.resource ?? '')) {
       await noteEmptyRoot(source, context);
     }
     all.push(estimated(withResolvedRequest(one, list?.asked), list?.stored));

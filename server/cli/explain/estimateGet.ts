@@ -42,7 +42,7 @@ export async function estimateBefore(
   const options = { signal: context.signal, notice: () => undefined };
   const list = await measureList(explainRequestOf(plan.request), etcd, options);
   const facts = await gatherRunFacts(etcd.reader, plan, context);
-  if (list === undefined) return undefined;
+  if (list?.stored === undefined) return undefined;
   const { asked, stored } = list;
   const explanation = explain(asked, facts);
   const estimate = estimateOf(asked, explanation, stored);

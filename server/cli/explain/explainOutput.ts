@@ -123,13 +123,14 @@ function verboseText(one: Estimated, plan: ExplainPlan): string {
   return explanationText(one.explanation, undefined, one.estimate, lines);
 }
 
-function factLines({ version, etcdVersion, gates, origins }: ServerFacts): string[] {
+function factLines(server: ServerFacts): string[] {
+  const { version, unknownVersion, etcdVersion, gates, origins } = server;
   const setGates = Object.entries(gates).flatMap(([name, isOn]) => {
     const origin = origins.gates[name as keyof typeof gates];
     return origin ? [`${name}=${String(isOn)}, ${originText(origin)}`] : [];
   });
   const facts = [
-    `Kubernetes ${version}, ${originText(origins.version)}`,
+    `Kubernetes ${unknownVersion ?? version}, ${originText(origins.version)}`,
     ...(setGates.length === 0 ? ['Default feature gates'] : setGates),
     `Which resources have a watch cache: ${originText(origins.watchCache)}`,
     etcdVersion === undefined

@@ -82,7 +82,7 @@ async function refuseIfLarge(
 ): Promise<void> {
   const explained = parsedJson(await call.run(['explain', ...list, '--output=json']));
   const cost = explained['cost'] as RequestCost | null | undefined;
-  if (cost?.way === 'watchCache') return;
+  if (cost?.way === 'watchCache' || explained['way'] === 'otherServer') return;
   const bytes = cost?.etcd.bytes?.likely;
   if (bytes !== undefined && bytes <= MAX_LIST_BYTES) return;
   call.offer(command);

@@ -4,7 +4,7 @@ import { bytesText } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { KNOWN_ROOTS } from '#engine/kube/resources/resources';
 import type { ServingWay } from '#protocol/estimate';
-import type { KnownObjects, RequestCost, RequestKind } from '#explain/cost/model';
+import type { KnownObjects, RequestCost } from '#explain/cost/model';
 import { resourceKeysOf } from '#explain/cost/knownWork';
 import { INTERNAL_PAGE, type CostedPlan } from '#explain/cost/plan';
 import { describeWork } from '#explain/cost/rules';
@@ -16,7 +16,7 @@ import { whyNotCached } from './etcdVerdict';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { refusalText } from './explanationText';
 import { countText, etcdFigures, numberText, objectsText } from './figureText';
-import { contradictionOf } from '#explain/ways/contradiction';
+import { customResourceText, LATER_PAGES, servingText } from './servingText';
 import { likelyPath, waysOf, type Explanation } from '#explain/ways/model';
 
 export interface PricedRequest {
@@ -25,19 +25,10 @@ export interface PricedRequest {
   readonly cost: RequestCost;
 }
 
-const NOUNS: Readonly<Record<RequestKind, string>> = {
-  list: 'this list',
-  walk: 'this list',
-  get: 'this get',
-  watch: 'this watch',
-  watchWithObjects: 'the first objects of this watch',
-  deleteCollection: 'the list behind this deletecollection',
-};
-
 /** `Kubernetes 1.34 (from context prod)`. */
-function serverText({ version, patch, origins }: ServerFacts): string {
+function serverText({ version, patch, unknownVersion, origins }: ServerFacts): string {
   const release = patch === undefined ? version : `${version}.${patch}`;
-  return `Kubernetes ${release} (${originText(origins.version)})`;
+  return `Kubernetes ${unknownVersion ?? release} (${originText(origins.version)})`;
 }
 
 /** The answer for a request that is refused, or that reads no stored objects. */
@@ -101,40 +92,31 @@ function servedText(priced: PricedRequest): string {
   if (explanation.isPrefix) {
     return `etcd answers this list, because a key prefix is not an API request${work}.`;
   }
-  const isContradicted = cost.way === 'watchCache' && contradictionOf(plan.asked, plan.facts);
-  const who = isContradicted
-    ? `By its counters, this server reads such lists from etcd. As a rule, ${serverText(plan.facts)}`
-    : serverText(plan.facts) + (isUncertain(priced) ? ' probably' : '');
-  const what = NOUNS[cost.kind];
-  if (cost.way !== 'watchCache') {
-    return `${who} serves ${what} from etcd${work}. ${whyNotCached(explanation.trail) ?? ''}`.trim();
-  }
-  if (isEtcd(cost.laterWay)) {
-    const reads = cost.otherwise ? 'probably reads' : 'reads';
-    return `${who} answers the first page from its watch cache, and ${reads} later pages from etcd${work}.`;
-  }
-  const verb = cost.kind === 'watchWithObjects' ? 'takes' : 'answers';
-  return `${who} ${verb} ${what} from its watch cache${work}.${laterText(priced)}${encryptionText(plan)}`;
+  const server = serverText(plan.facts) + (isUncertain(plan) ? ' probably' : '');
+  const otherwise = cost.otherwise?.cost;
+  const reason = cost.way !== 'watchCache' && !otherwise && whyNotCached(explanation.trail);
+  const texts = [
+    servingText(plan, otherwise, { server, work }),
+    reason,
+    cost.way === 'watchCache' && (laterText(priced) || encryptionText(plan)),
+    customResourceText(plan.asked),
+  ];
+  return texts.filter(Boolean).join(' ');
 }
 
-/** Whether the first request may be served in the other way. */
-function isUncertain({ plan: { asked, hasCache }, cost }: PricedRequest): boolean {
-  if (cost.otherwise !== undefined && cost.otherwise.cost.way !== cost.way) return true;
-  const isOpen = asked.unknown !== undefined && asked.unknown.length > 0;
-  return isOpen && asked.hasReadEtcd !== true && hasCache;
-}
+/** Whether options that the input does not show may send the request the other way. */
+const isUncertain = ({ asked: { unknown = [], hasReadEtcd }, hasCache }: CostedPlan): boolean =>
+  unknown.length > 0 && hasReadEtcd !== true && hasCache;
 
 const encryptionText = ({ kind, asksRevision, facts }: CostedPlan): string =>
   kind === 'get' && asksRevision && facts.encryption === undefined
-    ? ' If the server encrypts any resource, it reads etcd instead.'
+    ? 'If the server encrypts any resource, it reads etcd instead.'
     : '';
 
 /** Says who serves the later pages of a list whose first page comes from the cache. */
 function laterText({ explanation: { following }, cost }: PricedRequest): string {
-  if (isEtcd(cost.otherwise?.cost.laterWay)) return ' Later pages may come from etcd.';
   if (cost.kind !== 'list' || !following || !isEtcd(likelyPath(following).end.way)) return '';
-  const come = waysOf(following).includes('watchCache') ? 'probably come' : 'come';
-  return ` Later pages ${come} from etcd.`;
+  return `${waysOf(following).includes('watchCache') ? LATER_PAGES : 'Later pages come from etcd'}.`;
 }
 
 const isEtcd = (way: ServingWay | undefined): boolean => way?.startsWith('etcd') === true;

@@ -24,9 +24,8 @@ export function costLines(plan: CostedPlan, cost: RequestCost, measured?: number
       { payer: 'Flow control', text: 'takes no part' },
     ];
   }
-  const probably = isProbable(cost) ? 'probably ' : '';
   return [
-    { payer: 'etcd', text: probably + etcdText(cost) + otherwiseText(cost) },
+    { payer: 'etcd', text: etcdText(cost) + otherwiseText(cost) },
     { payer: 'API server', text: serverText(cost) },
     { payer: 'Client', text: clientText(plan, cost, measured) },
     { payer: 'Flow control', text: seatsText(cost) },
@@ -77,9 +76,6 @@ function etcdText(cost: RequestCost): string {
   ];
   return withFigures(cost.rules.etcd, bound + figures.filter(Boolean).join(', '));
 }
-
-/** Whether etcd is expected to read keys, although the cache may serve them. */
-const isProbable = ({ otherwise }: RequestCost): boolean => otherwise?.cost.etcd.keys?.high === 0;
 
 function otherwiseText({ otherwise }: RequestCost): string {
   if (otherwise === undefined) return '';

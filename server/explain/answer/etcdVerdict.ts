@@ -1,6 +1,7 @@
 /** Answers one question from an explanation: would an API server read etcd for this list, and when? */
 import { upperFirst } from '#common/text/sentences';
 import type { ServingWay } from '#protocol/estimate';
+import { snapshotBranch } from '#explain/cost/plan';
 import { isFork, likelyPath, waysOf, type Explanation, type Trail } from '#explain/ways/model';
 
 export interface ReadsEtcdVerdict {
@@ -9,6 +10,8 @@ export interface ReadsEtcdVerdict {
   /** Clauses that follow "It reads etcd if". */
   readonly exceptions: readonly string[];
 }
+
+const IF_DROPPED = 'if the watch cache lacks the revision';
 
 const readsEtcd = (way: ServingWay): boolean => way !== 'watchCache' && way !== 'refused';
 
@@ -34,10 +37,11 @@ export function whyNotCached({ steps, end }: Trail): string | undefined {
 export function etcdVerdict({ server, trail, following }: Explanation): ReadsEtcdVerdict {
   const { end } = likelyPath(trail);
   if (end.way === 'refused' || server === undefined) return { answer: 'No.', exceptions: [] };
+  if (snapshotBranch(trail)) return { answer: `Yes, ${IF_DROPPED}.`, exceptions: [] };
   if (readsEtcd(end.way)) return { answer: isAlways(trail) ? 'Yes.' : 'Probably.', exceptions: [] };
   const exceptions = ['the watch cache is turned off for this resource', ...conditions(trail)];
   if (following && readsEtcd(likelyPath(following).end.way)) {
-    const answer = `For later pages, ${isAlways(following) ? 'yes' : 'probably'}.`;
+    const answer = `For later pages, ${isAlways(following) ? 'yes' : IF_DROPPED}.`;
     return { answer, exceptions: [] };
   }
   const later = (following ? conditions(following) : [])

@@ -7,6 +7,7 @@ import { nextPage, type ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { alternativesOf } from './alternatives';
 import { isLoggedRange } from './costLines';
+import { notAList, whyNotStored } from './notAList';
 import { exploreRequest } from '#explain/ways/decide';
 import { decideFromEtcd } from '#explain/ways/fromEtcd';
 import { getFromEtcd } from '#explain/ways/get';
@@ -19,6 +20,8 @@ import { excerpt } from '#explain/ways/excerpt';
 import { nearestResources } from '#engine/lists/targets/resolveResource';
 
 export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
+  const elsewhere = whyNotStored(asked);
+  if (elsewhere !== undefined) return notAList(requestLine(asked), 'otherServer', elsewhere);
   const trail = exploreRequest(asked, facts);
   const following = followingOf(asked, facts, trail);
   const { version, patch } = facts;

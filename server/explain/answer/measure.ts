@@ -17,7 +17,8 @@ import { withTarget } from '#explain/ways/parseRequest';
 export interface SampledList {
   /** The request, with the full name and scope of a resource that was looked up. */
   readonly asked: ExplainRequest;
-  readonly stored: StoredKeys;
+  /** Absent if another server answers for the resource. */
+  readonly stored?: StoredKeys;
 }
 
 export const ONE_KEY: StoredKeys = { keys: 1, matches: { kind: 'all' }, source: { kind: 'given' } };

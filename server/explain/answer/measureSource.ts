@@ -47,7 +47,7 @@ async function measureStored(
   options: PrepareOptions,
 ): Promise<SampledList | undefined> {
   const list = await measureList(asked, etcd, options);
-  if (list?.stored.source.kind !== 'measured') return list;
+  if (list?.stored?.source.kind !== 'measured') return list;
   if (namespaceOf(list.asked) === '' && !list.stored.startsAtToken) return list;
   const { signal } = options;
   const target = await source.findTarget(list.asked, { signal, notice: () => undefined });
@@ -76,6 +76,7 @@ async function measureServed(
 ): Promise<SampledList | undefined> {
   const target = await source.findTarget(written, options);
   const asked = withTarget(written, target);
+  if (asked.servedBy === 'otherServer') return { asked };
   if (planRequest(asked, facts) === undefined) return undefined;
   const latest = planRequest({ ...asked, ...LATEST_PAGE }, facts)?.likely;
   if (latest === undefined || !latest.list.narrowed.recursive) return { asked, stored: ONE_KEY };

@@ -1,10 +1,10 @@
 /** Input that looks like a list of stored objects and is none. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
 import { maskMessage } from '#common/maskSecrets';
-import { isNotStored } from '#selectors/language/query/resolveResource';
-import type { ListRequest } from '#engine/lists/request';
+import { isNotStored } from '#engine/kube/resources/notStored';
 import type { ServingWay } from '#protocol/estimate';
 import { excerpt } from '#explain/ways/excerpt';
+import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { Explanation } from '#explain/ways/model';
 
 /** Last labels of the domains that API groups use. */
@@ -25,17 +25,22 @@ export function whyNoResource(word: string): string | undefined {
   return `"${excerpt(word)}" is a field, not a resource: explain ${excerpt(name.slice(0, at))} for its lists, or use kubectl explain for the field`;
 }
 
+type ListedName = Pick<ExplainRequest, 'resource' | 'servedBy'>;
+
 /** Undefined for a resource that etcd can store. */
-export function whyNotStored(resource: string): string | undefined {
-  if (isKeyPrefix(resource) || !isNotStored(resource)) return undefined;
-  return `Another server answers for ${excerpt(resource)}, or the API server computes them: neither etcd nor the watch cache is read.`;
+export function whyNotStored({ resource, servedBy }: ListedName): string | undefined {
+  if (isKeyPrefix(resource) || !(servedBy === 'otherServer' || isNotStored(resource)))
+    return undefined;
+  return `The API server does not read ${excerpt(resource)} from etcd: another server answers for them, or it computes them.`;
 }
 
 /** Undefined for a list that an API server reads from its storage. */
-export function whyNotServed(list: Pick<ListRequest, 'resource' | 'contains'>): string | undefined {
+export function whyNotServed(
+  list: ListedName & Pick<ExplainRequest, 'contains'>,
+): string | undefined {
   return list.contains
     ? 'An API server cannot search inside objects, so there is no request to explain. Run the search to see its cost.'
-    : whyNotStored(list.resource);
+    : whyNotStored(list);
 }
 
 /** An answer without steps, cost or alternatives. */

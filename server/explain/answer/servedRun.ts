@@ -19,6 +19,7 @@ export function servedBasis(
   sample?: StoredKeys,
 ): EstimateBasis {
   const before = findBasis(asked, facts, sample);
+  if (run.workedOut?.why === 'shortPage') return before;
   const { requests, returned, bytes } = run;
   const plan = planRequest(asked, facts)?.likely;
   const shown = keysOf(asked, plan, run);

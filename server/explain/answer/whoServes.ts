@@ -4,30 +4,39 @@ import { exactly } from '#common/text/estimatedFigure';
 import { counted } from '#common/text/numbers';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import type { EtcdCost } from '#protocol/etcdCost';
 import type { EtcdPages, ServedTotal } from '#protocol/served';
 import { planRequest, type CostedPlan, type Plans } from '#explain/cost/plan';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOf } from '#explain/ways/explainRequest';
 import { withTarget } from '#explain/ways/parseRequest';
 import { objectsText } from './figureText';
+import { whyNotStored } from './notAList';
+import { customResourceText, servingText } from './servingText';
 
 interface Server {
   readonly text: string;
-  readonly isEtcd?: true;
+  readonly isEtcd?: boolean;
 }
 
-/** Empty if nothing is known. Counters in `run` overrule the rules of the server's version. */
+/** The summary is empty if nothing is known. Counters in `run` overrule the rules of the server's version. */
 export function whoServes(
   { request, target }: Pick<PreparedList, 'request' | 'target'>,
   server: ServerDescription,
   run: Pick<ServedTotal, 'requests' | 'counts'>,
   work?: EtcdPages,
-): string {
+): Pick<EtcdCost, 'summary' | 'isFromEtcd'> {
   const facts = gatherFacts([{ ...server, origin: { kind: 'context' } }]);
   const asked = { ...withTarget(explainRequestOf(request), target), toEnd: run.requests > 1 };
+  const elsewhere = whyNotStored(asked);
+  if (elsewhere !== undefined) return { summary: elsewhere };
   const plans = facts.origins.version.kind === 'assumed' ? undefined : planRequest(asked, facts);
-  const who = countedServer(run) ?? (plans && usualServer(plans, work));
-  return [who?.text, work && etcdWorkText(work, who)].filter(Boolean).join(' ');
+  const measured = countedServer(run);
+  const who = measured ?? (plans && defaultServer(plans, work));
+  const texts = [who?.text, work && etcdWorkText(work, who)];
+  // The API server counts only the lists of what it stores.
+  if (!measured && (who || work)) texts.push(customResourceText(asked));
+  return { summary: texts.filter(Boolean).join(' '), ...(who?.isEtcd && { isFromEtcd: true }) };
 }
 
 /** Other clients' lists can add to a counter, but cannot keep one from growing. */
@@ -41,21 +50,16 @@ function countedServer({ counts }: Pick<ServedTotal, 'counts'>): Server | undefi
     : undefined;
 }
 
-function usualServer({ likely, otherwise }: Plans, work?: EtcdPages): Server | undefined {
-  const { way, laterWay = way, facts, asked } = likely;
-  if (way === 'otherServer') return undefined;
-  const server = facts.newerServer ? `${facts.version}, the newest that we know,` : facts.version;
-  // Only the server knows whether its cache has a snapshot of the revision.
-  const who = `Kubernetes ${server} ${otherwise ? 'probably' : 'normally'}`;
-  if (way !== 'watchCache') return { text: `${who} reads this from etcd.`, isEtcd: true };
-  if (laterWay !== way) {
-    const text = `${who} answers the first page from its watch cache, and reads later pages from etcd.`;
-    return { text };
-  }
-  const scanned = work && scannedObjects(likely, work);
-  const scans = scanned ? `, which scans ${objectsText(exactly(scanned), asked.resource)}` : '';
-  const fallback = otherwise ? ' If that cache lacks the revision, it reads etcd.' : '';
-  return { text: `${who} answers this from its watch cache${scans}.${fallback}` };
+function defaultServer({ likely, otherwise }: Plans, pages?: EtcdPages): Server {
+  const { way, facts, asked } = likely;
+  const { version, unknownVersion } = facts;
+  const server = unknownVersion
+    ? `Kubernetes ${unknownVersion}, if it works like the nearest version that we know,`
+    : `Kubernetes ${version}`;
+  const scanned = way === 'watchCache' && pages && scannedObjects(likely, pages);
+  const work = scanned ? `: it scans ${objectsText(exactly(scanned), asked.resource)}` : '';
+  const text = servingText(likely, otherwise?.plan, { server, work });
+  return { text, isEtcd: way !== 'watchCache' && otherwise === undefined };
 }
 
 /** Undefined where the cache scans other objects than those of the range, or some of them twice. */
@@ -68,7 +72,8 @@ function scannedObjects(plan: CostedPlan, { keys, evaluated }: EtcdPages): numbe
 
 function etcdWorkText({ pages, evaluated }: EtcdPages, who?: Server): string {
   const it = who?.isEtcd ? 'There, it' : 'From etcd, it';
-  if (pages.length === 0) return `${it} would evaluate ${counted(evaluated, 'key')} in all.`;
+  const evaluates = who?.isEtcd ? 'evaluates' : 'would evaluate';
+  if (pages.length === 0) return `${it} ${evaluates} ${counted(evaluated, 'key')} in all.`;
   const fetched = sum(pages.map(({ keys }) => keys));
   return `${it} takes ${counted(pages.length, 'request')} and ${counted(fetched, 'key')}.`;
 }

@@ -181,7 +181,7 @@ function effectiveLimit({ list, facts }: Base, way: ServingWay): number {
 }
 
 /** The unlikely answer to whether the cache has a snapshot of the revision (rule C3). */
-function snapshotBranch({ end }: Trail): ServingBranch | undefined {
+export function snapshotBranch({ end }: Trail): ServingBranch | undefined {
   if (!isFork(end)) return undefined;
   const otherWay = likelyWay(end.otherwise.trail);
   const changesWay = otherWay !== likelyWay(end.likely.trail) && otherWay !== 'refused';

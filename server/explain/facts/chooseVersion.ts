@@ -12,6 +12,7 @@ import { ASSUMED, isGiven, originName, type FactOrigin } from './origin';
 export interface ChosenVersion {
   readonly version: KubernetesVersion;
   readonly patch: number | undefined;
+  readonly unknownVersion?: string | undefined;
   readonly origin: FactOrigin;
   readonly notes: readonly string[];
 }
@@ -42,11 +43,13 @@ export function chooseVersion(evidence: readonly Evidence[]): ChosenVersion {
   const other = named.find(
     (each) => behavesLike(each) !== version && minorOf(each) !== minorOf(best),
   );
+  const own = minorIn(best.emulatedVersion) ?? minorOf(best);
+  const unknownVersion = own === version ? undefined : own;
   const notes = [
-    ...differenceNotes(best, version),
+    ...differenceNotes(best, version, own === version),
     ...(other ? [conflictNote(other, best.origin, version)] : []),
   ];
-  return { version, patch, origin: best.origin, notes };
+  return { version, patch, unknownVersion, origin: best.origin, notes };
 }
 
 const minorIn = (text = ''): string | undefined => /^v?(1\.\d+)/.exec(text.trim())?.[1];
@@ -55,8 +58,11 @@ const minorOf = ({ version }: Evidence): string | undefined => minorIn(version);
 const emulates = (input: Evidence): boolean =>
   ![undefined, minorOf(input)].includes(minorIn(input.emulatedVersion));
 
-function differenceNotes(best: Evidence, version: KubernetesVersion): string[] {
-  const isSupported = (minorIn(best.emulatedVersion) ?? minorOf(best)) === version;
+function differenceNotes(
+  best: Evidence,
+  version: KubernetesVersion,
+  isSupported: boolean,
+): string[] {
   if (!isSupported) {
     return [`${runsText(best)}. This explains ${version}, the nearest supported version.`];
   }

@@ -135,7 +135,7 @@ function factsOf(
 /** The step that says why etcd serves the list, unless an earlier step said so. */
 function toEtcdStep(
   request: ServedRequest,
-  { version, gates }: ServerFacts,
+  { version, unknownVersion: own = version, gates }: ServerFacts,
   { consistentRead, because }: VersionDelegation,
   isLate: boolean,
   context: DecisionContext,
@@ -151,10 +151,10 @@ function toEtcdStep(
     context.step({ rule: 'C4', source: consistent, text });
   } else if (because === 'limited') {
     step(
-      `The cache of Kubernetes ${version} cannot paginate: with a limit of ${predicate.limit}, etcd serves it.`,
+      `The cache of Kubernetes ${own} cannot paginate: with a limit of ${predicate.limit}, etcd serves it.`,
     );
   } else if (!gatesInVersion(version).has('ListFromCacheSnapshot')) {
-    step(`The cache of Kubernetes ${version} has its latest state only: etcd serves it.`);
+    step(`The cache of Kubernetes ${own} has its latest state only: etcd serves it.`);
   } else if (!narrowed.recursive) {
     step('The cache cannot read a single key at an exact revision: etcd serves it.');
   } else if (!gates.ListFromCacheSnapshot) {

@@ -2,6 +2,7 @@
 import type { QueryRequest, RequestRemarks } from '#selectors/language/query/model';
 import { RequestError } from '#engine/lists/errors';
 import { READ_MODES, type ListRequest } from '#engine/lists/request';
+import type { ListTarget } from '#engine/lists/targets/target';
 import { findResource } from '#engine/kube/resources/resources';
 import { escapeFieldValue } from '#engine/kube/selectors/index';
 
@@ -12,6 +13,7 @@ export interface ExplainRequest
   readonly namespaced?: boolean;
   /** Storage path of a resource that was looked up, such as `/pods`. */
   readonly path?: string;
+  readonly servedBy?: ListTarget['servedBy'];
   readonly from: ListStart;
   /** A get of one object, whose name is in the field selector. */
   readonly named: boolean;

@@ -170,9 +170,9 @@ function narrowed(
 
 export function withTarget(
   asked: ExplainRequest,
-  { kind, name, namespaced, path }: ListTarget,
+  { kind, name, namespaced, path, servedBy }: ListTarget,
 ): ExplainRequest {
   const { isCustom, mayBeCustom } = requestedResourceOf(asked);
   if (kind === 'values' || !(isCustom || mayBeCustom)) return asked;
-  return { ...asked, resource: name, namespaced, path };
+  return { ...asked, resource: name, namespaced, path, servedBy };
 }

@@ -9,7 +9,7 @@ import { findBasis } from '#explain/answer/basis';
 import { indexedKeys, type Indexed } from '#explain/answer/estimateSample';
 import { explain } from '#explain/answer/explain';
 import { likelyPath, type Explanation } from '#explain/ways/model';
-import { whyNotServed, whyNotStored } from '#explain/answer/notAList';
+import { whyNotServed } from '#explain/answer/notAList';
 import { refusedQuery } from '#explain/answer/refusedQuery';
 import { mostLikelyText } from '#explain/answer/explanationText';
 import { summarize } from '#explain/answer/summary';
@@ -138,11 +138,8 @@ function hoverText(
   stored: ExplainParts['stored'] | undefined,
   explainer: string,
 ): string {
-  if (whyNotStored(asked.resource) !== undefined) {
-    return 'Served by another server: neither etcd nor the watch cache is read.';
-  }
   const why = whyNotServed(asked);
-  if (why !== undefined) return why;
+  if (why !== undefined) return escapeMarkdown(why);
   const indexed = stored && matchesInIndex(asked, stored);
   const basis = findBasis(asked, facts, indexed && indexedKeys(indexed));
   const summary = summarize({ explanation: explain(asked, facts), facts, asked, basis });

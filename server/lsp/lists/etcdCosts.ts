@@ -56,7 +56,7 @@ export class EtcdCosts {
     const { whoServes } = await import('#explain/answer/whoServes');
     const etcd = joinEtcdPages(lists);
     const { prepared, connection, total } = run;
-    const summary = whoServes(prepared, connection.serverDescription, total, etcd);
-    return { lists, summary, isMetricsForbidden: connection.isMetricsForbidden };
+    const who = whoServes(prepared, connection.serverDescription, total, etcd);
+    return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
   }
 }

@@ -86,21 +86,25 @@ describe('the rest of a list', () => {
 
 describe('the answer', () => {
   it.each([
-    ['1.34', NGINX, 'answers this list from its watch cache: it scans 20,000 Pods and sends 100.'],
+    [
+      '1.34',
+      NGINX,
+      'answers this list from its watch cache by default: it scans 20,000 Pods and sends 100.',
+    ],
     [
       '1.30',
       NGINX,
-      'serves this list from etcd: it reads 12,700 keys and sends 100 Pods. The cache of Kubernetes 1.30 cannot paginate',
+      'serves this list from etcd by default: it reads 12,700 keys and sends 100 Pods. The cache of Kubernetes 1.30 cannot paginate',
     ],
     [
       '1.31',
       'kubectl get pods -A',
-      'answers the first page from its watch cache, and reads later pages from etcd: over 40 pages it scans 20,000 Pods, reads 19,500 keys and sends 20,000 Pods.',
+      'answers the first page from its watch cache by default, and reads later pages from etcd: over 40 pages it scans 20,000 Pods, reads 19,500 keys and sends 20,000 Pods.',
     ],
     [
       '1.34',
       'GET /api/v1/events?watch=1',
-      'serves the first objects of this watch from etcd: it reads 20,000 keys and sends 20,000 Events.',
+      'serves the first objects of this watch from etcd by default: it reads 20,000 keys and sends 20,000 Events.',
     ],
     ['1.34', 'GET /api/v1/pods?resourceVersionMatch=Exact', 'refuses this request with 422 "'],
   ])('comes first and names the source of the version: %s, %s', async (version, query, text) => {
@@ -112,7 +116,7 @@ describe('the answer', () => {
   it('says in words what a cached list scans and sends, and names one flag', async () => {
     const printed = await flat([NGINX]);
     expect(printed).toContain(
-      '(assumed) answers this list from its watch cache: it scans pods until 100 match',
+      '(assumed) answers this list from its watch cache by default: it scans pods until 100 match',
     );
     expect(printed.match(/--[a-z-]+/g)?.filter((flag) => flag !== '--verbose')).toEqual([
       '--context',
@@ -128,13 +132,16 @@ describe('the answer', () => {
   it('gives both cases where recent writes decide who serves later pages', async () => {
     const facts = ['--kubernetes-version=1.34', '--keys=300', '--object-size=2KiB'];
     const rare = await flat([...facts, 'kubectl get configmaps -A --chunk-size=50']);
-    expect(rare).toContain('and probably reads later pages from etcd');
+    const later =
+      'Later pages come from the cache if it still has the revision, and otherwise from etcd';
+    expect(rare).toContain(`${later}: over 6 pages`);
+    expect(rare).not.toContain('probably');
     expect(rare).toMatch(
       /still has a snapshot .* recent write, etcd reads no keys and the cache scans 1,050 objects/,
     );
     expect(rare).toContain('resourceVersion=0: saves up to 250 keys');
     const often = await flat([...facts, 'kubectl get pods -A --chunk-size=50']);
-    expect(often).toContain('Later pages may come from etcd.');
+    expect(often).toContain(`${later}.`);
   });
 
   it('is not certain for a trace, unless the resource has no cache', async () => {

@@ -55,7 +55,7 @@ describe('the counts', () => {
   it("come from the server's counters, and the bytes from the reply", () => {
     const { answer, costs, figures, contradiction, cheaper } = afterRun(NGINX, { counts: cache });
     expect(answer).toBe(
-      'Kubernetes 1.34.3 (from context prod) answers this list from its watch cache: it scans 20,000 Pods and sends 100.',
+      'Kubernetes 1.34.3 (from context prod) answers this list from its watch cache by default: it scans 20,000 Pods and sends 100.',
     );
     expect(costs[2]?.text).toContain('350.0 kB as JSON (measured)');
     expect(costs[3]?.text).toMatch(/^takes ~?3 seats/);
@@ -68,6 +68,12 @@ describe('the counts', () => {
     const workedOut = { etcd: { keys: 20_000, evaluated: 9901, pages: [] }, ownRequests: [] };
     expect(afterRun(NGINX, { workedOut }).answer).toContain('it scans 20,000 Pods and sends 100.');
     expect(afterRun(NGINX, { workedOut }, 'v1.30.2').answer).toMatch(/reads ~?12,700 keys/);
+  });
+
+  it('do not come from a run whose rows a proxy may have removed', () => {
+    const workedOut = { why: 'shortPage' as const, ownRequests: [] };
+    const { answer } = afterRun('list pods --limit=100', { remainingItemCount: 2900, workedOut });
+    expect(answer).toContain('it scans all pods');
   });
 
   it('come from remainingItemCount without counters', () => {

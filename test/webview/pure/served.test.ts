@@ -101,6 +101,12 @@ describe('worked-out pages', () => {
     expect(chart?.drawing.pages.map(({ unused }) => unused)).toEqual([0, 0, 0, 300]);
   });
 
+  it('are not called hypothetical if etcd serves the list', () => {
+    const run = { ...costing(first), etcdCost: { ...etcdCost, isFromEtcd: true } };
+    expect(chartContent(run)?.caption).toBe('Page size of each round trip to etcd (worked out)');
+    expect(chartContent(costing(first))?.caption).toContain('if read from etcd');
+  });
+
   it('start at the limit again after Next page, and fetch the unused keys again', () => {
     const run = costing(first, second);
     expect(chartContent(run)?.drawing.clientPages).toEqual([1, 1, 1, 1, 2, 2]);

@@ -21,6 +21,8 @@ export interface CustomDefinition {
   readonly versions: readonly CustomVersion[];
   /** A webhook converts objects from one version to another. */
   readonly hasWebhook: boolean;
+  /** Only from discovery. `unknown`: it may be a custom resource or an aggregated API. */
+  readonly servedBy?: 'otherServer' | 'unknown' | undefined;
 }
 
 export interface CustomVersion {

@@ -50,7 +50,7 @@ export interface StoredValue {
   readonly tableRow?: TableRow | undefined;
 }
 
-export interface ListTarget {
+export interface ListTarget extends Pick<CustomDefinition, 'servedBy'> {
   readonly kind: 'objects' | 'values';
   /** The name in messages: `pods`, `deployments.apps` or the prefix. */
   readonly name: string;
@@ -244,6 +244,7 @@ export function customTarget(
     }),
     ...(convert && { convert }),
     objectKind: definition.kind,
+    servedBy: definition.servedBy,
     columns: customColumns(version?.columns ?? []),
     printerColumns: version?.columns ?? [],
   };

@@ -215,7 +215,9 @@ export class ApiServerSource implements Source {
   ): Promise<ListTarget> {
     try {
       const definition = await new Discovery(this.getter(signal)).readFullDefinition(target.name);
-      if (definition === undefined) return target;
+      // A built-in resource that is newer than our table has no definition either.
+      const isAggregated = target.servedBy === 'unknown' && !target.name.endsWith('.k8s.io');
+      if (!definition) return isAggregated ? { ...target, servedBy: 'otherServer' } : target;
       this.definitions.set(target.name, definition);
       return customTarget(definition, target.version, target.root);
     } catch (error) {

@@ -15,7 +15,7 @@ import { textAt } from '#engine/lists/targets/jsonFields';
 import { getJson, isGet, requestPath } from './apiPath';
 import { StatusError } from './client/errors';
 import type { GetOptions, GetPath } from './client/kubectl';
-import { readPageEnd, refuseTokenRing } from './pageEnd';
+import { isShortPage, readPageEnd, refuseTokenRing } from './pageEnd';
 import { isTable, requireItems, requireObject, tableItems } from './replyForms';
 import { resourceVersionOf, servedItem } from './servedItem';
 import type { JsonValue } from '#engine/kube/decode/jsonValue';
@@ -45,6 +45,7 @@ export interface PageEnd extends Pick<
 export class ApiServerStore implements PageStore<StoredValue> {
   requests = 0;
   end: PageEnd | undefined;
+  hasShortPage = false;
   private needsWholeObjects = false;
   private readonly sentTokens = new Set<string>();
 
@@ -76,6 +77,7 @@ export class ApiServerStore implements PageStore<StoredValue> {
     // A list that starts over may get the same tokens.
     if (continueToken === '') this.sentTokens.clear();
     refuseTokenRing(this.sentTokens, continueToken, next);
+    this.hasShortPage ||= isShortPage(items.length, limit, next);
     if (items.length > 0) await onItems?.(items);
     const position = {
       resourceVersion: resourceVersionOf(reply),

@@ -7,6 +7,7 @@ import { compareUtf8 } from '#common/goText';
 import { cellText } from '#common/text/escape';
 import { isObject } from '#engine/kube/decode/jsonText';
 import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
+import { isNotStored } from '#engine/kube/resources/notStored';
 import { DEFAULT_ROOT, type Resource } from '#engine/kube/resources/resources';
 import type { Catalog } from '#engine/lists/targets/catalog';
 import { toCustomDefinition, type CustomDefinition } from '#engine/lists/targets/customDefinition';
@@ -249,5 +250,14 @@ function parseResource(
     namespaced: valueAt(entry, 'namespaced') === true,
     versions: [{ name: version, served: true, storage: false, selectablePaths: [], columns: [] }],
     hasWebhook: false,
+    servedBy: findServer(entry, group, plural),
   };
+}
+
+/** Whatever the API server stores can be watched, and so can many aggregated APIs. */
+function findServer(entry: JsonValue, group: string, plural: string): CustomDefinition['servedBy'] {
+  const verbs = listAt(entry, 'verbs');
+  const lacksWatch = verbs.length > 0 && !verbs.includes('watch');
+  if (lacksWatch || isNotStored(`${plural}.${group}`)) return 'otherServer';
+  return isCustomGroup(group) ? 'unknown' : undefined;
 }

@@ -15,6 +15,10 @@ export function readPageEnd(reply: JsonValue): { token: string; remaining: bigin
   return { token, remaining };
 }
 
+/** An API server fills each page that has a token. A proxy that removes rows does not. */
+export const isShortPage = (rows: number, limit: bigint, token: string): boolean =>
+  token !== '' && rows < limit;
+
 /** Call with each page of one walk. `sent` holds the tokens that led to its pages so far. */
 export function refuseTokenRing(sent: Set<string>, token: string, next: string): void {
   sent.add(token);

@@ -7,10 +7,11 @@ import type { SampleRequest, ServedSample, SizedPlace } from '#engine/lists/serv
 import { listAt, textAt, valueAt } from '#engine/lists/targets/jsonFields';
 import { decodeContinue, encodeContinue } from '#engine/store/continueToken';
 import { MAX_METADATA_BYTES, SampleBudget } from '#engine/samples/sampleBudget';
+import { SHORT_PAGE } from '#protocol/workedOutText';
 import { getJson, requestPath } from './apiPath';
 import { ClusterError, NeedsAcceptError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { readPageEnd } from './pageEnd';
+import { isShortPage, readPageEnd } from './pageEnd';
 import { resourceVersionOf } from './servedItem';
 import { metadataOnlyRead, readNamespaces } from './smallReads';
 import type { JsonValue } from '#engine/kube/decode/jsonValue';
@@ -73,7 +74,7 @@ export class ServedSampler {
     const needsSizes = !isSecret || storedBytes === undefined;
     const first =
       (needsSizes ? undefined : await this.unlessSpared(this.readPage({}, true))) ??
-      (await this.readPage({ limit: BigInt(MAX_OBJECTS_PER_PLACE) }, false));
+      (await this.readPage({ limit: isSecret ? 1n : BigInt(MAX_OBJECTS_PER_PLACE) }, false));
     const keys = countObjects(first);
     const later = isSecret || first.token === '' ? [] : await this.readExtraPlaces(first);
     const sizes = needsSizes ? measureSizes([first, ...later]) : [];
@@ -110,11 +111,14 @@ export class ServedSampler {
 
   private async readPage(overrides: Partial<ListRequest>, isMetadata: boolean): Promise<Page> {
     const get = isMetadata ? metadataOnlyRead(this.get) : this.get;
-    const reply = await getJson(get, requestPath(this.request.target, this.listRequest(overrides)));
+    const request = this.listRequest(overrides);
+    const reply = await getJson(get, requestPath(this.request.target, request));
     const { token, remaining } = readPageEnd(reply);
+    const items = listAt(reply, 'items');
+    if (isShortPage(items.length, request.limit, token)) throw new ClusterError(SHORT_PAGE);
     const count = token === '' ? 0n : remaining;
     return {
-      items: listAt(reply, 'items'),
+      items,
       token,
       remaining: count === null ? undefined : Number(count),
       revision: resourceVersionOf(reply),

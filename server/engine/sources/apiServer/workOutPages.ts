@@ -18,7 +18,7 @@ import { parseReply, requestPath } from './apiPath';
 import type { ApiServerStore, PageEnd } from './apiServerStore';
 import { ClusterError, NeedsAcceptError } from './client/errors';
 import type { GetPath } from './client/kubectl';
-import { readPageEnd } from './pageEnd';
+import { isShortPage, readPageEnd } from './pageEnd';
 import { resourceVersionOf } from './servedItem';
 import { metadataOnlyRead } from './smallReads';
 
@@ -48,14 +48,16 @@ class NoPages extends Error {
 export async function workOutPages(
   server: CountingServer,
   list: PreparedList,
-  { end, requests }: Pick<ApiServerStore, 'end' | 'requests'>,
+  { end, requests, hasShortPage }: Pick<ApiServerStore, 'end' | 'requests' | 'hasShortPage'>,
   signal: AbortSignal,
 ): Promise<WorkedOut> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const counter = new KeyCounter(server, list, AbortSignal.any([signal, timeout]));
   const { ownRequests } = counter;
   try {
+    if (list.target.servedBy === 'otherServer') throw new NoPages('otherServer');
     if (end === undefined) throw new NoPages('oneKey');
+    if (hasShortPage) throw new NoPages('shortPage');
     const { keys, evaluated } = await countKeys(list, end, counter);
     if (evaluated < end.allRows || keys > MAX_KEYS) throw new NoPages('impossibleCount');
     const limit = Math.max(0, Number(list.request.limit));
@@ -170,6 +172,7 @@ class KeyCounter {
     if (sent.rows > 1) throw new NoPages('limitIgnored');
     if (resourceVersionOf(reply) !== revision) throw new NoPages('otherStorage');
     const { token, remaining } = readPageEnd(reply);
+    if (isShortPage(sent.rows, request.limit, token)) throw new NoPages('shortPage');
     const keys = sent.rows + following({ continueToken: token, remainingItemCount: remaining });
     if (keyCounts.size === KEPT_COUNTS) keyCounts.clear();
     if (request.continueToken !== '') keyCounts.set(path, keys);

@@ -6,6 +6,7 @@ import { qualifiedName } from '#common/groupResource';
 import { nearest } from '#common/nearest';
 import { cellText } from '#common/text/escape';
 import { DOTTED_GROUPS } from '#engine/kube/resources/builtIn';
+import { isMetricsGroup, NOT_STORED } from '#engine/kube/resources/notStored';
 import {
   findResource,
   type FoundResource,
@@ -186,27 +187,6 @@ function unknownResourceDiagnostic(word: MappedText, options: QueryFileOptions):
 // Resources named by the path of a URL.
 
 type PathResource = Extract<RequestedResource, { kind: 'path' }>;
-
-/** Resources that are served but not stored. */
-const NOT_STORED: ReadonlySet<string> = new Set([
-  'bindings',
-  'componentstatuses',
-  'selfsubjectreviews.authentication.k8s.io',
-  'tokenreviews.authentication.k8s.io',
-  'localsubjectaccessreviews.authorization.k8s.io',
-  'selfsubjectaccessreviews.authorization.k8s.io',
-  'selfsubjectrulesreviews.authorization.k8s.io',
-  'subjectaccessreviews.authorization.k8s.io',
-  'nodes.metrics.k8s.io',
-  'pods.metrics.k8s.io',
-]);
-
-/** Resource, custom and external metrics: aggregated servers answer for them, and store nothing. */
-const isMetricsGroup = (group: string): boolean => /(?:^|\.)metrics\.k8s\.io$/.test(group);
-
-/** For a name such as `pods.metrics.k8s.io`. */
-export const isNotStored = (resource: string): boolean =>
-  NOT_STORED.has(resource) || isMetricsGroup(resource);
 
 /** Undefined with a diagnostic where an API server would know no such resource, or stores none. */
 export function resolvePathResource(

@@ -2,13 +2,23 @@ import { describe, expect, it } from 'vitest';
 import { findResource } from '#engine/kube/resources/resources';
 import { plainRequest, type ListRequest } from '#engine/lists/request';
 import { builtInTarget } from '#engine/lists/targets/target';
+import { explain } from '#explain/answer/explain';
+import { etcdVerdict } from '#explain/answer/etcdVerdict';
+import { summarize } from '#explain/answer/summary';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { explainRequestOf } from '#explain/ways/explainRequest';
 import { whoServes } from '#explain/answer/whoServes';
 import type { EtcdPages, ServerCounts } from '#protocol/served';
 
 const pages = [5, 10, 20, 40, 80].map((keys) => ({ limit: keys, keys }));
 const WORK: EtcdPages = { keys: 250, evaluated: 148, pages };
 const FROM_ETCD = 'From etcd, it takes 5 requests and 155 keys.';
-const CACHE = 'normally answers this from its watch cache';
+const CACHE = 'answers this list from its watch cache by default';
+const IF_KEPT = 'answers this list from its watch cache if the cache still has the revision';
+const LATER =
+  'Later pages come from the cache if it still has the revision, and otherwise from etcd';
+
+const summaryOf = (...args: Parameters<typeof whoServes>): string => whoServes(...args).summary;
 
 function list(overrides: Partial<ListRequest> = {}) {
   const request = { ...plainRequest('pods', 'shop', 5n), labelSelector: 'app=web', ...overrides };
@@ -19,19 +29,28 @@ function list(overrides: Partial<ListRequest> = {}) {
 
 describe('whoServes', () => {
   it.each<[string, Partial<ListRequest>, string]>([
-    ['v1.34.3-eks-1', {}, `1.34 ${CACHE}, which scans 250 Pods`],
-    ['v1.38.0', {}, `1.38 ${CACHE}, which scans 149 Pods`],
-    ['v1.38.0', { labelSelector: '' }, `1.38 ${CACHE}, which scans 148 Pods`],
-    ['v1.45.0', {}, `1.38, the newest that we know, ${CACHE}, which scans 149 Pods`],
+    ['v1.34.3-eks-1', {}, `1.34 ${CACHE}: it scans 250 Pods`],
+    ['v1.38.0', {}, `1.38 ${CACHE}: it scans 149 Pods`],
+    ['v1.38.0', { labelSelector: '' }, `1.38 ${CACHE}: it scans 148 Pods`],
+    [
+      'v1.45.0',
+      {},
+      `1.45, if it works like the nearest version that we know, ${CACHE}: it scans 149 Pods`,
+    ],
     ['v1.34.3', { fieldSelector: 'spec.nodeName=a' }, `1.34 ${CACHE}`],
     ['v1.30.2', { resource: 'secrets', resourceVersion: '0' }, `1.30 ${CACHE}`],
     [
       'v1.34.3',
       { resourceVersion: '7', resourceVersionMatch: 'Exact' },
-      '1.34 probably answers this from its watch cache, which scans 250 Pods. If that cache lacks the revision, it reads etcd',
+      `1.34 ${IF_KEPT}: it scans 250 Pods. Otherwise it reads etcd`,
+    ],
+    [
+      'v1.34.3',
+      { resource: 'secrets', resourceVersion: '7', resourceVersionMatch: 'Exact' },
+      `1.34 ${IF_KEPT}, and otherwise from etcd`,
     ],
   ])('follows the rules of %s for %o', (version, overrides, expected) => {
-    expect(whoServes(list(overrides), { version }, { requests: 1 }, WORK)).toBe(
+    expect(summaryOf(list(overrides), { version }, { requests: 1 }, WORK)).toBe(
       `Kubernetes ${expected}. ${FROM_ETCD}`,
     );
   });
@@ -39,32 +58,58 @@ describe('whoServes', () => {
   it.each([
     [
       'v1.31.0',
-      '1.31 normally answers the first page from its watch cache, and reads later pages from etcd',
+      '1.31 answers the first page from its watch cache by default, and reads later pages from etcd',
     ],
-    [
-      'v1.38.0',
-      '1.38 probably answers this from its watch cache. If that cache lacks the revision, it reads etcd',
-    ],
+    ['v1.38.0', `1.38 ${CACHE}. ${LATER}`],
   ])('gives only the sum of keys for a walk on %s', (version, expected) => {
     expect(
-      whoServes(list(), { version }, { requests: 3 }, { keys: 250, evaluated: 250, pages: [] }),
+      summaryOf(list(), { version }, { requests: 3 }, { keys: 250, evaluated: 250, pages: [] }),
     ).toBe(`Kubernetes ${expected}. From etcd, it would evaluate 250 keys in all.`);
   });
 
   it.each([
-    ['1.30', 'pods', undefined, 'Kubernetes 1.30 normally reads'],
-    ['1.34', 'events', undefined, 'Kubernetes 1.34 normally reads'],
-    ['1.34', 'pods', { etcd: {}, otherLists: 0 }, "By the server's counters, it read"],
+    ['1.30', 'pods', undefined, 'Kubernetes 1.30 serves this list from etcd by default'],
+    [
+      '1.29',
+      'pods',
+      undefined,
+      'Kubernetes 1.29, if it works like the nearest version that we know, serves this list from etcd by default',
+    ],
+    ['1.34', 'events', undefined, 'Kubernetes 1.34 serves this list from etcd by default'],
+    [
+      '1.34',
+      'pods',
+      { etcd: {}, otherLists: 0 },
+      "By the server's counters, it read this from etcd",
+    ],
   ])('names etcd once if it serves the list: %s, %s', (minor, resource, counts, who) => {
     const run = { requests: 1, ...(counts && { counts }) };
-    expect(whoServes(list({ resource }), { version: `v${minor}.2` }, run, WORK)).toBe(
-      `${who} this from etcd. There, it takes 5 requests and 155 keys.`,
+    expect(summaryOf(list({ resource }), { version: `v${minor}.2` }, run, WORK)).toBe(
+      `${who}. There, it takes 5 requests and 155 keys.`,
     );
   });
 
+  it('says of Events what etcd does, and not what it would do', () => {
+    const walk = (resource: string) =>
+      whoServes(
+        list({ resource }),
+        { version: 'v1.34.3' },
+        { requests: 3 },
+        { ...WORK, pages: [] },
+      );
+    expect(walk('events')).toEqual({
+      summary:
+        'Kubernetes 1.34 serves this list from etcd by default. There, it evaluates 148 keys in all.',
+      isFromEtcd: true,
+    });
+    expect(walk('secrets')).toEqual({
+      summary: `Kubernetes 1.34 answers the first page from its watch cache by default. ${LATER}. From etcd, it would evaluate 148 keys in all.`,
+    });
+  });
+
   it('does not guess who serves a list if the server hides its version', () => {
-    expect(whoServes(list(), {}, { requests: 1 }, WORK)).toBe(FROM_ETCD);
-    expect(whoServes(list(), {}, { requests: 1 })).toBe('');
+    expect(summaryOf(list(), {}, { requests: 1 }, WORK)).toBe(FROM_ETCD);
+    expect(summaryOf(list(), {}, { requests: 1 })).toBe('');
   });
 
   it.each<[ServerCounts, string]>([
@@ -76,6 +121,41 @@ describe('whoServes', () => {
     ],
     [{ etcd: {}, watchCache: {}, otherLists: 1 }, `Kubernetes 1.34 ${CACHE}.`],
   ])('prefers the counters %o if they are clear', (counts, expected) => {
-    expect(whoServes(list(), { version: 'v1.34.3' }, { requests: 1, counts })).toBe(expected);
+    expect(summaryOf(list(), { version: 'v1.34.3' }, { requests: 1, counts })).toBe(expected);
+  });
+});
+
+describe('the answer of explain', () => {
+  function explained(version: string, overrides: Partial<ListRequest>, watchCache?: boolean) {
+    const facts = gatherFacts([{ origin: { kind: 'context' }, version, watchCache }]);
+    const asked = explainRequestOf({ ...list().request, toEnd: false, ...overrides });
+    const explanation = explain(asked, facts);
+    const { answer } = summarize({ explanation, facts, asked, basis: { known: {}, text: '' } });
+    return { answer, verdict: etcdVerdict(explanation).answer };
+  }
+
+  it.each(['pods', 'secrets'])('states the condition for an exact revision of %s', (resource) => {
+    const exact = { resource, resourceVersion: '7', resourceVersionMatch: 'Exact' };
+    const { answer, verdict } = explained('v1.34.3', exact);
+    expect(answer).toContain(IF_KEPT);
+    expect(answer).not.toMatch(/probably|likely/);
+    expect(verdict).toBe('Yes, if the watch cache lacks the revision.');
+  });
+
+  it('says "by default" only if no input shows the cache', () => {
+    expect(explained('v1.34.3', {}).answer).toContain(CACHE);
+    expect(explained('v1.34.3', {}, true).answer).not.toContain('by default');
+  });
+
+  it('does not call an older server 1.30', () => {
+    const { answer } = explained('v1.29.4', {});
+    expect(answer).toMatch(/^Kubernetes 1\.29 \(from the context\) serves this list from etcd/);
+    expect(answer).not.toContain('1.30');
+  });
+
+  it('says that it holds for a custom resource if no definition was read', () => {
+    expect(explained('v1.34.3', { resource: 'nests.herons.example' }).answer).toContain(
+      'That holds for a custom resource',
+    );
   });
 });

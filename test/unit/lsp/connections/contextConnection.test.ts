@@ -207,7 +207,10 @@ it.each([
     const { client } = await connect(metrics);
     await listOnAnySource(client, { resource: 'events', limit: '300' });
     expect(await client.request('etcdList/etcdCost', { listId: 'list' })).toMatchObject({
-      summary: expect.stringMatching(/^Kubernetes 1\.37 normally reads this from etcd\./) as string,
+      summary: expect.stringMatching(
+        /^Kubernetes 1\.37 serves this list from etcd by default\./,
+      ) as string,
+      isFromEtcd: true,
       isMetricsForbidden,
     });
   },

@@ -89,7 +89,7 @@ describe('the hover on the first word of a query', () => {
   it('says who serves the list', async () => {
     const hover = await at(1, 2);
     expect(shownText(hover)).toMatch(
-      /^Kubernetes 1\.38 \(assumed\) answers this list from its watch cache: it scans pods of the namespace until 100 match and sends /,
+      /^Kubernetes 1\.38 \(assumed\) answers this list from its watch cache by default: it scans pods of the namespace until 100 match and sends /,
     );
     expect(hover?.range).toEqual({
       start: { line: 1, character: 0 },

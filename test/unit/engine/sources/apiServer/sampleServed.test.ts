@@ -208,7 +208,7 @@ it.each<[string, Evidence[], boolean]>([
   const asked = explainRequestOf({ ...plainRequest(resource, '', 0n), labelSelector: 'rare' });
   const options = { signal: new AbortController().signal, notice: () => undefined };
   const measured = await measureSource(asked, source, gatherFacts(evidence), options);
-  expect(measured?.stored.keys).toBe(2000);
+  expect(measured?.stored?.keys).toBe(2000);
   expect(sent.some(({ query }) => query.has('labelSelector'))).toBe(isSent);
 });
 
@@ -217,7 +217,7 @@ it('does not take a sample of equal objects for their exact mean size', async ()
   const asked = explainRequestOf(plainRequest('configmaps', '', 0n));
   const options = { signal: new AbortController().signal, notice: () => undefined };
   const list = await measureSource(asked, source, gatherFacts([]), options);
-  const { low, likely, high } = list!.stored.jsonBytes!;
+  const { low, likely, high } = list!.stored!.jsonBytes!;
   expect([low / likely, high / likely]).toEqual([expect.closeTo(0.9), expect.closeTo(1.1)]);
 });
 
@@ -246,7 +246,7 @@ describe('the positions of the matches', () => {
     const options = { signal: new AbortController().signal, notice: () => undefined };
     const facts = gatherFacts([runs('v1.34.3')]);
     const list = await measureSource(explainRequestOf(request), source, facts, options);
-    return { matches: list?.stored.matches, lists };
+    return { matches: list?.stored?.matches, lists };
   }
 
   const named = (others: number, matches = 3): string[] =>
@@ -286,7 +286,7 @@ it("keeps the cluster's revision with a sample", async () => {
   const asked = explainRequestOf(plainRequest('configmaps', '', 0n));
   const options = { signal: new AbortController().signal, notice: () => undefined };
   const list = await measureSource(asked, recordedSource(10).source, gatherFacts([]), options);
-  expect(list?.stored.revision).toBe('9');
+  expect(list?.stored?.revision).toBe('9');
 });
 
 describe('a list with a continue token', () => {

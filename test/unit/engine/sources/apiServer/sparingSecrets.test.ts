@@ -70,7 +70,7 @@ async function explain(source: ApiServerSource, hasMetrics: boolean) {
   const stored = new Map(hasMetrics ? [['secrets', { keys: 30, bytes: 3000, origin }]] : []);
   const facts = { ...gatherFacts([{ origin, version: 'v1.34.3' }]), stored };
   const asked = explainRequestOf(RARE);
-  const measured = (await measureSource(asked, source, facts, quietly))!.stored;
+  const measured = (await measureSource(asked, source, facts, quietly))!.stored!;
   return { measured, texts: [findBasis(asked, facts, measured).text, ...sourceTexts(measured)] };
 }
 

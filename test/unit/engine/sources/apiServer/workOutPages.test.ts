@@ -91,7 +91,8 @@ it.each<[string, Partial<ListRequest>, object[]]>([
   ['limitIgnored', {}, [page('a'), page('ab')]],
   ['limitIgnored', {}, [page('a'), page('a', { padding: 'x'.repeat(4_000_000) })]],
   ['otherStorage', {}, [page('ab', { continue: 'offset-2' })]],
-  ['otherStorage', {}, [full('a')]],
+  ['shortPage', {}, [full('a')]],
+  ['shortPage', {}, [page('a'), page('', { continue: 'any', remainingItemCount: 9 })]],
   ['otherStorage', { continueToken: 'offset-2' }, [page('a')]],
   ['otherStorage', {}, [page('a', { resourceVersion: '' })]],
   ['otherStorage', {}, [page('a'), page('a', { resourceVersion: '8' })]],
@@ -105,6 +106,14 @@ it.each<[string, Partial<ListRequest>, object[]]>([
   const own = replies.length - 1;
   const result = await serve(replies).list(request);
   expect([result.why, result.etcd, result.ownRequests.length]).toEqual([why, undefined, own]);
+});
+
+it('gives no pages for a walk if an earlier page has a token but is not full', async () => {
+  const walk = serve([full('a'), full('bc'), page('d')]);
+  expect(await walk.list({ labelSelector: '', toEnd: true })).toEqual({
+    why: 'shortPage',
+    ownRequests: [],
+  });
 });
 
 it('sends nothing to a release before 1.30', async () => {

@@ -1,0 +1,20 @@
+/** Resources that are served but not stored. */
+export const NOT_STORED: ReadonlySet<string> = new Set([
+  'bindings',
+  'componentstatuses',
+  'selfsubjectreviews.authentication.k8s.io',
+  'tokenreviews.authentication.k8s.io',
+  'localsubjectaccessreviews.authorization.k8s.io',
+  'selfsubjectaccessreviews.authorization.k8s.io',
+  'selfsubjectrulesreviews.authorization.k8s.io',
+  'subjectaccessreviews.authorization.k8s.io',
+  'nodes.metrics.k8s.io',
+  'pods.metrics.k8s.io',
+]);
+
+/** Resource, custom and external metrics: aggregated servers answer for them, and store nothing. */
+export const isMetricsGroup = (group: string): boolean => /(?:^|\.)metrics\.k8s\.io$/.test(group);
+
+/** For a name such as `pods.metrics.k8s.io`. */
+export const isNotStored = (resource: string): boolean =>
+  NOT_STORED.has(resource) || isMetricsGroup(resource);

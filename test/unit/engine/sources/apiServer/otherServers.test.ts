@@ -1,0 +1,95 @@
+/** What `get` and `explain` say of aggregated APIs, and behind a proxy that hides rows. */
+import { Readable } from 'node:stream';
+import { expect, it, vi } from 'vitest';
+import { systemClock } from '#common/clock';
+import { plainRequest } from '#engine/lists/request';
+import { runList } from '#engine/lists/run';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import { StatusError } from '#engine/sources/apiServer/client/errors';
+import { explain } from '#explain/answer/explain';
+import { measureSource } from '#explain/answer/measureSource';
+import { summarize } from '#explain/answer/summary';
+import { whoServes } from '#explain/answer/whoServes';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { explainRequestOf } from '#explain/ways/explainRequest';
+
+const SERVER = { version: 'v1.34.3' };
+const facts = gatherFacts([{ ...SERVER, origin: { kind: 'context' } }]);
+const options = { signal: new AbortController().signal, notice: vi.fn() };
+const WATCHED = ['get', 'list', 'watch'];
+const ELSEWHERE = /^The API server does not read nests\.\S+ from etcd: another server [^.]+\.$/;
+const IF_CUSTOM =
+  /watch cache by default.* That holds for a custom resource, not for an aggregated API\.$/;
+
+interface Api {
+  readonly group?: string;
+  readonly verbs?: readonly string[];
+  readonly isDefined?: boolean;
+  readonly metadata?: object;
+}
+
+function serve({ group = 'herons.example', verbs = WATCHED, isDefined, metadata }: Api) {
+  const names = { plural: 'nests', kind: 'Nest' };
+  const spec = { group, names, scope: 'Cluster', versions: [{ name: 'v1', served: true }] };
+  const replies: Record<string, object | undefined> = {
+    [`/apis/${group}`]: { versions: [{ groupVersion: `${group}/v1` }] },
+    [`/apis/${group}/v1`]: { resources: [{ name: 'nests', kind: 'Nest', verbs }] },
+    [`/apis/${group}/v1/nests`]: {
+      kind: 'NestList',
+      metadata: { resourceVersion: '7', ...metadata },
+      items: [{ metadata: { name: 'reed' } }],
+    },
+    [`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/nests.${group}`]: isDefined
+      ? { spec }
+      : undefined,
+  };
+  const get = (path: string) => {
+    const reply = replies[path.replace(/\?.*/, '')];
+    if (reply === undefined)
+      throw new StatusError('404', { status: 404, reason: '', upstream: '', continueToken: '' });
+    return Readable.from([JSON.stringify(reply)]);
+  };
+  const source = new ApiServerSource({ get, close: () => undefined }, systemClock, Infinity);
+  return { source, request: plainRequest(`nests.${group}`, '', 5n) };
+}
+
+async function listed(api: Api, needsColumns = false) {
+  const { source, request } = serve(api);
+  const list = await source.prepare(request, { ...options, needsColumns });
+  const opened = await source.open(list, options);
+  const ignore = () => Promise.resolve();
+  const handlers = { rows: ignore, page: ignore, request: vi.fn(), notice: vi.fn() };
+  await runList(list, handlers, { ...opened, ...options });
+  const { etcd, why } = await opened.workOutPages!(options.signal);
+  return { why, ...whoServes(list, SERVER, { requests: 1 }, etcd) };
+}
+
+async function explained(api: Api): Promise<string> {
+  const { source, request } = serve(api);
+  const { asked } = (await measureSource(explainRequestOf(request), source, facts, options))!;
+  const basis = { known: {}, text: '' };
+  return summarize({ explanation: explain(asked, facts), facts, asked, basis }).answer;
+}
+
+it.each<[string, Api, RegExp, string?]>([
+  ['cannot be watched', { verbs: ['get', 'list'] }, ELSEWHERE, 'otherServer'],
+  ['is a metric', { group: 'custom.metrics.k8s.io' }, ELSEWHERE, 'otherServer'],
+  ['can be watched', {}, IF_CUSTOM],
+  ['has no verbs in discovery', { verbs: [] }, IF_CUSTOM],
+])('get and explain agree on a resource that %s', async (_, api, text, why) => {
+  expect(await listed(api)).toEqual({ why, summary: expect.stringMatching(text) as string });
+  expect(await explained(api)).toMatch(text);
+});
+
+it.each<[Api, RegExp]>([
+  [{ isDefined: true }, /watch cache by default.* 1 key\.$/],
+  [{}, ELSEWHERE],
+  [{ group: 'herons.k8s.io' }, IF_CUSTOM],
+])('uses the definition that a table asks for: %o', async (api, text) => {
+  expect((await listed(api, true)).summary).toMatch(text);
+});
+
+it('measures nothing if a page has a token but is not full', async () => {
+  const metadata = { continue: 'any', remainingItemCount: 9 };
+  await expect(explained({ metadata })).rejects.toThrow('a proxy may hide rows');
+});
