@@ -42,7 +42,8 @@ export function requestsWithFixedPages(run: Run): string {
 
 function filterName({ query }: Run): string {
   if (query.contains) return 'content';
-  return query.labelSelector.trim() === '' ? 'field' : 'label';
+  if (query.labelSelector.trim() !== '') return 'label';
+  return query.fieldSelector.trim() === '' ? 'shard' : 'field';
 }
 
 /** One line for the chart, also while the list runs. Empty unless a selector dropped keys. */

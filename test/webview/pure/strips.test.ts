@@ -112,6 +112,17 @@ describe('the line above the chart', () => {
   ])('says why keys were dropped, case %#', (run, text) => {
     expect(whyInShort(run, keyRangeOf(run)!)).toBe(text);
   });
+
+  const shardSelector =
+    "shardRange(object.metadata.uid, '0x0000000000000000', '0x4000000000000000')";
+  it.each([
+    ['shard', { shardSelector }],
+    ['field', { shardSelector, fieldSelector: 'spec.nodeName=a' }],
+    ['label', { shardSelector, labelSelector: 'app=nginx' }],
+  ])('says that etcd cannot filter by %s', (name, filters) => {
+    const run = runOf([{}], { query: { ...defaultQuery, ...filters } });
+    expect(whyInShort(run, keyRangeOf(run)!)).toContain(`etcd cannot filter by ${name},`);
+  });
 });
 
 describe('the time of a run', () => {
