@@ -10,6 +10,7 @@ import { kindShape } from '../kinds/shapes';
 import { scannerOf } from '../kinds/wireScan';
 import { checkedShape, METADATA_ONLY } from '../kinds/wireTable';
 import { BUILT_IN_GROUPS, DOTTED_GROUPS } from '../resources/builtIn';
+import type { ObjectIdentity } from '../selectors/shardSelector';
 import type { StringSet } from '../selectors/types';
 import { parseCborObject } from './cbor';
 import { defaultLabels, hasDefaultLabels, jsonTemplateLabels } from './defaults';
@@ -76,7 +77,7 @@ export const namesOf = (object: StoredObject): ObjectNames =>
 export function attributesOf(object: StoredObject): {
   readonly labels: StringSet;
   readonly fields: StringSet;
-  readonly identity: ObjectMetadata;
+  readonly identity: ObjectIdentity;
 } {
   if (object instanceof WireObject) return new WireAttributes(object);
   return {
@@ -239,8 +240,8 @@ class WireAttributes {
     return this.object.lookup;
   }
 
-  get identity(): ObjectMetadata {
-    return this.object.metadata;
+  get identity(): ObjectIdentity {
+    return this.object.identity;
   }
 }
 

@@ -4,6 +4,7 @@ import type { SelectableFields } from '../fields/selectableFields';
 import { WireFields } from '../fields/wireFields';
 import { scannerOf } from '../kinds/wireScan';
 import { checkedShape } from '../kinds/wireTable';
+import type { ObjectIdentity } from '../selectors/shardSelector';
 import type { StringSet } from '../selectors/types';
 import { defaultLabels, wireTemplateLabels } from './defaults';
 import type { ItemType } from './envelope';
@@ -82,6 +83,18 @@ export class WireObject implements StoredObject {
     return this.knownMetadata ?? (this.knownNames ??= readMetadata(this.raw, this.kind, true));
   }
 
+  get identity(): ObjectIdentity {
+    const identity: Record<keyof ObjectIdentity, string | Uint8Array> = { uid: '', namespace: '' };
+    eachObjectMeta(this.raw, this.kind, (reader) => {
+      while (reader.next('ObjectMeta')) {
+        if (reader.field === 3) identity.namespace = reader.view();
+        else if (reader.field === 5) identity.uid = reader.view();
+        else reader.skip();
+      }
+    });
+    return identity;
+  }
+
   /** Reads the metadata, and throws if that cannot be done. */
   readMetadataNow(): void {
     this.knownMetadata = this.readMetadata();
@@ -127,16 +140,20 @@ function view({ buffer, byteOffset }: Uint8Array, start: number, end: number): U
 
 function readMetadata(raw: Uint8Array, kind: string, namesOnly = false): MetadataDraft {
   const metadata = emptyMetadata();
+  eachObjectMeta(raw, kind, (reader) => readObjectMeta(reader, metadata, namesOnly));
+  return metadata;
+}
+
+function eachObjectMeta(raw: Uint8Array, kind: string, read: (meta: WireReader) => void): void {
   const reader = new WireReader(raw);
   while (reader.next(kind)) {
     if (reader.field === 1) {
       reader.expect(WireType.bytes, 'ObjectMeta');
-      readObjectMeta(reader.message(), metadata, namesOnly);
+      read(reader.message());
     } else {
       reader.skip();
     }
   }
-  return metadata;
 }
 
 export function addMetadataFields(

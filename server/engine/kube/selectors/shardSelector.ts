@@ -4,10 +4,8 @@ import { goQuote } from '#common/goText';
 import { parseExpression, type Expression } from './shardSyntax';
 import { SelectorError, type Span } from './types';
 
-export interface ObjectIdentity {
-  readonly uid: string;
-  readonly namespace: string;
-}
+/** Protobuf can hold bytes that are not UTF-8, and upstream hashes them as they are. */
+export type ObjectIdentity = Readonly<Record<'uid' | 'namespace', string | Uint8Array>>;
 
 /** `start` is included, `end` is not. */
 interface ShardRange {
@@ -21,8 +19,8 @@ const FNV_OFFSET = 0xcbf29ce484222325n;
 const FNV_PRIME = 0x100000001b3n;
 
 /** 64-bit FNV-1a. */
-const hashOf = (text: string): bigint =>
-  utf8(text).reduce(
+const hashOf = (value: string | Uint8Array): bigint =>
+  (typeof value === 'string' ? utf8(value) : value).reduce(
     (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * FNV_PRIME),
     FNV_OFFSET,
   );
