@@ -59,12 +59,18 @@ function runFigures(requests: number, fetched: number): RunFigures {
     bytes: fetched * 2000,
     largestReplyBytes: Math.round((fetched * 2000) / requests),
     durationMs: 200 + requests * 3,
+    closedEarly: false,
   };
 }
 
 export function finishedWay(way: WayId, requests: number, fetched = 10_000): ComparedWay {
   const figures = runFigures(requests, fetched);
   return { way, figures, durationsMs: [figures.durationMs] };
+}
+
+export function closedStream(fetched: number): ComparedWay {
+  const figures = { ...runFigures(1, fetched), closedEarly: true };
+  return { way: 'stream', figures, durationsMs: [figures.durationMs] };
 }
 
 export const comparedOf = (ways: readonly ComparedWay[], isFinished = true): WaysCompared => ({

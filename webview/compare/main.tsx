@@ -50,6 +50,7 @@ function Chart({ table: { columns, rows }, column }: ChartProps): VNode | null {
   const title = columns[column]?.header;
   const values = rows.map(({ cells }) => cells[column]?.value ?? null);
   if (values.every((value) => value === null)) return null;
+  const isBound = rows.map(({ cells }) => cells[column]?.certainty === 'estimated');
   const scale = Math.max(...values.map(Number));
   return (
     <section>
@@ -66,7 +67,9 @@ function Chart({ table: { columns, rows }, column }: ChartProps): VNode | null {
                   <div class="measured">
                     <Bar
                       scale={scale}
-                      segments={[[item?.isDone ? 'fill' : 'hatched', 0, Number(values[i])]]}
+                      segments={[
+                        [item?.isDone && !isBound[i] ? 'fill' : 'hatched', 0, Number(values[i])],
+                      ]}
                     />
                     <span>
                       {cells[column]?.text}

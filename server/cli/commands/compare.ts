@@ -185,7 +185,7 @@ function wayJson({ way, figures, durationsMs, unsupported }: ComparedWay) {
 
 function figuresJson(figures: RunFigures) {
   const { requests, lists, fetched, examined, evaluated, returned } = figures;
-  const { bytes, largestReplyBytes } = figures;
+  const { bytes, largestReplyBytes, closedEarly } = figures;
   const counts = { requests, lists, fetched, examined, overFetched: overFetched(figures) };
-  return { ...counts, evaluated, returned, bytes, largestReplyBytes };
+  return { ...counts, evaluated, returned, bytes, largestReplyBytes, closedEarly };
 }

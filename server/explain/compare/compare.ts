@@ -16,7 +16,7 @@ import { runWay, WayFailedError, type WayEnd } from './runWay';
 
 export interface CompareRequest<T> {
   readonly list: PagedList<T>;
-  /** The ways in the order of the first round. Each further round starts one way later. */
+  /** The ways in their order. Each round starts one way later, and the stream never runs first. */
   readonly ways: readonly WayName[];
   readonly rounds: number;
   /** The value as stored. */
@@ -76,9 +76,11 @@ class Comparing<T> {
   async run(): Promise<void> {
     const { ways, rounds } = this.request;
     const of = ways.length * rounds;
+    // The first run sets the revision, which a stream does not learn if it is closed early (rule S2).
+    const start = ways[0] === 'stream' ? 1 : 0;
     for (let round = 0; round < rounds; round++) {
       for (let i = 0; i < ways.length; i++) {
-        const way = ways[(round + i) % ways.length];
+        const way = ways[(start + round + i) % ways.length];
         if (way === undefined || this.noteOf(way).unsupported === true) continue;
         await this.one({ way, round: round + 1, nth: round * ways.length + i + 1, of });
       }

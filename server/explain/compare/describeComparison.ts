@@ -4,6 +4,7 @@ import { asSentence } from '#common/text/sentences';
 import { duration } from '#common/text/time';
 import { wayTitles, type ComparisonDescription } from '#protocol/compare';
 import {
+  estimated,
   measured,
   numberColumn,
   tableOf,
@@ -31,9 +32,17 @@ const figure = (
     return measured(run && value(run), format);
   });
 
+/** A figure of what etcd sent. For a stream that was closed early, it is a lower bound. */
+const sentFigure: typeof figure = (header, value, format = thousands) =>
+  numberColumn(header, ({ figures, broken }) => {
+    const run = figures ?? broken;
+    if (!run?.closedEarly) return measured(run && value(run), format);
+    return estimated(value(run), (least) => `≥ ${format(least)}`, '');
+  });
+
 const REQUESTS = figure('Requests', ({ requests }) => requests);
-const FETCHED = figure('Fetched', ({ fetched }) => fetched);
-const BYTES = figure('Bytes', ({ bytes }) => bytes, bytesText);
+const FETCHED = sentFigure('Fetched', ({ fetched }) => fetched);
+const BYTES = sentFigure('Bytes', ({ bytes }) => bytes, bytesText);
 const TIME = numberColumn<ComparedWay>('Time', ({ figures, broken, durationsMs }) =>
   measured(figures ? medianOf(durationsMs) : broken?.durationMs, duration),
 );
@@ -43,13 +52,16 @@ const columnsOf = ({ toTheEnd }: ComparedSubject): ColumnOf<ComparedWay>[] => [
   ...(toTheEnd ? [figure('Lists', ({ lists }) => lists)] : []),
   REQUESTS,
   FETCHED,
-  figure('Over-fetched', overFetched),
+  sentFigure('Over-fetched', overFetched),
   figure('Evaluated', ({ evaluated }) => evaluated),
   figure('Returned', ({ returned }) => returned),
   BYTES,
-  figure('Largest reply', ({ largestReplyBytes }) => largestReplyBytes, bytesText),
+  sentFigure('Largest reply', ({ largestReplyBytes }) => largestReplyBytes, bytesText),
   TIME,
 ];
+
+const BOUNDS =
+  '≥ marks a lower bound: we closed the stream early, and cannot count what etcd had sent ahead.';
 
 function stateNote({ figures, broken, unsupported }: ComparedWay): string | undefined {
   if (unsupported) return NO_STREAM;
@@ -79,6 +91,7 @@ export function describeComparison(
     notes: [
       ...ways.map(({ way }) => `${wayTitles[way]} (${way}): ${describeWay(way, subject)}.`),
       'Over-fetched keys arrived after the list was already full.',
+      ...(ways.some(({ figures, broken }) => (figures ?? broken)?.closedEarly) ? [BOUNDS] : []),
       rounds > 1
         ? `Times are the median of ${rounds} runs.`
         : 'Times are from one run. For median times, use "etcd-list compare --repeat=5".',
@@ -131,11 +144,13 @@ function drawbacksText(winners: readonly FinishedWay[], done: readonly FinishedW
 function drawbackText(winner: FinishedWay, done: readonly FinishedWay[]): string {
   for (const [size, worst, worse] of DRAWBACKS) {
     const sorted = [...done].sort((a, b) => a[size] - b[size]);
-    const isWorst = sorted.every((other) => other[size] <= winner[size]);
+    const others = done.filter((other) => other !== winner);
+    const isWorst = others.every((other) => !other.closedEarly && other[size] <= winner[size]);
     const better = isWorst ? sorted[0] : done.find(({ way }) => way === 'pages');
     if (better === undefined || winner[size] <= NOTABLE_RATIO * better[size]) continue;
     const against = `against ${bytesText(better[size])} with ${wayName(better.way)}`;
-    return `${wayName(winner.way)} ${isWorst ? worst : worse}: ${bytesText(winner[size])}, ${against}`;
+    const amount = `${winner.closedEarly ? 'at least ' : ''}${bytesText(winner[size])}`;
+    return `${wayName(winner.way)} ${isWorst ? worst : worse}: ${amount}, ${against}`;
   }
   return '';
 }

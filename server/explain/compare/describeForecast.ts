@@ -19,6 +19,8 @@ import {
 import type { Forecast, WayEstimate } from './forecast';
 import { isOurWay, NO_STREAM, type ComparedSubject } from './words';
 
+const SENDS_AHEAD = 'The stream can cost more than estimated: etcd sends ahead until we close it.';
+
 interface Line extends Pick<Forecast, 'estimate'> {
   readonly name: string;
 }
@@ -51,6 +53,8 @@ export function describeForecast(
   const ours = forecasts
     .filter(({ way }) => isOurWay(way, subject))
     .map(({ way }) => wayTitles[way].toLowerCase());
+  const hasStream = forecasts.some(({ way, estimate }) => way === 'stream' && estimate);
+  const closesStream = hasStream && isOurWay('stream', subject);
   return {
     verdict: [
       `The comparison reads this list ${counted(runs.length, 'time')} from ${subject.source}, ${size} in all.`,
@@ -59,6 +63,7 @@ export function describeForecast(
     tables: [table],
     notes: [
       ...sampleTexts(sample, subject),
+      ...(closesStream ? [SENDS_AHEAD] : []),
       ...(ours.length === 0 ? [] : [`Not in Kubernetes: ${ours.join(', ')}.`]),
     ],
   };

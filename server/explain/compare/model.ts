@@ -12,10 +12,12 @@ export interface RunFigures {
   readonly examined: number;
   readonly evaluated: number;
   readonly returned: number;
-  /** Reply messages as received. Excludes data in flight when a stream was closed. */
+  /** Reply messages as received. */
   readonly bytes: number;
   readonly largestReplyBytes: number;
   readonly durationMs: number;
+  /** A stream was closed before its end, so the fetched keys and the sizes are lower bounds. */
+  readonly closedEarly: boolean;
 }
 
 export const overFetched = ({ fetched, examined }: RunFigures): number => fetched - examined;

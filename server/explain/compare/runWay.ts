@@ -59,6 +59,7 @@ export async function runWay<T>(
   { signal, onItems, onRequest }: WayHooks<T>,
 ): Promise<WayEnd> {
   let bytes = 0;
+  let closedEarly = false;
   const options = firstList(list, way, revision);
   const { totals, last, error } = await readPages(
     { ...list, options },
@@ -68,6 +69,8 @@ export async function runWay<T>(
       onItems,
       onRequest: (record, state) => {
         if (state === 'done') bytes += record.bytes;
+        // Only a stream's last message has a count.
+        closedEarly = record.operation === 'listStream' && record.count === undefined;
         onRequest?.(record, state);
       },
       // Ways that follow tokens would read other keys than a stream does.
@@ -80,7 +83,7 @@ export async function runWay<T>(
   const { requests, fetched, examined, evaluated, returned } = total;
   const { largestReplyBytes, durationMs } = total;
   const counts = { requests, lists, fetched, examined, evaluated, returned };
-  const figures = { ...counts, bytes, largestReplyBytes, durationMs };
+  const figures = { ...counts, bytes, largestReplyBytes, durationMs, closedEarly };
   const cause = error instanceof ListFailedError ? error.cause : error;
   if (last === undefined) throw new WayFailedError(cause, figures, totals);
   return { figures, totals, revision: last.resourceVersion, continueToken: last.continueToken };

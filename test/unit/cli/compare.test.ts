@@ -247,6 +247,29 @@ describe('compare', () => {
     expect(notes).toMatch(/^All 4 runs gave the same 5 objects at revision [\d,]+: keys,/m);
   });
 
+  async function comparedWays(words: string): Promise<unknown> {
+    const { code, rows } = await run(`compare pods --limit=5 --yes -o json ${words}`);
+    expect(code).toBe(0);
+    return (JSON.parse(rows.join('')) as { ways: unknown }).ways;
+  }
+
+  it.each(['stream,pages', 'pages,stream'])(
+    'compares the ways %s, and says in JSON that the stream was closed early',
+    async (ways) => {
+      expect(await comparedWays(`-l app=nginx --ways=${ways} --repeat=2`)).toMatchObject(
+        ways.split(',').map((way) => ({ way, returned: 5, closedEarly: way === 'stream' })),
+      );
+    },
+  );
+
+  it.each(['-n web', '-l app=none'])(
+    'has exact figures for a stream that ends: %s',
+    async (words) => {
+      const exact = { closedEarly: false };
+      expect(await comparedWays(`${words} --ways=stream,pages`)).toMatchObject([exact, exact]);
+    },
+  );
+
   it('refuses a selector that names one object', async () => {
     const words = 'compare pods -n web --field-selector metadata.name=pod-0001 --limit=5 --yes';
     const { code, notes } = await run(words);

@@ -50,6 +50,17 @@ describe.skipIf(noBrowser)('report pages', () => {
     expect(faults).toEqual([]);
   });
 
+  it('hatches the bars of a closed stream that are lower bounds', async () => {
+    const { page, show } = await open('compare');
+    const ways = [reports.finishedWay('pages', 7), reports.closedStream(5000)];
+    await show({ ...question, result: reports.comparedOf(ways) });
+    const chart = (name: string) => page.getByRole('table', { name, exact: true });
+    await chart('Bytes').getByText('≥ 10.0 MB').waitFor();
+    const hatched = (name: string) => chart(name).locator('.hatched').count();
+    const counts = await Promise.all(['Requests', 'Fetched', 'Bytes', 'Time'].map(hatched));
+    expect(counts).toEqual([0, 1, 1, 0]);
+  });
+
   it('says when it was read, marks old figures, and stores what it is given', async () => {
     const { page } = await open('diagnosis');
     const post = (data: object) =>

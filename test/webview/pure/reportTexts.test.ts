@@ -70,6 +70,37 @@ it.each([
   );
 });
 
+it('marks what etcd sent to a closed stream as a lower bound, even if it is 0', () => {
+  const ways = [finishedWay('pages', 7), reports.closedStream(5000)];
+  const { tables, notes } = reports.comparedOf(ways).report;
+  const [pages, stream] = tables[0].rows.map(({ cells }) =>
+    cells.map(({ text }) => text).join('|'),
+  );
+  expect(stream).toBe('Stream|1|≥ 5,000|≥ 0|5,000|100|≥ 10.0 MB|≥ 10.0 MB|203 ms');
+  expect(pages).not.toContain('≥');
+  expect(notes).toContainEqual(expect.stringMatching(/^≥ marks a lower bound: we closed/));
+  expect(reports.compared.report.notes.join()).not.toContain('≥');
+});
+
+it('says "at least" when a closed stream read the most bytes', () => {
+  const ways = [finishedWay('pages', 7), reports.closedStream(20_000)];
+  expect(reports.comparedOf(ways).report.verdict[0]).toContain(
+    'But the stream read the most bytes: at least 40.0 MB, against 20.0 MB with doubling pages.',
+  );
+});
+
+it('does not say that another way read more than a closed stream', () => {
+  const ways = [finishedWay('pages', 1), reports.closedStream(100)];
+  expect(reports.comparedOf(ways).report.verdict[0]).toMatch(/1 request of doubling pages\.$/);
+});
+
+it('warns in the question that a stream which will be closed can exceed its estimate', () => {
+  const warns = ({ notes }: typeof forecast.report) => notes.join().includes('more than estimated');
+  expect(warns(forecast.report)).toBe(true);
+  expect(warns(reports.forecastWithoutStream.report)).toBe(false);
+  expect(warns(describeForecast(estimates, sample, { ...subject, toTheEnd: true }))).toBe(false);
+});
+
 it('names no winner of an unfinished comparison', () => {
   expect(reports.stopped.report.verdict[0]).toBe('1 of 3 ways finished on prod.');
 });
