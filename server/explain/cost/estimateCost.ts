@@ -20,7 +20,8 @@ export function estimateCost(
   if (plans === undefined) return { kind: requestKind(asked), ...REFUSED };
   const { likely, otherwise } = plans;
   // Who would serve later pages does not matter if the first holds everything.
-  const isOnePage = knownWork(likely, known).lists?.high === 1;
+  const fitsLimit = known.keys !== undefined && known.keys <= likely.limit;
+  const isOnePage = fitsLimit || knownWork(likely, known).lists?.high === 1;
   const isFirstOnly = isOnePage && likely.way === 'watchCache';
   const cost = price(isFirstOnly ? { ...likely, laterWay: undefined } : likely, known);
   if (otherwise === undefined) return cost;

@@ -126,6 +126,12 @@ describe('the cost of a walk', () => {
     expect([laterWay, rules.etcd]).toEqual([undefined, 'only reports its revision']);
   });
 
+  it('expects no later page if all objects fit the limit, however many match', () => {
+    const laterWay = (limit: number) =>
+      cost('1.34', `secrets?labelSelector=a&limit=${limit}`, PODS, WALK).laterWay;
+    expect([laterWay(2000), laterWay(1999)]).toEqual([undefined, 'etcdPages']);
+  });
+
   it('expects etcd for the later pages of a resource that is rarely written', () => {
     const { laterWay, otherwise } = cost('1.34', 'secrets?limit=600', PODS, WALK);
     expect([laterWay, otherwise?.cost.laterWay]).toEqual(['etcdPages', 'watchCache']);
