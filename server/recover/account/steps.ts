@@ -57,7 +57,10 @@ export function keepDisks(
   items.push(
     'NotFound or "no name was specified" can mean a wrong context, or that a volume is already deleted.',
     'Repeat this step for each other namespace in which something was deleted, or that shares a disk.',
-    labelled('Start with these namespaces, which are terminating', others.join(', ')),
+    labelled(
+      'We did not search for those. We only see that these are terminating',
+      others.join(', '),
+    ),
     'Pause Argo CD, Flux or whatever else deploys there. It would make new claims, with empty disks.',
     'Before you create anything in a new cluster, make sure that the old one no longer uses the disks.',
   );
