@@ -28,10 +28,11 @@ export async function runApp(
 
 async function parseAndRun(
   argv: readonly string[],
-  context: Context,
+  given: Context,
   version: string,
   isDemo: boolean,
 ): Promise<ExitCode> {
+  let context = given;
   try {
     const width = Math.min(context.rows.columns ?? HELP_WIDTH, HELP_WIDTH);
     const isTerminal = context.rows.isTTY;
@@ -39,6 +40,9 @@ async function parseAndRun(
     const parsed = parseArgs(argv, options);
     if (parsed.kind === 'plan') {
       const plan = await withExpandedFiles(parsed.plan, context.signal);
+      if (plan.command === 'get') {
+        context = { ...context, invocation: { ...context.invocation, list: plan.request } };
+      }
       return await runOnInput(await withManifest(plan, context), context, options);
     }
     await context.rows.write(parsed.text);

@@ -1,5 +1,7 @@
 /** Commands that the user can paste. */
 import { keepSlashes, shellWord, untrustedShellWord } from '#common/shellWord';
+import { namespaceForToken } from '#engine/lists/namespaceField';
+import type { ListRequest } from '#engine/lists/request';
 
 export interface Invocation {
   /** The command before the arguments: `etcd-list`, or `node start.mjs` in a checkout. */
@@ -10,6 +12,8 @@ export interface Invocation {
    * they are pasted into cannot turn it on.
    */
   readonly usesPlainText?: boolean;
+  /** The list that the arguments ask for, if they are those of `get`. */
+  readonly list?: ListRequest;
 }
 
 const FLAGS_REPLACED_BY_TOKEN = ['--continue', '--resource-version', '--resource-version-match'];
@@ -17,9 +21,21 @@ const FLAGS_REPLACED_BY_TOKEN = ['--continue', '--resource-version', '--resource
 const withHttp = (endpoints: string): string =>
   endpoints.replace(/[^,\s]+/g, (each) => (each.includes('://') ? each : `http://${each}`));
 
+/** Drops `-A`, which would overrule the new `-n`. It may be joined to other flags, as in `-Aoname`. */
+function inNamespace(argv: readonly string[], namespace: string): string[] {
+  const kept = argv.flatMap((word, at) => {
+    if (argv[at - 1] === '--contains') return [word];
+    if (/^(?:-A|--all-namespaces)(?:=|$)/.test(word)) return [];
+    return [word.replace(/^(-[wy]*)A/, '$1')];
+  });
+  return [...kept, '-n', namespace];
+}
+
 /** The command line that continues this invocation's list at `token`. */
 export function continueCommand(invocation: Invocation, token: string): string {
-  const { program, argv, usesPlainText = false } = invocation;
+  const { program, list, usesPlainText = false } = invocation;
+  const namespace = list && namespaceForToken(list, token);
+  const argv = namespace === undefined ? invocation.argv : inNamespace(invocation.argv, namespace);
   const kept: string[] = [];
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] ?? '';

@@ -30,6 +30,7 @@ const UNSENT_NOTICES: readonly ListNotice['kind'][] = [
   'resolved',
   'forWatchCache',
   'foreignToken',
+  'namespaceField',
   'costlyWalk',
   'storedVersion',
   'unconverted',

@@ -51,8 +51,6 @@ function countUnread({ query }: Run, total: ListTotal): number | null {
 /** The keys after the run's last page; null if its requests do not show them. */
 export function keysLeft(run: Run, total: ListTotal): number | null {
   const keys = listReads(run)[0]?.counted;
-  // Such a selector narrows only the first page (rule N1).
-  const isNarrowed = run.query.fieldSelector.includes('metadata.namespace');
-  const isOneRange = total.servedBy === undefined && run.snapshots.length === 0 && !isNarrowed;
+  const isOneRange = total.servedBy === undefined && run.snapshots.length === 0;
   return keys !== undefined && isOneRange ? keys - total.examined : total.remainingItemCount;
 }

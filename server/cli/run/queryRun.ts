@@ -96,7 +96,7 @@ export class QueryRun {
     const context = {
       ...this.parts.context,
       rows,
-      invocation: this.invocation(continueArgs(get, plan)),
+      invocation: { ...this.invocation(continueArgs(get, plan)), list: get.request },
     };
     if (query.request.watch) note(context, WATCH_NOTE);
     try {

@@ -68,3 +68,7 @@ function paceText(pageMs: number, pages: PageCount): string {
   if (pages.isMinimum) return `${takes} or more.`;
   return `${takes}. That leaves the client ${duration(COMPACTION_MS - totalMs)} for its own work.`;
 }
+
+/** Rule N1. */
+export const namespaceFieldText = (namespace: string): string =>
+  `Kubernetes can lose or repeat rows after the first page if a field selector names the namespace. Set the namespace instead: -n ${namespace}`;

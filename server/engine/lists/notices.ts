@@ -25,6 +25,8 @@ export type ListNotice =
   | { readonly kind: 'mayHaveSkipped' }
   /** The token's start cannot be a key of this list. */
   | { readonly kind: 'foreignToken'; readonly isAllNamespaces: boolean }
+  /** A field selector names the namespace of a list that may have several pages (rule N1). */
+  | { readonly kind: 'namespaceField'; readonly namespace: string }
   | CostlyWalk
   | { readonly kind: 'shardIgnored' }
   /** The prefix is itself a key, with none below it. */

@@ -9,6 +9,7 @@ import { wantedForm, type StoredValue } from './targets/target';
 import { startFitsScope } from './targets/tokenOnEtcd';
 import { findCostlyWalk } from './costlyWalk';
 import { NotFoundError } from './errors';
+import { fieldNamespace } from './namespaceField';
 import { readingNotices, type ListNotice } from './notices';
 import {
   readPages,
@@ -70,6 +71,10 @@ export async function runList(
   }
   for (const notice of readingNotices(list.options, list.request)) {
     if (notice.kind !== 'forWatchCache' || servedFrom === 'etcd') handlers.notice(notice);
+  }
+  const namespace = fieldNamespace(list.request);
+  if (namespace !== undefined && list.target.namespaced && list.request.limit > 0n) {
+    handlers.notice({ kind: 'namespaceField', namespace });
   }
   const paged = { ...list, store, toEnd: list.request.toEnd };
   let pages = 0;

@@ -1,6 +1,7 @@
 /** The wording of a list's notices, shared by the command line and the editor. */
 import { utf8Lossy } from '#common/bytes';
 import { cellText } from '#common/text/escape';
+import { namespaceFieldText } from '#common/text/laterPages';
 import { counted, thousands } from '#common/text/numbers';
 import { keyText } from '#engine/kube/print/keyText';
 import type { Unsearched } from '#engine/kube/search/textSearch';
@@ -37,6 +38,8 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return `this list may have skipped keys, because a continue token lost its key: ${USE_RAW_PREFIX}`;
     case 'foreignToken':
       return `the continue token seems to be from a list of ${otherScopeText(notice.isAllNamespaces)}, so this page starts at the wrong key, as it would on an API server`;
+    case 'namespaceField':
+      return namespaceFieldText(notice.namespace);
     case 'shardIgnored':
       return 'the API server did not confirm the shard, so these may be the objects of all shards: it needs the gate ShardedListAndWatch, which is on since Kubernetes 1.38';
     case 'costlyWalk':

@@ -1,5 +1,6 @@
 /** Explains how an API server of one version would serve a request. Reads nothing. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
+import { namespaceFieldText } from '#common/text/laterPages';
 import type { ServingWay } from '#protocol/estimate';
 import { checkedRelease } from '#engine/store/cache/versions/version';
 import { contradictionOf } from '#explain/ways/contradiction';
@@ -17,6 +18,7 @@ import { parseRequest, requestedResourceOf } from '#explain/ways/parseRequest';
 import { requestLine } from '#explain/ways/requestText';
 import { shardNote, withoutIgnoredShard } from '#explain/ways/shards';
 import { excerpt } from '#explain/ways/excerpt';
+import { fieldNamespace } from '#engine/lists/namespaceField';
 import { nearestResources } from '#engine/lists/targets/resolveResource';
 
 export function explain(asked: ExplainRequest, facts: ServerFacts): Explanation {
@@ -75,6 +77,10 @@ function resourceNotes(asked: ExplainRequest): string[] {
   if (isKeyPrefix(asked.resource)) return [];
   const { name, isCustom, mayBeCustom, namespaced } = requestedResourceOf(asked);
   const notes: string[] = [];
+  const namespace = fieldNamespace(asked);
+  if (namespace !== undefined && namespaced !== false && asked.limit > 0n) {
+    notes.push(namespaceFieldText(namespace));
+  }
   if (mayBeCustom) {
     notes.push(
       `This explains the built-in ${name}. Nothing was read, so the cluster may have a custom resource of that name instead.`,

@@ -86,7 +86,8 @@ async function measureServed(
   const sample = await source.sampleServed?.(
     {
       target,
-      namespace: latest.list.narrowed.namespace,
+      // A field selector does not narrow a list that has a token (rule N1).
+      namespace: continueToken === '' ? latest.list.narrowed.namespace : namespaceOf(asked),
       labelSelector,
       fieldSelector,
       continueToken,

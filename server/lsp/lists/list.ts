@@ -139,11 +139,14 @@ async function list(
 ): Promise<ListDone> {
   const { events, progress, clock, served, signal } = running;
   const { query, follow } = params;
-  const notice = (listNotice: ListNotice): void =>
+  const notice = (listNotice: ListNotice): void => {
+    // The panel still shows this notice from the first page.
+    if (listNotice.kind === 'namespaceField' && params.position) return;
     events.notice(
       cellText(noticeText(listNotice, noticeAdvice(connection))),
       PROGRESS_NOTICES.includes(listNotice.kind),
     );
+  };
   const request = toListRequest(pageQuery(params), follow);
   const needsColumns = params.cells === true;
   const prepared = await connection.source.prepare(request, { signal, notice, needsColumns });

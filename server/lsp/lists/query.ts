@@ -1,6 +1,7 @@
 /** Converts the query bar's inputs to a list request. */
 import { plainMessage } from '#engine/notices/failureText';
 import { parseInt64, unescapeFieldValue } from '#engine/kube/selectors/index';
+import { namespaceForToken } from '#engine/lists/namespaceField';
 import { activeFilters, READ_MODES, withName, type ListRequest } from '#engine/lists/request';
 import type { ListParams, ListQuery } from '#protocol/model';
 import type { ConnectionHolder } from '../connections/connectionHolder';
@@ -22,7 +23,8 @@ export function toListRequest(query: ListQuery, toEnd = false): ListRequest {
 export function pageQuery({ query, position }: Pick<ListParams, 'query' | 'position'>): ListQuery {
   if (position === undefined) return query;
   const { continueToken } = position;
-  return { ...query, continueToken, resourceVersion: '', resourceVersionMatch: '' };
+  const namespace = namespaceForToken(query, continueToken) ?? query.namespace;
+  return { ...query, namespace, continueToken, resourceVersion: '', resourceVersionMatch: '' };
 }
 
 /** The name in a query for one object; undefined once the user has changed its selectors. */

@@ -91,11 +91,11 @@ it.each([
   expect(afterPageTexts(run, 0)[1]?.includes('after it was current')).toBe(isEarlier);
 });
 
-it('does not take the keys of a narrowed first page for the rest of the list', () => {
+it('counts the rest of a list in the namespace that its field selector names', () => {
   const requests = [{ ...data.request(1, { keys: 500 }), counted: 900, ended: true }];
   const rest = (fieldSelector: string): string | undefined => {
     const run = firstPage({ examined: 500, remainingItemCount: null }, { fieldSelector });
     return estimateRest({ ...run, requests })?.keys;
   };
-  expect([rest('spec.nodeName=a'), rest('metadata.namespace=a')]).toEqual(['400', undefined]);
+  expect([rest('spec.nodeName=a'), rest('metadata.namespace=a')]).toEqual(['400', '400']);
 });

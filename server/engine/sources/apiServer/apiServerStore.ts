@@ -2,6 +2,7 @@
 import { compareBytes } from '#common/bytes';
 import type { Clock } from '#common/clock';
 import { RequestError } from '#engine/lists/errors';
+import { namespaceForToken } from '#engine/lists/namespaceField';
 import type { ListPage, PageStore } from '#engine/lists/pages';
 import type { PreparedList } from '#engine/lists/prepare';
 import { parseFilters, type ListRequest } from '#engine/lists/request';
@@ -64,7 +65,9 @@ export class ApiServerStore implements PageStore<StoredValue> {
     const { request, target } = this.list;
     const { resourceVersion, resourceVersionMatch, predicate } = options;
     const { continueToken, limit } = predicate;
-    const pageRequest = { ...request, resourceVersion, resourceVersionMatch, continueToken, limit };
+    const namespace = namespaceForToken(request, continueToken) ?? request.namespace;
+    const version = { resourceVersion, resourceVersionMatch };
+    const pageRequest = { ...request, ...version, namespace, continueToken, limit };
     const path = requestPath(target, pageRequest);
     const reply = await this.send(path, pageRequest);
     if (reply === undefined) return EMPTY_PAGE;
