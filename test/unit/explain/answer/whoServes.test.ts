@@ -147,6 +147,18 @@ describe('the answer of explain', () => {
     expect(explained('v1.34.3', {}, true).answer).not.toContain('by default');
   });
 
+  it("begins with the server's counters if they contradict the default", () => {
+    const origin = { kind: 'context' } as const;
+    const lists = { lists: 9, fetched: 900, fromCache: 0, consistentFromCache: 0 };
+    const counted = { origin, fromEtcd: new Map([['pods', lists]]) };
+    const facts = { ...gatherFacts([{ origin, version: 'v1.34.3' }]), counted };
+    const asked = explainRequestOf(list().request);
+    const basis = { known: {}, text: '' };
+    expect(summarize({ explanation: explain(asked, facts), facts, asked, basis }).answer).toMatch(
+      /^By its counters, this server reads such lists from etcd\. Kubernetes .* by default/,
+    );
+  });
+
   it('does not call an older server 1.30', () => {
     const { answer } = explained('v1.29.4', {});
     expect(answer).toMatch(/^Kubernetes 1\.29 \(from the context\) serves this list from etcd/);
