@@ -71,7 +71,7 @@ export interface SelectorCompletions {
   readonly items: readonly SelectorCompletion[];
   /** The stored labels are still being read: ask again for more. */
   readonly isReading: boolean;
-  /** Set if the items come from a sample. */
+  /** Set if the items come from a sample, or if the stored labels cannot be read. */
   readonly note?: string | undefined;
 }
 

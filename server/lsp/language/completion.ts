@@ -243,8 +243,13 @@ export async function storedNames(
   if (!isAboutOpenCluster(target, stored)) return NOTHING_STORED;
   if (target.resource !== undefined && NEEDS_LABELS.has(kind)) {
     const index = await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS);
-    const isReading = stored.state(target.resource, target.namespace).state === 'reading';
-    return { ...NOTHING_STORED, index, isReading, note: sampleNote(context, index) };
+    const read = stored.state(target.resource, target.namespace);
+    // Without a reason, a short list would look as if the objects had no labels.
+    const note =
+      read.state === 'failed' && kind !== 'fieldName'
+        ? `Cannot complete from the cluster. ${read.sentence}`
+        : sampleNote(context, index);
+    return { ...NOTHING_STORED, index, isReading: read.state === 'reading', note };
   }
   const namespaces =
     kind === 'namespace' ? await stored.whenNamespaces(signal, WAIT_MS) : undefined;

@@ -161,6 +161,17 @@ describe.skipIf(noBrowser)('a selector input', () => {
     expect(await panel.page.getByText(note).isVisible()).toBe(true);
   });
 
+  it('says why there are no suggestions if the labels cannot be read', async () => {
+    const { labels, host } = await open();
+    const note = 'Cannot complete from the cluster. Permission denied.';
+    host.handlers.completeSelector = () => Promise.resolve({ items: [], isReading: false, note });
+    await labels.fill('app=');
+    await panel.page.getByText(note).waitFor();
+    await labels.press('Escape');
+    await panel.page.getByText(note).waitFor({ state: 'hidden' });
+    expect(await labels.inputValue()).toBe('app=');
+  });
+
   it('asks again while the labels are being read', async () => {
     const { labels, host } = await open();
     const answer = host.handlers.completeSelector;

@@ -207,7 +207,7 @@ export function Combobox(props: ComboboxProps): VNode {
           role="listbox"
           aria-label={label}
           aria-busy={isReading || undefined}
-          hidden={shown.length === 0 && !isReading}
+          hidden={shown.length === 0 && !isReading && !wanted?.note}
           // The input keeps the focus while an option is pressed.
           onPointerDown={(event) => event.preventDefault()}
         >

@@ -43,6 +43,20 @@ describe('a context', () => {
     expect(calls()).toEqual(['config get-contexts --output=name']);
   });
 
+  it('says why it completes no labels of Secrets, and stays connected', async () => {
+    const calls = writeFakeKubectl(folder);
+    const client = await connect();
+    const place = { resource: 'secrets', namespace: 'web', text: 'a=', offset: 2 };
+    const position = { ...place, field: 'labelSelector' } as const;
+    expect(await client.request('etcdList/completeSelector', position)).toEqual({
+      items: [],
+      isReading: false,
+      note: 'Cannot complete from the cluster. This context needs kubectl, which would fetch whole Secrets.',
+    });
+    expect(calls().join()).not.toContain('/secrets');
+    expect(client.statuses.at(-1)?.state).toBe('connected');
+  });
+
   it('ranks resources by size from one read of the metrics', async () => {
     const calls = writeFakeKubectl(folder);
     const client = await connect();

@@ -78,6 +78,25 @@ describe('the values that match together with the rest of the selector', () => {
   });
 });
 
+describe('labels that cannot be read', () => {
+  const failed: StoredLabels = {
+    ...nothingStored,
+    state: () => ({ state: 'failed', sentence: 'Permission denied.' }),
+  };
+
+  it('are named in the first row, with the reason', async () => {
+    const other = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {app: web}}';
+    const service = 'apiVersion: v1\nkind: Service\nspec:\n  selector:\n    app: |';
+    const { details } = await completeAt(`${other}\n---\n${service}`, failed);
+    expect(details[0]).toContain('Cannot complete from the cluster. Permission denied.');
+  });
+
+  it('are not named for the names of fields', async () => {
+    const { details } = await completeAt("list secrets --field-selector '|'", failed);
+    expect(details[0]).not.toContain('Cannot complete');
+  });
+});
+
 describe('a sample', () => {
   const sample = (resource = {}) =>
     storedIn(indexOf(PODS, { total: 9000, isFair: false }, resource));

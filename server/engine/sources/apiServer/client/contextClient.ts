@@ -267,7 +267,7 @@ export class ContextClient {
     call: Call,
   ): AsyncGenerator<Uint8Array, void> {
     if (needsAccept === true)
-      throw new NeedsAcceptError('this context goes through kubectl, which fetches whole Secrets');
+      throw new NeedsAcceptError('this context needs kubectl, which would fetch whole Secrets');
     if (onStream) {
       // kubectl does not show when a quiet watch begins, so check that it reaches the server.
       await shortOutput(this.readWithKubectl('/version', {}, call));
