@@ -11,10 +11,10 @@ import type { StatusFacts } from '../status/statusText';
 
 type Sources = readonly KnownSource[] | Promise<readonly KnownSource[]>;
 
-const sourceItem = ({ source, name, detail }: KnownSource): ValueItem<SourceId> => ({
+const sourceItem = ({ source, name, detail, isCurrent }: KnownSource): ValueItem<SourceId> => ({
   iconPath: new ThemeIcon(sourceIcon(source)),
   label: withoutIcons(plainText(name)),
-  description: withoutIcons(plainText(detail)),
+  description: withoutIcons(plainText(isCurrent ? `current · ${detail}` : detail)),
   value: source,
 });
 

@@ -113,12 +113,18 @@ export class Connections {
     return [...etcds, ...this.contexts.all(), ...this.snapshots.all()];
   }
 
-  /** All sources, for menus: the one used last in this workspace comes first. */
+  /**
+   * All sources, for menus. The one used last in this workspace comes first. The current context
+   * follows, unless the settings name contexts to show first.
+   */
   sources(): readonly KnownSource[] {
-    const { memory } = this.setup;
+    const { memory, settings } = this.setup;
+    const hasPinned = settings.read().contexts.length > 0;
     const last = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
-    const rank = ({ source }: KnownSource): number =>
-      fits(SourceId, last) && sameSource(source, last) ? 0 : 1;
+    const rank = ({ source, isCurrent }: KnownSource): number => {
+      if (fits(SourceId, last) && sameSource(source, last)) return 0;
+      return isCurrent && !hasPinned ? 1 : 2;
+    };
     return this.all().toSorted((a, b) => rank(a) - rank(b));
   }
 

@@ -1,5 +1,6 @@
 /** The contexts of the kubeconfig. Finding them contacts no cluster and runs no login plugin. */
-import { ContextName } from '#protocol/contexts';
+import * as v from 'valibot';
+import { ContextName, type FoundContexts } from '#protocol/contexts';
 import { fits, listOf, record, text } from '#protocol/schema';
 import type { Settings } from '#protocol/settings';
 import type { SourceId } from '#protocol/sources';
@@ -22,10 +23,15 @@ export interface KubeContextsSetup {
 
 const FOUND_KEY = 'etcdList.foundContexts';
 const MAX_KEPT_NAMES = 10_000;
-const Found = record({ stamp: text(), names: listOf(ContextName, MAX_KEPT_NAMES) });
+const Found = record({
+  stamp: text(),
+  names: listOf(ContextName, MAX_KEPT_NAMES),
+  current: v.exactOptional(text()),
+});
+const NO_CONTEXTS: FoundContexts = { names: [], current: '' };
 
 export class KubeContexts {
-  private found: readonly string[] = [];
+  private found = NO_CONTEXTS;
   private finding: Promise<void> = Promise.resolve();
   private watching: Subscription | undefined;
   /** Why the last read of the kubeconfig failed. */
@@ -39,7 +45,10 @@ export class KubeContexts {
   /** The contexts in the settings come first, even if the kubeconfig lacks them. */
   all(): readonly KnownSource[] {
     const { contexts, contextNames } = this.setup.settings.read();
-    return labelContexts([...new Set([...contexts, ...this.found])], contextNames);
+    const { names, current } = this.found;
+    return labelContexts([...new Set([...contexts, ...names])], contextNames).map((known) =>
+      known.source.id === current ? { ...known, isCurrent: true } : known,
+    );
   }
 
   isPinned({ kind, id }: SourceId): boolean {
@@ -78,31 +87,32 @@ export class KubeContexts {
     const stamp = await kubeconfig.stamp();
     const kept = everywhere.get(FOUND_KEY);
     if (!force && fits(Found, kept) && kept.stamp === stamp) {
-      this.show(kept.names);
-      return;
+      this.show({ names: kept.names, current: kept.current ?? '' });
+      // Earlier versions stored only the names.
+      if (kept.current !== undefined) return;
     }
-    const names = await this.read();
-    this.show(names);
-    await everywhere.update(FOUND_KEY, { stamp, names });
+    const found = await this.read();
+    this.show(found);
+    await everywhere.update(FOUND_KEY, { stamp, ...found });
   }
 
   /** Having neither a kubeconfig nor kubectl is normal. Other failures are tried again. */
-  private async read(): Promise<readonly string[]> {
+  private async read(): Promise<FoundContexts> {
     this.problem = undefined;
     try {
-      const names = await this.setup.lsp.request('etcdList/contexts', null);
-      return names.filter((name) => fits(ContextName, name));
+      const { names, current } = await this.setup.lsp.request('etcdList/contexts', null);
+      return { names: names.filter((name) => fits(ContextName, name)), current };
     } catch (error) {
       const { code, sentence } = failureOfRequest(error);
       if (code === 'internal' || code === 'timeout' || code === 'untrusted') throw error;
       this.problem = sentence;
-      return [];
+      return NO_CONTEXTS;
     }
   }
 
-  private show(names: readonly string[]): void {
-    if (names.join('\n') === this.found.join('\n')) return;
-    this.found = names;
+  private show(found: FoundContexts): void {
+    if (JSON.stringify(found) === JSON.stringify(this.found)) return;
+    this.found = found;
     this.onChange();
   }
 }

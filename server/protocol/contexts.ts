@@ -9,6 +9,12 @@ export const ContextName = v.pipe(
   v.check((name) => name.trim() !== '' && !hasControls(name), 'must be the name of a context'),
 );
 
+export interface FoundContexts {
+  readonly names: readonly string[];
+  /** Empty if the kubeconfig has no current context. */
+  readonly current: string;
+}
+
 /** Server to client, with a `LoginState`. */
 export const LOGIN_CHANGED = 'etcdList/loginChanged';
 /** Client to server, with the `id` of the login. */

@@ -17,7 +17,7 @@ import {
   type WaysForecast,
 } from './compare';
 import { ImportParams, type DiagnosedEndpoint, type ImportResult } from './connections';
-import { ContextMetricsParams } from './contexts';
+import { ContextMetricsParams, type FoundContexts } from './contexts';
 import { ExplainParams, type ExplainedList } from './explain';
 import {
   PrefixParams,
@@ -166,7 +166,7 @@ interface Results {
   'etcdList/usage': UsageReport;
   'etcdList/overview': OverviewRead;
   /** Names in the kubeconfig; contacts no server. */
-  'etcdList/contexts': readonly string[];
+  'etcdList/contexts': FoundContexts;
   'etcdList/contextMetrics': MetricsRead;
   /** The list that returns the object at a position; null where there is none. */
   'etcdList/objectAt': SelectedObjects | null;

@@ -40,11 +40,13 @@ export interface SourceChoice {
   readonly name: string;
   /** Its endpoints, its folder, or its kind; may be empty. */
   readonly detail: string;
+  /** It is the kubeconfig's current context. At most one source is. */
+  readonly isCurrent?: boolean;
 }
 
 export interface PanelStart {
   readonly status: ConnectionStatus;
-  /** Every source but the demo, the one used last first. */
+  /** Every source but the demo, the one used last first, and then the current context. */
   readonly connections: readonly SourceChoice[];
   readonly history: readonly HistoryEntry[];
   readonly trusted: boolean;

@@ -32,7 +32,7 @@ export function registerContexts(router: Router, services: Services, logins: Log
   }
   router.handle('etcdList/contexts', (_, call) =>
     run(call, async (client) =>
-      (await import('#engine/sources/apiServer/client/contextClient')).contextNames(client),
+      (await import('#engine/sources/apiServer/client/contextClient')).findContexts(client),
     ),
   );
   router.handle('etcdList/contextMetrics', ({ context, name = context, seconds }, call) =>

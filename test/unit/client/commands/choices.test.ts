@@ -35,6 +35,14 @@ it('shows the detail of each source and escapes icon syntax', async () => {
   expect(options).toMatchObject({ matchOnDescription: true });
 });
 
+it('marks the current context', async () => {
+  showQuickPick.mockResolvedValue(undefined);
+  const source = { kind: 'context', id: 'c' } as const;
+  await chooseConnection([{ source, name: 'c', detail: 'kubeconfig context', isCurrent: true }]);
+  const items = await showQuickPick.mock.lastCall?.[0];
+  expect(items?.[0]?.description).toBe('current · kubeconfig context');
+});
+
 it.each([
   ['Add connection…', 'etcdList.addConnection'],
   ['Open etcd snapshot…', 'etcdList.openSnapshot'],

@@ -23,7 +23,7 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
     return status;
   };
   const lsp = new FakeServer({
-    'etcdList/contexts': () => ['dev', 'prod'],
+    'etcdList/contexts': () => ({ names: ['dev', 'prod'], current: 'prod' }),
     'etcdList/connect': () => opened(etcd),
     'etcdList/connectDemo': () => opened(DEMO.source),
     'etcdList/connectContext': (params: { context: string }) =>
@@ -129,13 +129,31 @@ describe('kubeconfig contexts', () => {
     expect(methods()).toEqual(['contexts']);
   });
 
+  it('put the current one first, and behind the source that was used last', async () => {
+    const { connections, ids } = setup();
+    const current = (await connections.findSources()).filter(({ isCurrent }) => isCurrent);
+    expect(current.map(({ source }) => source)).toEqual([context]);
+    expect(ids()).toEqual(['context prod', 'etcd prod', 'context dev']);
+    await connections.open({ kind: 'context', id: 'dev' });
+    expect(ids()).toEqual(['context dev', 'context prod', 'etcd prod']);
+  });
+
+  it('are read again if an earlier version did not store the current one', async () => {
+    const { connections, everywhere } = setup();
+    await everywhere.update('etcdList.foundContexts', { stamp: 'first', names: ['dev', 'prod'] });
+    expect((await connections.findSources())[0]).toMatchObject({
+      source: context,
+      isCurrent: true,
+    });
+  });
+
   it('need no language server in a later session, until the kubeconfig changes', async () => {
     const first = setup();
     await first.connections.findSources();
     const { connections, methods, ids, state, lsp } = setup({}, first.everywhere);
     await connections.findSources();
     expect([ids(), methods()]).toEqual([first.ids(), []]);
-    lsp.answers['etcdList/contexts'] = () => ['new'];
+    lsp.answers['etcdList/contexts'] = () => ({ names: ['new'], current: '' });
     const changed = new Promise((resolve) => connections.changed.on(resolve));
     state.stamp = 'second';
     state.onChange();

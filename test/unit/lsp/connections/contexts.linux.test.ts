@@ -37,10 +37,13 @@ describe('a context', () => {
   }
 
   it('lists the contexts without contacting a server', async () => {
-    const calls = writeFakeKubectl(folder);
+    const calls = writeFakeKubectl(folder, '[ "$2" = current-context ] && echo staging && exit');
     const client = await server.start();
-    expect(await client.request('etcdList/contexts', null)).toEqual(['prod', 'staging']);
-    expect(calls()).toEqual(['config get-contexts --output=name']);
+    expect(await client.request('etcdList/contexts', null)).toEqual({
+      names: ['prod', 'staging'],
+      current: 'staging',
+    });
+    expect(calls()).toEqual(['config get-contexts --output=name', 'config current-context']);
   });
 
   it('says why it completes no labels of Secrets, and stays connected', async () => {
@@ -199,7 +202,7 @@ describe('a context', () => {
   it('says that the kubeconfig is missing only when a context is read', async () => {
     vi.stubEnv('PATH', folder);
     const client = await server.start();
-    expect(await client.request('etcdList/contexts', null)).toEqual([]);
+    expect(await client.request('etcdList/contexts', null)).toEqual({ names: [], current: '' });
     const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toMatch(
       /^Found no kubeconfig at .*KUBECONFIG.*Connect to demo cluster/,

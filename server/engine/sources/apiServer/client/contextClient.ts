@@ -1,6 +1,7 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import { decodedText } from '#common/decodedText';
 import { cellText } from '#common/text/escape';
+import type { FoundContexts } from '#protocol/contexts';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
 import { Deadline } from './deadline';
 import {
@@ -92,12 +93,13 @@ const CONTEXT_NAMES_TIMEOUT_MS = 5000;
  * The sorted names of all contexts. Runs no login plugin, and contacts no server. Throws only for a
  * kubeconfig that exists and cannot be read, or was named and is missing.
  */
-export async function contextNames(options: ClientOptions): Promise<string[]> {
+export async function findContexts(options: ClientOptions): Promise<FoundContexts> {
   const { loadKubeconfig } = await import('./kubeconfig');
   let unreadable: NeedsKubectlError | undefined;
   try {
-    const { contexts } = await loadKubeconfig(options);
-    if (contexts.size > 0) return [...contexts.keys()].toSorted();
+    const { contexts, currentContext } = await loadKubeconfig(options);
+    if (contexts.size > 0)
+      return { names: [...contexts.keys()].toSorted(), current: currentContext };
   } catch (error) {
     if (!(error instanceof NeedsKubectlError)) throw error;
     unreadable = error;
@@ -106,11 +108,12 @@ export async function contextNames(options: ClientOptions): Promise<string[]> {
   const deadline = new Deadline(CONTEXT_NAMES_TIMEOUT_MS, options.signal, options.clock);
   try {
     const quiet = { ...options, signal: deadline.signal, onStderr: () => undefined };
-    return (await kubectlContexts(quiet)).toSorted();
+    const names = (await kubectlContexts(quiet)).toSorted();
+    return { names, current: await kubectlCurrentContext(quiet).catch(() => '') };
   } catch {
     options.signal.throwIfAborted();
     if (unreadable !== undefined) throw unreadable;
-    return [];
+    return { names: [], current: '' };
   } finally {
     deadline.pause();
   }

@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   ContextClient,
-  contextNames,
+  findContexts,
   type ClientOptions,
 } from '#engine/sources/apiServer/client/contextClient';
 import { Deadline } from '#engine/sources/apiServer/client/deadline';
@@ -424,23 +424,23 @@ describe('the kubeconfig', () => {
 
   it('asks kubectl for the contexts only if it has none', async () => {
     const calls = kubectl();
-    expect(await contextNames(options())).toEqual(['k3s']);
+    expect(await findContexts(options())).toEqual({ names: ['k3s'], current: 'k3s' });
     useConfig({ server: 'https://cluster.test' });
-    expect(await contextNames(options())).toEqual(['prod']);
-    expect(calls()).toHaveLength(1);
+    expect(await findContexts(options())).toEqual({ names: ['prod'], current: 'prod' });
+    expect(calls()).toHaveLength(2);
   });
 
   it('gives no contexts and no error if it is missing and kubectl is missing or fails', async () => {
     const onStderr = vi.fn();
-    expect(await contextNames(options())).toEqual([]);
+    expect(await findContexts(options())).toEqual({ names: [], current: '' });
     script('bin/kubectl', 'echo "permission denied" >&2; exit 1');
-    expect(await contextNames(options({ onStderr }))).toEqual([]);
+    expect(await findContexts(options({ onStderr }))).toEqual({ names: [], current: '' });
     expect(onStderr).not.toHaveBeenCalled();
   });
 
   it('fails with a config error if the file is broken', async () => {
     write('.kube/config', 'contexts: [');
-    await expect(contextNames(options())).rejects.toMatchObject({ kind: 'config' });
+    await expect(findContexts(options())).rejects.toMatchObject({ kind: 'config' });
   });
 
   it('finds a context that was added after a request failed', async () => {
