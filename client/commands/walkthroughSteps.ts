@@ -1,4 +1,4 @@
-/** Ticks off the steps of the walkthrough, however the user did them. */
+/** Ticks off the steps of the walkthroughs, however the user did them. */
 import { commands } from 'vscode';
 import type { LspRequest } from '#protocol/lsp';
 import type { Subscription } from '../common/emitter';

@@ -6,7 +6,7 @@ import { languageContributions } from './languages';
 import { configuration, restrictedConfigurations } from './settings';
 import { Text } from './texts';
 import { viewContributions } from './views';
-import { walkthrough } from './walkthrough';
+import { walkthroughs } from './walkthrough';
 
 const PRODUCT = 'etcd LIST Explorer';
 
@@ -42,7 +42,7 @@ export const manifest = {
     mcpServerDefinitionProviders: [{ id: 'etcdList', label: PRODUCT }],
     ...commandContributions,
     ...viewContributions,
-    walkthroughs: [walkthrough],
+    walkthroughs,
     keybindings,
     ...languageContributions,
     configuration,

@@ -1,4 +1,4 @@
-/** The steps of "Get started", in their order. */
+/** The two walkthroughs, with their steps in order. */
 import type { StepKey } from '../../client/commands/walkthroughSteps';
 import type { Command } from '../../server/protocol/names';
 import { commandLink } from './names';
@@ -15,13 +15,15 @@ interface Step {
   )[];
 }
 
+type Steps = Readonly<Record<string, Step>>;
+
 /** Asks a command to leave the walkthrough in view. */
 const BESIDE = 'besideWalkthrough';
 
 const EXAMPLE_TOKEN =
   'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6Mjg4MTksInN0YXJ0IjoibWVzc2FnaW5nLWRldi9mZWVkLXByb3h5LXN4ZnRiNTUycGstNnNoajRcdTAwMDAifQ';
 
-const STEPS: Readonly<Record<string, Step>> = {
+const FIRST_STEPS: Steps = {
   list: {
     title: 'List the nginx Pods',
     text: 'etcd cannot filter by label. See what it reads for 100 Pods in the demo cluster, which needs no Kubernetes. For your own cluster, a kubeconfig is enough: see the next step.',
@@ -31,17 +33,11 @@ const STEPS: Readonly<Record<string, Step>> = {
   },
   own: {
     title: 'Connect to your own cluster',
-    text: 'A kubeconfig is enough, even with a role for one namespace. Choose Connect…, pick a context, and run a list with a selector to see what it would cost etcd. With etcd or a snapshot, each request is measured. The extension only reads.',
-    buttons: [commandLink('Connect…', 'connect'), commandLink('List resources', 'listResources')],
-    altText: 'Three ways to connect: a kubeconfig context, a snapshot or an etcd',
+    text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See the pages double. Connect… also opens an etcd or a snapshot, where each request is measured. The extension only reads.',
+    buttons: [commandLink('List resources', 'listResources'), commandLink('Connect…', 'connect')],
+    altText:
+      'Three clicks, on a context, on List Pods and on See the pages double, give four pages that double from 5 to 40 keys',
     completionEvents: ['onContext:etcdList.ownConnected'],
-  },
-  cost: {
-    title: 'Read the cost',
-    text: 'Find out who answers this list in a real cluster, and what it costs there.',
-    buttons: [commandLink('Explain the list', 'explainStored')],
-    altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
-    completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],
   },
   token: {
     title: 'Read a continue token',
@@ -50,13 +46,6 @@ const STEPS: Readonly<Record<string, Step>> = {
     altText:
       'A token holds the last key of its page and a revision, and expires when etcd compacts that revision',
     completionEvents: ['onCommand:etcdList.inspectToken'],
-  },
-  stream: {
-    title: 'Stream a list with RangeStream',
-    text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it.',
-    buttons: [commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream')],
-    altText: 'The same keys as one large reply, and as a stream of small chunks',
-    completionEvents: ['onStepSelected'],
   },
   selectors: {
     title: 'Check your selectors',
@@ -68,6 +57,23 @@ const STEPS: Readonly<Record<string, Step>> = {
     altText:
       'The typo "chekout" in a Service\'s selector is marked, and a quick fix changes it to "checkout"',
     completionEvents: ['onCommand:etcdList.openSampleManifest'],
+  },
+  stream: {
+    title: 'Stream a list with RangeStream',
+    text: 'etcd 3.7 can send a large list in small chunks instead of one reply. The status bar shows whether your etcd supports it.',
+    buttons: [commandLink('List the nginx Pods without a limit', 'runDemoList', 'stream')],
+    altText: 'The same keys as one large reply, and as a stream of small chunks',
+    completionEvents: ['onStepSelected'],
+  },
+};
+
+const DIAGNOSIS_STEPS: Steps = {
+  cost: {
+    title: 'Read the cost',
+    text: 'Find out who answers the list of nginx Pods in a real cluster, and what it costs there.',
+    buttons: [commandLink('Explain the list', 'explainStored')],
+    altText: 'The watch cache scans 20,000 Pods for all namespaces, and 500 for one',
+    completionEvents: ['onCommand:etcdList.explainStored', 'onCommand:etcdList.explainQuery'],
   },
   overview: {
     title: 'See the overview of a cluster',
@@ -98,23 +104,37 @@ const STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-const KEY = 'walkthrough.firstList';
-
-export const walkthrough = {
-  id: 'firstList',
-  title: new Text(KEY, 'Get started with etcd LIST Explorer'),
-  description: new Text(
-    `${KEY}.description`,
-    'See what a list costs, check your selectors, and find who loads your cluster and what fills etcd. To start, a kubeconfig is enough.',
-  ),
-  steps: Object.entries(STEPS).map(([id, { title, text, buttons, altText, completionEvents }]) => ({
+function walkthrough(id: string, title: string, description: string, steps: Steps): object {
+  const key = `walkthrough.${id}`;
+  return {
     id,
-    title: new Text(`${KEY}.${id}`, title),
-    description: new Text(`${KEY}.${id}.description`, [text, ...buttons].join('\n')),
-    media: {
-      svg: `client/assets/walkthrough/${id}.svg`,
-      altText: new Text(`${KEY}.${id}.picture`, altText),
-    },
-    completionEvents,
-  })),
-};
+    title: new Text(key, title),
+    description: new Text(`${key}.description`, description),
+    steps: Object.entries(steps).map(([name, step]) => ({
+      id: name,
+      title: new Text(`${key}.${name}`, step.title),
+      description: new Text(`${key}.${name}.description`, [step.text, ...step.buttons].join('\n')),
+      media: {
+        svg: `client/assets/walkthrough/${name}.svg`,
+        altText: new Text(`${key}.${name}.picture`, step.altText),
+      },
+      completionEvents: step.completionEvents,
+    })),
+  };
+}
+
+/** After installing the extension, VS Code opens only the first one. */
+export const walkthroughs = [
+  walkthrough(
+    'firstList',
+    'Get started with etcd LIST Explorer',
+    'See what a list costs etcd, read a continue token, and check your selectors. A kubeconfig is enough.',
+    FIRST_STEPS,
+  ),
+  walkthrough(
+    'diagnosis',
+    'Diagnose a cluster with etcd LIST Explorer',
+    'Find out who serves a list, who loads your cluster, what fills etcd, and what an error means.',
+    DIAGNOSIS_STEPS,
+  ),
+];

@@ -77,7 +77,7 @@ describe.skipIf(etcdMissing('3.7'))('a TLS etcd', () => {
       await code.quickBox.press('Enter');
       await code.statusBarItem(/^etcd secure · RangeStream ✓$/).waitFor();
       await treeRow(code, /^secure etcd 3\.7/).waitFor();
-      await until('the third step of the walkthrough ticked off', async () =>
+      await until('the second step of the walkthrough ticked off', async () =>
         (await stepsDone(code)).includes('Connect to your own cluster'),
       );
     });

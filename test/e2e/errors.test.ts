@@ -32,7 +32,7 @@ const options = { name: 'explaining errors', files, settings: { 'etcdList.demoPo
 describeVSCode([newestVSCode], options, (workbench) => {
   it('explains the example of the walkthrough', async () => {
     const code = workbench();
-    await openWalkthrough(code);
+    await openWalkthrough(code, 'Diagnose a cluster');
     const step = code.page.locator('.getting-started-step', { hasText: 'Explain an error' });
     await step.click();
     await pictures(code, 'walkthrough');

@@ -2,7 +2,14 @@
 import { expect, it } from 'vitest';
 import type { Locator } from 'playwright-core';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { expand, openWalkthrough, pictures, stepsDone, treeRow } from './support/explorer';
+import {
+  expand,
+  openWalkthrough,
+  pictures,
+  pressInStep,
+  stepsDone,
+  treeRow,
+} from './support/explorer';
 import { ListPanel } from './support/panel';
 import { dialog } from './support/parts';
 import { until } from './support/waiting';
@@ -91,13 +98,14 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     const code = workbench();
     await openWalkthrough(code);
     const steps = code.page.locator('.getting-started-step');
-    expect(await steps.count()).toBe(9);
-    await steps.filter({ hasText: 'Read the cost' }).click();
+    expect(await steps.count()).toBe(5);
     await until('the first step ticked off', async () =>
       (await stepsDone(code)).includes('List the nginx Pods'),
     );
     await pictures(code, 'walkthrough');
-    await steps.getByRole('button', { name: 'Explain the list' }).click();
+    await openWalkthrough(code, 'Diagnose a cluster');
+    expect(await steps.count()).toBe(4);
+    await pressInStep(code, 'Read the cost', 'Explain the list');
     const panel = await ListPanel.find(code);
     await panel.frame
       .getByRole('tabpanel', { name: 'Explain' })
@@ -105,8 +113,8 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
       .first()
       .waitFor();
     // The panel has covered the walkthrough.
-    await openWalkthrough(code);
-    await until('the second step ticked off', async () =>
+    await openWalkthrough(code, 'Diagnose a cluster');
+    await until('its step ticked off', async () =>
       (await stepsDone(code)).includes('Read the cost'),
     );
   });

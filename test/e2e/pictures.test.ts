@@ -244,7 +244,7 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     const code = workbench();
     await code.palette('View: Close All Editors');
     await resize(code, 1000);
-    await openWalkthrough(code);
+    await openWalkthrough(code, 'Diagnose a cluster');
     await pressInStep(code, 'Find the culprit in an audit log', 'Try the sample log');
     await code.panelFrame('Audit log: demo sample');
     await code.palette('View: Close Editors in Other Groups');

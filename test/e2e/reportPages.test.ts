@@ -36,32 +36,35 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
     await code.statusBarItem(/^etcd demo/).waitFor();
   });
 
-  it('has a picture for each step of the walkthrough, and ticks off the steps that are done', async () => {
+  async function showsPicture(step: string, words: string): Promise<void> {
+    const code = workbench();
+    await code.page.locator('.getting-started-step .step-title', { hasText: step }).click();
+    await until(`the picture of “${step}”`, async () => {
+      const texts = code.page
+        .frames()
+        .map((frame) => frame.locator('svg text', { hasText: words }));
+      return (await Promise.all(texts.map((text) => text.isVisible()))).includes(true);
+    });
+    await pictures(code, step);
+  }
+
+  it('has a picture for each step of the walkthroughs, and ticks off the steps that are done', async () => {
     const code = workbench();
     await code.palette('View: Close All Editors');
     // VS Code hides the pictures of a walkthrough in an editor of up to 950 pixels.
     if (await code.page.locator('.part.sidebar').isVisible())
       await code.palette('View: Close Primary Side Bar');
     await openWalkthrough(code);
-    for (const [step, words] of [
-      ['List the nginx Pods', 'Read and dropped'],
-      ['Read the cost', 'Pods to scan'],
-      ['Read a continue token', 'Starts after'],
-      ['Stream a list with RangeStream', 'many chunks'],
-      ['Check your selectors', 'Did you mean checkout?'],
-      ['See the overview of a cluster', 'Who loads it'],
-      ['Connect to your own cluster', 'A snapshot'],
-      ['Find the culprit in an audit log', 'Answer time'],
-    ] as const) {
-      await code.page.locator('.getting-started-step .step-title', { hasText: step }).click();
-      await until(`the picture of “${step}”`, async () => {
-        const texts = code.page
-          .frames()
-          .map((frame) => frame.locator('svg text', { hasText: words }));
-        return (await Promise.all(texts.map((text) => text.isVisible()))).includes(true);
-      });
-      await pictures(code, step);
-    }
+    await showsPicture('List the nginx Pods', '100 Pods took 7 requests');
+    await showsPicture('Connect to your own cluster', 'See the pages double');
+    await showsPicture('Read a continue token', 'Starts after');
+    await showsPicture('Check your selectors', 'Did you mean checkout?');
+    await showsPicture('Stream a list with RangeStream', 'many chunks');
+    await openWalkthrough(code, 'Diagnose a cluster');
+    await showsPicture('Read the cost', 'Pods to scan');
+    await showsPicture('See the overview of a cluster', 'Who loads it');
+    await showsPicture('Explain an error', 'etcd is full');
+    await showsPicture('Find the culprit in an audit log', 'Answer time');
     await code.page.getByRole('button', { name: 'Try the sample log' }).click();
     await (await code.panelFrame(/demo sample/)).getByText(/^Read at /).waitFor();
     await pressInStep(code, 'See the overview of a cluster', 'Show overview');
@@ -82,6 +85,8 @@ describeVSCode([newestVSCode], { name: 'report pages', settings }, (workbench) =
 
   it('shows a token, a stream and a query file from the walkthrough', async () => {
     const code = workbench();
+    await code.palette('View: Close All Editors');
+    await openWalkthrough(code);
     await pressInStep(code, 'Read a continue token', 'Inspect an example');
     const panel = await ListPanel.find(code);
     await panel.frame.getByText('messaging-dev/feed-proxy').first().waitFor();

@@ -53,7 +53,7 @@ it('npm pack prints only the name of the file, as pre-commit 3 expects', () => {
 
 it('the package has a description, and every file that its README links to', () => {
   const read = (file: string): string => runs('tar', '-xzOf', tarball, `package/${file}`);
-  expect(read('package.json')).toMatch(/"description": "Run Kubernetes' LIST on your etcd/);
+  expect(read('package.json')).toMatch(/"description": "See what a Kubernetes LIST costs etcd/);
   const files = runs('tar', '-tzf', tarball).split('\n');
   const links = [...read('README.md').matchAll(/\]\((?!https:|#)([^)#]+)/g)];
   expect(links.length).toBeGreaterThan(5);

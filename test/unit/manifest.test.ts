@@ -35,10 +35,16 @@ describe('package.json', () => {
     expect(titles.filter((title) => title.includes('metrics'))).toHaveLength(1);
   });
 
-  it("reaches the user's cluster in the second step of the walkthrough, and starts with Queries closed", () => {
-    const { walkthroughs, views } = manifest.contributes;
-    expect(walkthroughs[0]?.steps[1]?.id).toBe('own');
-    expect(views.etcdList).toContainEqual(
+  it('puts the short walkthrough first, since VS Code opens only that one by itself', () => {
+    const { walkthroughs } = manifest.contributes;
+    expect(walkthroughs.map(({ id, steps }) => [id, steps.map((step) => step.id)])).toEqual([
+      ['firstList', ['list', 'own', 'token', 'selectors', 'stream']],
+      ['diagnosis', ['cost', 'overview', 'audit', 'error']],
+    ]);
+  });
+
+  it('starts with Queries closed', () => {
+    expect(manifest.contributes.views.etcdList).toContainEqual(
       expect.objectContaining({ id: 'etcdList.queriesView', visibility: 'collapsed' }),
     );
   });

@@ -52,8 +52,14 @@ export async function rowMenu(
   });
 }
 
-export async function openWalkthrough(code: Workbench): Promise<void> {
-  await code.palette('Welcome: Open Walkthrough...', /Get started with etcd LIST Explorer/);
+export async function openWalkthrough(
+  code: Workbench,
+  name: 'Get started' | 'Diagnose a cluster' = 'Get started',
+): Promise<void> {
+  const title = new RegExp(`${name} with etcd LIST Explorer`);
+  await code.palette('Welcome: Open Walkthrough...', title);
+  // The steps of the other walkthrough may still be there.
+  await code.page.locator('.gettingStartedSlideDetails h2', { hasText: title }).waitFor();
   await code.page.locator('.getting-started-step').first().waitFor();
 }
 
