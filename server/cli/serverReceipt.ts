@@ -92,7 +92,7 @@ export class ServerReceipt {
     const { source, list } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
     const server = (await source.serverVersion?.(this.context.signal)) ?? {};
-    const { summary } = whoServes(list, server, total, workedOut.etcd);
+    const { summary } = whoServes(list, server, total, workedOut.etcd, workedOut.why);
     return `${summary} ${whyNoPagesText(workedOut)}`.trim();
   }
 

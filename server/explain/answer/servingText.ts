@@ -31,7 +31,7 @@ export function servingText(
   const isCached = way === 'watchCache';
   const isContradicted = isCached && contradictionOf(asked, facts) !== undefined;
   const who = isContradicted
-    ? `By its counters, this server reads such lists from etcd. ${server}`
+    ? `By its counters, this server reads such lists from etcd, so the following does not hold for it. ${server}`
     : server;
   const verb = kind === 'watchWithObjects' ? 'takes' : 'answers';
   const fromCache = `${who} ${verb} ${NOUNS[kind]} from its watch cache`;

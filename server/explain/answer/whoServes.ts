@@ -5,11 +5,11 @@ import { counted } from '#common/text/numbers';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { EtcdCost } from '#protocol/etcdCost';
-import type { EtcdPages, ServedTotal } from '#protocol/served';
+import type { EtcdPages, ServedTotal, WhyNoPages } from '#protocol/served';
 import { planRequest, type CostedPlan, type Plans } from '#explain/cost/plan';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOf } from '#explain/ways/explainRequest';
-import { withTarget } from '#explain/ways/parseRequest';
+import { requestedResourceOf, withTarget } from '#explain/ways/parseRequest';
 import { objectsText } from './figureText';
 import { whyNotStored } from './notAList';
 import { customResourceText, servingText } from './servingText';
@@ -25,6 +25,7 @@ export function whoServes(
   server: ServerDescription,
   run: Pick<ServedTotal, 'requests' | 'counts'>,
   work?: EtcdPages,
+  why?: WhyNoPages,
 ): Pick<EtcdCost, 'summary' | 'isFromEtcd'> {
   const facts = gatherFacts([{ ...server, origin: { kind: 'context' } }]);
   const asked = { ...withTarget(explainRequestOf(request), target), toEnd: run.requests > 1 };
@@ -32,7 +33,9 @@ export function whoServes(
   if (elsewhere !== undefined) return { summary: elsewhere };
   const plans = facts.origins.version.kind === 'assumed' ? undefined : planRequest(asked, facts);
   const measured = countedServer(run);
-  const who = measured ?? (plans && defaultServer(plans, work));
+  // Tokens that are not etcd's suggest an aggregated API, for which the defaults do not hold.
+  const mayBeAggregated = why === 'otherStorage' && requestedResourceOf(asked).isCustom;
+  const who = measured ?? (plans && !mayBeAggregated ? defaultServer(plans, work) : undefined);
   const texts = [who?.text, work && etcdWorkText(work, who)];
   // The API server counts only the lists of what it stores.
   if (!measured && (who || work)) texts.push(customResourceText(asked));

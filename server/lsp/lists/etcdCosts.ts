@@ -56,7 +56,7 @@ export class EtcdCosts {
     const { whoServes } = await import('#explain/answer/whoServes');
     const etcd = joinEtcdPages(lists);
     const { prepared, connection, total } = run;
-    const who = whoServes(prepared, connection.serverDescription, total, etcd);
+    const who = whoServes(prepared, connection.serverDescription, total, etcd, lists[0]?.why);
     return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
   }
 }

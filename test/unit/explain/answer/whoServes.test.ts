@@ -28,6 +28,16 @@ function list(overrides: Partial<ListRequest> = {}) {
 }
 
 describe('whoServes', () => {
+  it("names no cache for a resource that is not built in and has other tokens than etcd's", () => {
+    const pods = list();
+    const request = { ...pods.request, resource: 'nests.herons.example' };
+    const target = { ...pods.target, name: request.resource, group: 'herons.example' };
+    const run = [{ version: 'v1.34.3' }, { requests: 1 }, undefined] as const;
+    expect(summaryOf({ request, target }, ...run, 'otherStorage')).toBe('');
+    expect(summaryOf({ request, target }, ...run, 'timeout')).toContain(CACHE);
+    expect(summaryOf(pods, ...run, 'otherStorage')).toContain(CACHE);
+  });
+
   it.each<[string, Partial<ListRequest>, string]>([
     ['v1.34.3-eks-1', {}, `1.34 ${CACHE}: it scans 250 Pods`],
     ['v1.38.0', {}, `1.38 ${CACHE}: it scans 149 Pods`],
@@ -155,7 +165,7 @@ describe('the answer of explain', () => {
     const asked = explainRequestOf(list().request);
     const basis = { known: {}, text: '' };
     expect(summarize({ explanation: explain(asked, facts), facts, asked, basis }).answer).toMatch(
-      /^By its counters, this server reads such lists from etcd\. Kubernetes .* by default/,
+      /^By its counters, this server reads such lists from etcd, so the following does not hold for it\. Kubernetes .* by default/,
     );
   });
 
