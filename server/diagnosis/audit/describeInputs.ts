@@ -24,7 +24,8 @@ export interface Inputs {
 const reportedOrigin = (origin: FactOrigin, anonymize: boolean): FactOrigin =>
   anonymize ? { kind: origin.kind } : origin;
 
-function factNotes({ version, origins, notes = [] }: ServerFacts, anonymize: boolean): string[] {
+function factNotes(facts: ServerFacts, anonymize: boolean): string[] {
+  const { unknownVersion: version = facts.version, origins, notes = [] } = facts;
   const others = anonymize ? [] : notes;
   if (origins.version.kind === 'assumed') return [`this assumes Kubernetes ${version}`, ...others];
   if (isGiven(origins.version)) return [...others];

@@ -204,5 +204,8 @@ describe('the version', () => {
     const { printed, said } = await run(['audit', '-', '--keys=pods=1234'], log);
     expect(printed).toMatch(/1,234 .* etcd .*lark/);
     expect(said).toContain('this is for Kubernetes 1.30, from the log');
+    const older = await run(['audit', '-'], log.replace('v1.30.9', 'v1.29.4'));
+    expect(older.said).toContain('this is for Kubernetes 1.29, from the log');
+    expect(older.said).toContain('This explains 1.30, the nearest supported version');
   });
 });

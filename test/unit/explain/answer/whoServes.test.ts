@@ -175,6 +175,14 @@ describe('the answer of explain', () => {
     expect(answer).not.toContain('1.30');
   });
 
+  it('names the older server in the note on an ignored shard', () => {
+    const shardSelector =
+      "shardRange(object.metadata.uid, '0x0000000000000000', '0x8000000000000000')";
+    const facts = gatherFacts([{ version: 'v1.29.4', origin: { kind: 'context' } }]);
+    const { notes } = explain(explainRequestOf(list({ shardSelector }).request), facts);
+    expect(notes.join(' ')).toContain('Kubernetes 1.29 ignores shardSelector');
+  });
+
   it('says that it holds for a custom resource if no definition was read', () => {
     expect(explained('v1.34.3', { resource: 'nests.herons.example' }).answer).toContain(
       'That holds for a custom resource',
