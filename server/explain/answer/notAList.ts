@@ -31,7 +31,7 @@ type ListedName = Pick<ExplainRequest, 'resource' | 'servedBy'>;
 export function whyNotStored({ resource, servedBy }: ListedName): string | undefined {
   if (isKeyPrefix(resource) || !(servedBy === 'otherServer' || isNotStored(resource)))
     return undefined;
-  return `The API server does not read ${excerpt(resource)} from etcd: another server answers for them, or it computes them.`;
+  return `The API server does not read ${excerpt(resource)} from etcd: it computes them, or asks another server.`;
 }
 
 /** Undefined for a list that an API server reads from its storage. */

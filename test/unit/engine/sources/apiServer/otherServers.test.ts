@@ -17,7 +17,7 @@ const SERVER = { version: 'v1.34.3' };
 const facts = gatherFacts([{ ...SERVER, origin: { kind: 'context' } }]);
 const options = { signal: new AbortController().signal, notice: vi.fn() };
 const WATCHED = ['get', 'list', 'watch'];
-const ELSEWHERE = /^The API server does not read nests\.\S+ from etcd: another server [^.]+\.$/;
+const ELSEWHERE = /^The API server does not read nests\.\S+ from etcd: [^.]+ another server\.$/;
 const IF_CUSTOM =
   /watch cache by default.* That holds for a custom resource, not for an aggregated API\.$/;
 
