@@ -54,7 +54,7 @@ import { Queries } from './queries/queries';
 import { registerPages } from './reports/registerPages';
 import { ReportPages } from './reports/reportPages';
 import { expandConnection } from './settings/expand';
-import { SettingsReader } from './settings/settings';
+import { SettingsReader, toolsSetting } from './settings/settings';
 import { StatusItem } from './status/statusItem';
 import { StatusStore } from './status/statusStore';
 import { UsagePanels } from './usage/usagePanels';
@@ -239,6 +239,7 @@ function followVSCode(
     }),
     workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(schemaSetting)) sendSettings();
+      if (event.affectsConfiguration(toolsSetting)) void connections.contexts.find();
       if (!event.affectsConfiguration(settingsSection)) return;
       const { hoverLanguages } = settings.read();
       for (const each of hovers) each.setLanguages(hoverLanguages);

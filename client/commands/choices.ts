@@ -18,12 +18,18 @@ const sourceItem = ({ source, name, detail, isCurrent }: KnownSource): ValueItem
   value: source,
 });
 
-const OTHER_CHOICES = [
+const OTHER_CHOICES: readonly OtherChoice[] = [
   {
     icon: 'beaker',
     label: 'Connect to demo cluster',
     description: 'nothing to install or configure',
     value: DEMO.source,
+  },
+  {
+    icon: 'file',
+    label: 'Open kubeconfig…',
+    description: 'such as a download from your provider',
+    command: names.commands.openKubeconfig,
   },
   {
     icon: 'add',
@@ -43,23 +49,37 @@ const OTHER_CHOICES = [
     description: 'read a backup file',
     command: names.commands.openSnapshot,
   },
-] as const;
+];
 
 /** Reads the kubeconfig again, and says why it has no contexts. */
 const FIND_CONTEXTS = {
   icon: 'search',
-  label: 'Open kubeconfig context…',
-  description: 'none found: look again',
+  label: 'Look for contexts again',
+  description: 'none found in your kubeconfig',
   command: names.commands.listContext,
 };
+
+const REMOVE_KUBECONFIG = {
+  icon: 'trash',
+  label: 'Remove kubeconfig…',
+  description: 'forget a file that you opened',
+  command: names.commands.removeKubeconfig,
+};
+
+type OtherChoice = ConnectItem & { readonly icon: string };
 
 type ConnectItem = QuickPickItem & { readonly value?: SourceId; readonly command?: names.Command };
 
 /** Returns the source to open. A row that adds a source runs its command instead. */
-export async function chooseConnection(sources: Sources): Promise<SourceId | undefined> {
+export async function chooseConnection(
+  sources: Sources,
+  hasOpenedFiles = false,
+): Promise<SourceId | undefined> {
   const items = Promise.resolve(sources).then((all): ConnectItem[] => {
     const hasContexts = all.some(({ source }) => source.kind === 'context');
-    const others = hasContexts ? OTHER_CHOICES : [...OTHER_CHOICES, FIND_CONTEXTS];
+    const others = [...OTHER_CHOICES];
+    if (!hasContexts) others.push(FIND_CONTEXTS);
+    if (hasOpenedFiles) others.push(REMOVE_KUBECONFIG);
     return [
       ...all.map(sourceItem),
       { label: '', kind: QuickPickItemKind.Separator },
@@ -79,6 +99,11 @@ export async function chooseSource(title: string, sources: Sources): Promise<Sou
   const items = Promise.resolve(sources).then((all) => all.map(sourceItem));
   const options = { title: `etcd LIST: ${title}`, matchOnDescription: true, ignoreFocusOut: true };
   return (await window.showQuickPick(items, options))?.value;
+}
+
+export async function chooseKubeconfig(paths: readonly string[]): Promise<string | undefined> {
+  const items = paths.map((value) => ({ label: withoutIcons(plainText(value)), value }));
+  return (await window.showQuickPick(items, { title: 'etcd LIST: Remove kubeconfig' }))?.value;
 }
 
 /** VS Code would draw an icon for `$(x)`. */

@@ -8,7 +8,7 @@ import type { ConnectionStatus } from '#protocol/status';
 import { confirmed } from '../common/notices';
 import { DEMO, sourceIn } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
-import { chooseConnection, chooseSource } from './choices';
+import { chooseConnection, chooseKubeconfig, chooseSource } from './choices';
 import type { Services } from './services';
 
 type Kind = SourceId['kind'];
@@ -29,6 +29,8 @@ export class SourceCommands {
       [commands.addConnection]: () => settled(connections.add()),
       [commands.importConnection]: () => settled(connections.import()),
       [commands.openSnapshot]: (file: unknown) => this.openSnapshot(file),
+      [commands.openKubeconfig]: () => this.openKubeconfig(),
+      [commands.removeKubeconfig]: (row: unknown) => this.removeKubeconfig(row),
       [commands.editConnection]: async (row: unknown) => {
         const source = await this.choose(row, 'Edit connection', ['etcd', 'snapshot']);
         if (source) await connections.edit(source);
@@ -53,7 +55,8 @@ export class SourceCommands {
 
   private async connect(): Promise<void> {
     const { connections } = this.services;
-    const choice = await chooseConnection(connections.findSources());
+    const hasOpenedFiles = connections.contexts.opened().length > 0;
+    const choice = await chooseConnection(connections.findSources(), hasOpenedFiles);
     if (choice !== undefined) await settled(connections.open(choice));
   }
 
@@ -67,6 +70,34 @@ export class SourceCommands {
     if (file.scheme !== 'file') throw refused('Save the snapshot to a disk, then open that file.');
     await settled(this.services.connections.open({ kind: 'snapshot', id: file.fsPath }));
     await vscodeCommands.executeCommand(`${views.connections}.focus`);
+  }
+
+  /** Takes no argument: only the user's own choice in the dialog adds a file. */
+  private async openKubeconfig(): Promise<void> {
+    const { connections } = this.services;
+    connections.requireTrust();
+    const title = 'Open a kubeconfig that you trust: it can start programs';
+    const [file] = (await window.showOpenDialog({ title, openLabel: 'Open kubeconfig' })) ?? [];
+    if (file === undefined) return;
+    if (file.scheme !== 'file')
+      throw refused('Save the kubeconfig to a disk, then open that file.');
+    const all = await connections.contexts.addFile(file.fsPath);
+    const source = all.length === 1 ? all[0]?.source : await chooseSource('Connect', all);
+    if (source) await settled(connections.open(source));
+  }
+
+  private async removeKubeconfig(row: unknown): Promise<void> {
+    const { connections } = this.services;
+    connections.requireTrust();
+    const opened = connections.contexts.opened();
+    const path = sourceIn(row)?.kubeconfig ?? (await chooseKubeconfig(opened));
+    if (path === undefined) return;
+    if (!opened.includes(path))
+      throw refused(
+        'Kubernetes Tools names this file. Remove it from vs-kubernetes.kubeconfig in your settings.',
+      );
+    const question = `Remove the contexts of ${plainText(path)} from the view? The file is not deleted.`;
+    if (await confirmed(question, 'Remove')) await connections.removeKubeconfig(path);
   }
 
   private async remove(row: unknown): Promise<void> {
@@ -132,7 +163,8 @@ export class SourceCommands {
     await contexts.find();
     if (contexts.all().length === 0) await contexts.find(true);
     if (contexts.all().length > 0 || sourceIn(row)) return this.choose(row, title, ['context']);
-    const advice = 'Check ~/.kube/config, or KUBECONFIG as VS Code sees it.';
+    const advice =
+      'Check ~/.kube/config, or KUBECONFIG as VS Code sees it. For another file, choose "Open kubeconfig…".';
     throw refused(
       ['Found no kubeconfig contexts.', contexts.problem, advice].filter(Boolean).join(' '),
     );

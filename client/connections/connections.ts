@@ -4,9 +4,14 @@ import { plainText } from '#common/text/escape';
 import { FailureError, type Failure } from '#protocol/errors';
 import type { DiagnosedEndpoint } from '#protocol/connections';
 import type { ConnectionStatus } from '#protocol/status';
-import type { ConnectionSetting, Settings } from '#protocol/settings';
+import type { ConnectionSetting } from '#protocol/settings';
 import { fits } from '#protocol/schema';
-import { sameSource, SourceId, type ConnectSnapshotParams } from '#protocol/sources';
+import {
+  sameSource,
+  SourceId,
+  type ConnectContextParams,
+  type ConnectSnapshotParams,
+} from '#protocol/sources';
 import { cancelledFailure, refused } from '../lsp/failure';
 import {
   ConnectionForm,
@@ -16,7 +21,7 @@ import {
 } from './connectionForm';
 import { Emitter } from '../common/emitter';
 import type { Memory } from '../common/memory';
-import { DEMO, type KnownSource } from './knownSource';
+import { DEMO, qualifiedId, type KnownSource } from './knownSource';
 import { KubeContexts, type KubeContextsSetup } from './kubeContexts';
 import type { SecretKind, Secrets } from './secrets';
 import { describeSnapshot, SnapshotFiles } from './snapshots';
@@ -45,9 +50,9 @@ export interface Prompts extends FormPrompts {
 
 export interface ConnectionsSetup extends KubeContextsSetup {
   readonly settings: {
-    read(): Settings;
     setContextName(context: string, name: string | undefined): Promise<void>;
-  } & ConnectionFormSetup['settings'];
+  } & KubeContextsSetup['settings'] &
+    ConnectionFormSetup['settings'];
   readonly secrets: Secrets;
   readonly prompts: Prompts;
   /** Workspace state. */
@@ -186,11 +191,14 @@ export class Connections {
   }
 
   /** Fails before the open connection is given up for a source that does not exist. */
-  private async requireKnown({ kind, id }: SourceId): Promise<void> {
+  private async requireKnown(source: SourceId): Promise<void> {
+    const { kind, id, kubeconfig } = source;
     if (kind !== 'demo') this.requireTrust();
     if (kind === 'etcd') this.written(id);
-    if (kind === 'context' && !(await this.contexts.has(id))) {
-      throw refused(`Your kubeconfig has no context "${plainText(id)}".`);
+    this.contexts.requireFile(source);
+    if (kind === 'context' && !(await this.contexts.has(source))) {
+      const file = kubeconfig === undefined ? 'Your default kubeconfig' : plainText(kubeconfig);
+      throw refused(`${file} has no context "${plainText(id)}".`);
     }
   }
 
@@ -233,7 +241,7 @@ export class Connections {
     const next = (await prompts[isContext ? 'contextName' : 'newName'](name, taken))?.trim();
     if (next === undefined || next === name) return;
     if (isContext) {
-      await settings.setContextName(source.id, next || undefined);
+      await settings.setContextName(qualifiedId(source), next || undefined);
       // The language server learns the name when it connects.
       if (this.isOpen(source)) await this.open(source);
     } else {
@@ -247,6 +255,20 @@ export class Connections {
     if (source.kind === 'snapshot') await this.snapshots.remove(source.id);
     else await this.setup.settings.changeConnection(source.id);
     await this.closeIfOpen(source);
+  }
+
+  /** Forgets a file of "Open kubeconfig…", and closes its context. */
+  async removeKubeconfig(path: string): Promise<void> {
+    await this.contexts.removeFile(path);
+    if (this.requested?.kubeconfig === path) await this.closeIfOpen(this.requested);
+  }
+
+  /** How a request names a context. Throws a failure for a file that the user has not opened. */
+  contextParams(source: SourceId): ConnectContextParams {
+    this.contexts.requireFile(source);
+    const { id, kubeconfig } = source;
+    const file = kubeconfig !== undefined && { kubeconfig };
+    return { context: id, ...file, name: this.nameOf(source) };
   }
 
   /** Checks a connection step by step, without affecting the open one. */
@@ -330,12 +352,9 @@ export class Connections {
     source: SourceId,
     token?: CancellationToken,
   ): Promise<ConnectionStatus> {
+    this.contexts.requireFile(source);
     const connect: Connect = (until) =>
-      this.setup.lsp.request(
-        'etcdList/connectContext',
-        { context: source.id, name: this.nameOf(source) },
-        until,
-      );
+      this.setup.lsp.request('etcdList/connectContext', this.contextParams(source), until);
     const status = await this.openWith(source, connect, token);
     if (status.state === 'connected') await this.noteUsed(source);
     return status;

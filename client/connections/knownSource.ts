@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '#protocol/model';
 import type { SourceChoice } from '#protocol/panel';
-import { fits } from '#protocol/schema';
+import { valueIfValid } from '#protocol/schema';
 import { sameSource, SourceId } from '#protocol/sources';
 
 /** A source as menus and the view offer it. Its texts are untrusted. */
@@ -19,7 +19,8 @@ export const sourceIcon = ({ kind }: SourceId): string => ICONS[kind];
 /** The source that a command's argument names: a row of the view, `{ context }` or `{ name }`. */
 export function sourceIn(argument: unknown): SourceId | undefined {
   const { source, context, name } = (argument ?? {}) as Partial<Record<string, unknown>>;
-  if (fits(SourceId, source)) return { kind: source.kind, id: source.id };
+  const named = valueIfValid(SourceId, source);
+  if (named) return named;
   if (typeof context === 'string') return { kind: 'context', id: context };
   return typeof name === 'string' ? { kind: 'etcd', id: name } : undefined;
 }
@@ -35,4 +36,8 @@ export function recordedSource(
   return connection === DEMO.source.id && !isSaved ? DEMO.source : etcd;
 }
 
-export const sourceKey = ({ kind, id }: SourceId): string => `${kind}:${id}`;
+/** Two files may have a context of the same name. Also the key in `etcdList.contextNames`. */
+export const qualifiedId = ({ id, kubeconfig }: SourceId): string =>
+  kubeconfig === undefined ? id : `${kubeconfig}#${id}`;
+
+export const sourceKey = (source: SourceId): string => `${source.kind}:${qualifiedId(source)}`;

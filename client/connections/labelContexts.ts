@@ -1,4 +1,5 @@
-import type { KnownSource } from './knownSource';
+import { contextSource } from '#protocol/sources';
+import { qualifiedId, type KnownSource } from './knownSource';
 
 /** The names that cloud providers generate for contexts. */
 const GENERATED = [
@@ -26,22 +27,28 @@ function describe(context: string): { readonly labels: string[]; readonly detail
   return { labels: [context], detail: 'kubeconfig context' };
 }
 
-/** Gives each context the user's name for it, else the shortest label that no other could have. */
+/**
+ * Gives each context the user's name for it, else the shortest label that no other could have.
+ * The label of a context outside the default kubeconfig also names its `file`.
+ */
 export function labelContexts(
   contexts: readonly string[],
   chosen: Readonly<Partial<Record<string, string>>>,
+  file?: { readonly path: string; readonly label: string },
 ): KnownSource[] {
   const described = contexts.map((id) => {
-    const own = Object.hasOwn(chosen, id) ? chosen[id] : undefined;
+    const key = qualifiedId(contextSource(id, file?.path));
+    const own = Object.hasOwn(chosen, key) ? chosen[key] : undefined;
     return own === undefined ? { id, ...describe(id) } : { id, own, labels: [own], detail: id };
   });
   const uses = new Map<string, number>();
   for (const label of described.flatMap(({ labels }) => labels)) {
     uses.set(label, (uses.get(label) ?? 0) + 1);
   }
+  const suffix = file ? ` (${file.label})` : '';
   return described.map(({ id, own, labels, detail }) => ({
-    source: { kind: 'context', id },
-    name: own ?? labels.find((label) => uses.get(label) === 1) ?? id,
-    detail,
+    source: contextSource(id, file?.path),
+    name: own ?? (labels.find((label) => uses.get(label) === 1) ?? id) + suffix,
+    detail: file?.path ?? detail,
   }));
 }

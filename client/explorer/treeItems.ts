@@ -24,7 +24,8 @@ export function connectionItem(node: ConnectionNode, isPinned: boolean): TreeIte
   ].join('\n');
   item.accessibilityInformation = { label: `${plainText(name)} ${description}` };
   item.iconPath = connectionIcon(node);
-  item.contextValue = `${source.kind}.${isPinned ? 'pinned.' : ''}${state}`;
+  const file = source.kubeconfig === undefined ? '' : 'file.';
+  item.contextValue = `${source.kind}.${isPinned ? 'pinned.' : file}${state}`;
   item.command = { command: commands.showOverview, title: 'Show overview', arguments: [node] };
   return item;
 }

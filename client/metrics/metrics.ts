@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Uri } from 'vscode';
 import type { MetricsPageReport, MetricsRead } from '#protocol/metrics';
 import type { SourceId } from '#protocol/sources';
+import { qualifiedId } from '../connections/knownSource';
 import { ResultDocuments, type ResultKind } from '../queries/resultDocuments';
 import { ReportPages } from '../reports/reportPages';
 import { chooseTexts } from './choice';
@@ -69,12 +70,17 @@ export class Metrics {
 
   /** Reads the metrics beside the open connection, which stays as it is. */
   readContext(context: SourceId): Promise<void> {
-    return this.pages.show({ context }, context.id);
+    return this.pages.show({ context }, qualifiedId(context));
   }
 
   /** Shows an interval that was measured already. */
   showMeasurement(context: SourceId, read: MetricsRead, readAt?: number): Promise<void> {
-    return this.pages.show({ context }, context.id, { ...read, origin: 'measurement' }, readAt);
+    return this.pages.show(
+      { context },
+      qualifiedId(context),
+      { ...read, origin: 'measurement' },
+      readAt,
+    );
   }
 
   dispose(): void {

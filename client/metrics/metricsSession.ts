@@ -21,7 +21,7 @@ export type MetricsSubject = ChosenTexts | { readonly context: SourceId };
 
 export interface MetricsSetup {
   readonly lsp: LspCaller;
-  readonly connections: Pick<Connections, 'ensureOpen' | 'nameOf'>;
+  readonly connections: Pick<Connections, 'ensureOpen' | 'nameOf' | 'contextParams'>;
   readonly panel: Pick<ListPanel, 'explainQuery'>;
   readonly texts: Pick<ResultDocuments, 'open'>;
 }
@@ -63,13 +63,13 @@ export class MetricsSession extends ReportSession<MetricsPageReport> {
     }
   }
 
-  private readContext({ id }: SourceId, seconds: number): Promise<void> {
+  private readContext(context: SourceId, seconds: number): Promise<void> {
     const text =
       seconds === 0
         ? `Reading the metrics of ${this.name}…`
         : `Measuring the next ${seconds} seconds on ${this.name}…`;
     return this.run(text, async ({ token, show }) => {
-      const params = { context: id, name: this.name, seconds };
+      const params = { ...this.setup.connections.contextParams(context), name: this.name, seconds };
       const read = await this.setup.lsp.request('etcdList/contextMetrics', params, token);
       if (token.isCancellationRequested) return;
       show({ ...read, origin: seconds === 0 ? 'context' : 'measurement' });

@@ -11,8 +11,8 @@ export const maxSize = 512 * 1024;
 export const historyKey = 'etcdList.history';
 
 /** Equal for runs of one query on one connection. */
-const repeatKey = ({ connection, query, follow = false }: HistoryEntry): string =>
-  JSON.stringify([connection, follow, Object.entries(query).toSorted()]);
+const repeatKey = ({ connection, source, query, follow = false }: HistoryEntry): string =>
+  JSON.stringify([connection, source?.kubeconfig, follow, Object.entries(query).toSorted()]);
 
 export class History {
   constructor(private readonly memory: Memory) {}

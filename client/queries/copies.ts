@@ -17,7 +17,6 @@ export const copyForms: Readonly<Record<CopyForm, string>> = {
   etcdList: 'etcd-list',
 };
 
-/** kubectl uses the last of repeated flags. */
 function withContext(
   command: string,
   { context, kubeconfig }: FileRequest,
@@ -26,7 +25,7 @@ function withContext(
   const flags = Object.entries({ kubeconfig, context }).flatMap(([name, value]) =>
     value === undefined ? [] : [` --${name} ${programWord(value, terminalShell(shell))}`],
   );
-  return command + flags.filter((flag) => !`${command} `.includes(`${flag} `)).join('');
+  return command + flags.join('');
 }
 
 /** Throws a sentence for a list that cannot be made that way. */
@@ -37,8 +36,11 @@ export async function copyText(
   form: CopyForm,
   shell?: string,
 ): Promise<string> {
-  const commands = await lsp.request('etcdList/commands', { ...query, follow: request.follow });
+  const isKubectl = form.startsWith('kubectl');
+  const own = isKubectl && request.context !== undefined && { namesContext: true };
+  const params = { ...query, follow: request.follow, ...own };
+  const commands = await lsp.request('etcdList/commands', params);
   const text = commands[form] ?? '';
-  if (text !== '') return form.startsWith('kubectl') ? withContext(text, request, shell) : text;
+  if (text !== '') return isKubectl ? withContext(text, request, shell) : text;
   throw refused(`This query has no ${copyForms[form]} equivalent. Copy it as etcd-list instead.`);
 }

@@ -10,6 +10,9 @@ import {
 } from '#protocol/settings';
 import { refused } from '../lsp/failure';
 
+/** The setting of the extension Kubernetes Tools. */
+export const toolsSetting = 'vs-kubernetes';
+
 const showLog = 'Show log';
 /** Problems written into the log at a time. */
 const MAX_LOGGED_PROBLEMS = 100;
@@ -34,6 +37,15 @@ export class SettingsReader {
   isSet(name: keyof Settings): boolean {
     const inspected = workspace.getConfiguration(settingsSection).inspect(name);
     return (inspected?.workspaceValue ?? inspected?.globalValue) !== undefined;
+  }
+
+  /** The file that Kubernetes Tools uses. It can start programs, so a workspace cannot name it. */
+  toolsKubeconfig(): string | undefined {
+    const own = workspace.getConfiguration().inspect<unknown>(toolsSetting)?.globalValue;
+    const members = (own ?? {}) as Partial<Record<string, unknown>>;
+    // That extension repeats its prefix inside the object. People also write the key without one.
+    const path = members[`${toolsSetting}.kubeconfig`] ?? members['kubeconfig'];
+    return typeof path === 'string' ? path : undefined;
   }
 
   addConnection(connection: ConnectionSetting): Promise<void> {

@@ -134,6 +134,7 @@ function tooltip(status: Connected): string {
   const { source, name, root, cannot, kubernetesVersion } = status;
   const facts = [
     ...(source.kind === 'context' && source.id !== name ? [source.id] : []),
+    ...(source.kubeconfig === undefined ? [] : [source.kubeconfig]),
     ...(kubernetesVersion === undefined ? [] : [`Kubernetes ${kubernetesVersion}`]),
     ...(cannot.keys === undefined ? [`root ${root}`] : []),
   ];

@@ -38,12 +38,24 @@ export async function openTerminal(
   const access = lsp.isStarted ? await lsp.request('etcdList/accessVariables', null) : null;
   // The command would guess its shell from variables that VS Code inherited, such as Git Bash's.
   const quoting = env.shell === '' ? {} : { ETCD_LIST_SHELL: env.shell };
-  const variables = { ...access, ...shim.env, ...quoting, PATH: path };
+  const variables = {
+    ...access,
+    ...kubeconfigVariable(status),
+    ...shim.env,
+    ...quoting,
+    PATH: path,
+  };
   const terminal = window.createTerminal({ name: 'etcd-list', env: variables });
   terminal.show();
   const command = firstCommand(status, shell);
   // A command that reads a cluster waits for the user's Enter.
   terminal.sendText(command ?? 'etcd-list --help', command === undefined);
+}
+
+/** KUBECONFIG is a list of files to merge, so it cannot name a path that has its delimiter. */
+function kubeconfigVariable(status: ConnectionStatus): { KUBECONFIG?: string } {
+  const file = status.state === 'connected' ? status.source.kubeconfig : undefined;
+  return file === undefined || file.includes(delimiter) ? {} : { KUBECONFIG: file };
 }
 
 /** What `etcd-list` needs for the connection, besides the variables of an etcd. */
@@ -55,6 +67,7 @@ export function sourceFlags({
   const flag = SOURCE_FLAGS[source.kind];
   const hasOwnRoot = cannot.keys === undefined && root !== '/registry';
   return [
+    ...(source.kubeconfig === undefined ? [] : ['--kubeconfig', source.kubeconfig]),
     ...(flag === undefined ? [] : [flag, source.id]),
     ...(hasOwnRoot ? ['--root', root] : []),
   ];

@@ -321,6 +321,18 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
       onRow('connections', '1_read@1', SOURCE_ROW),
     ],
   },
+  openKubeconfig: {
+    title: 'Open kubeconfig…',
+    icon: 'file',
+    palette: false,
+    menus: [inViewTitle('connections', '1_add', TRUSTED)],
+  },
+  removeKubeconfig: {
+    title: 'Remove kubeconfig…',
+    icon: 'trash',
+    palette: false,
+    menus: [onRow('connections', '2_change@3', String.raw`viewItem =~ /^context\.file\./`)],
+  },
   listContext: { title: 'Open kubeconfig context…', icon: 'play', palette: false },
   analyzeContext: {
     title: 'Analyze metrics of context…',

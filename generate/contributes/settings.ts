@@ -92,14 +92,15 @@ const SETTINGS: Readonly<Record<SettingName, Declaration>> = {
     group: 'connections',
     order: 11,
     description:
-      'Kubeconfig contexts to show first. All other contexts of your kubeconfig follow them.',
+      'Kubeconfig contexts to show first. They are those of your default kubeconfig, and all other contexts follow them.',
     isMarkdown: true,
     members: { items: { type: 'string', minLength: 1 }, uniqueItems: true },
   },
   contextNames: {
     group: 'connections',
     order: 12,
-    description: 'Names to show for kubeconfig contexts. The key is the name in the kubeconfig.',
+    description:
+      'Names to show for kubeconfig contexts. The key is the name in the kubeconfig, or `PATH#NAME` for a file that you opened.',
     isMarkdown: true,
     members: { additionalProperties: { type: 'string', minLength: 1 } },
   },

@@ -69,6 +69,7 @@ export const viewContributions = {
         'See what a Kubernetes list costs. The extension never writes to your cluster.',
         TRY_DEMO,
         `The contexts of your kubeconfig appear here. None were found: ${commandLink('look again', 'listContext')}.`,
+        commandLink('Open kubeconfig', 'openKubeconfig'),
         commandLink('Add connection', 'addConnection'),
         commandLink('Import connection', 'importConnection'),
         commandLink('Open etcd snapshot', 'openSnapshot'),

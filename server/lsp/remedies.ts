@@ -29,7 +29,7 @@ export const SETTING_REMEDIES: Remedies = {
   raiseCacheLimit:
     'raise etcdList.watchCache.memoryLimitMiB, stop another watch cache, or list without the watch cache',
   limitText: mebibytes,
-  setKubeconfig: 'start VS Code with KUBECONFIG set to a file, or run "Connect to demo cluster"',
+  setKubeconfig: 'run "Connect…", and choose "Open kubeconfig…" or "Connect to demo cluster"',
   setUser: 'set "user" of the connection in etcdList.connections; you are asked for the password',
   tls: {
     untrustedServer: 'set tls.ca to the CA that signed the server certificate',

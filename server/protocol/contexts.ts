@@ -9,6 +9,11 @@ export const ContextName = v.pipe(
   v.check((name) => name.trim() !== '' && !hasControls(name), 'must be the name of a context'),
 );
 
+/** The absolute path of a kubeconfig, which is read alone. Absent for the default kubeconfig. */
+export const KubeconfigPath = v.exactOptional(text());
+
+export const ContextsParams = record({ kubeconfig: KubeconfigPath });
+
 export interface FoundContexts {
   readonly names: readonly string[];
   /** Empty if the kubeconfig has no current context. */
@@ -32,6 +37,7 @@ export interface LoginState {
 
 export const ContextMetricsParams = record({
   context: ContextName,
+  kubeconfig: KubeconfigPath,
   /** What the report calls the context, if the user renamed it. */
   name: v.exactOptional(text(1000)),
   /** Time between two scrapes; 0 for one scrape, which counts since the server started. */

@@ -17,7 +17,7 @@ import {
   type WaysForecast,
 } from './compare';
 import { ImportParams, type DiagnosedEndpoint, type ImportResult } from './connections';
-import { ContextMetricsParams, type FoundContexts } from './contexts';
+import { ContextMetricsParams, ContextsParams, type FoundContexts } from './contexts';
 import { ExplainParams, type ExplainedList } from './explain';
 import {
   PrefixParams,
@@ -97,7 +97,7 @@ export const requestParams = {
   'etcdList/storedSize': PrefixParams,
   'etcdList/usage': UsageParams,
   'etcdList/overview': OverviewParams,
-  'etcdList/contexts': nothing,
+  'etcdList/contexts': ContextsParams,
   'etcdList/contextMetrics': ContextMetricsParams,
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,

@@ -335,6 +335,8 @@ export const CommandsParams = record({
   ...queryMembers,
   /** Whether the query follows its tokens to the end. */
   follow: v.exactOptional(flag),
+  /** The query names its own context, so the commands get no flags of the open connection. */
+  namesContext: v.exactOptional(flag),
 });
 export type CommandsParams = TypeOf<typeof CommandsParams>;
 

@@ -57,6 +57,8 @@ export const commands = {
   runDemoList: 'etcdList.runDemoList',
   showOverview: 'etcdList.showOverview',
   showUsage: 'etcdList.showUsage',
+  openKubeconfig: 'etcdList.openKubeconfig',
+  removeKubeconfig: 'etcdList.removeKubeconfig',
   listContext: 'etcdList.listContext',
   analyzeContext: 'etcdList.analyzeContext',
   removeContext: 'etcdList.removeContext',

@@ -18,7 +18,7 @@ export interface FileRequest {
 
 /** A context of another kubeconfig may be another cluster than ours of the same name. */
 export const OTHER_KUBECONFIG =
-  'The extension cannot use --kubeconfig. Remove the flag, and add the file to KUBECONFIG before you start VS Code.';
+  'A query cannot use --kubeconfig. Remove it and --context, and connect with "Open kubeconfig…" in "Connect…".';
 
 export interface FileQuery {
   /** Empty where it has none. */

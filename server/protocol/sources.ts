@@ -1,6 +1,6 @@
 /** What the language server can connect to, and what each kind of source cannot do. */
 import * as v from 'valibot';
-import { ContextName } from './contexts';
+import { ContextName, KubeconfigPath } from './contexts';
 import { flag, oneOf, record, text, type TypeOf } from './schema';
 
 /** Names a source, to tell it from others and to open it again. */
@@ -8,10 +8,18 @@ export const SourceId = record({
   kind: oneOf(['etcd', 'demo', 'snapshot', 'context']),
   /** The name in `etcdList.connections`, `demo`, the snapshot's path, or the kubeconfig's context. */
   id: text(),
+  kubeconfig: KubeconfigPath,
 });
 export type SourceId = TypeOf<typeof SourceId>;
 
-export const sameSource = (a: SourceId, b: SourceId): boolean => a.kind === b.kind && a.id === b.id;
+export const sameSource = (a: SourceId, b: SourceId): boolean =>
+  a.kind === b.kind && a.id === b.id && a.kubeconfig === b.kubeconfig;
+
+export const contextSource = (id: string, kubeconfig?: string): SourceId => ({
+  kind: 'context',
+  id,
+  ...(kubeconfig !== undefined && { kubeconfig }),
+});
 
 export type Ability =
   /** List by prefix, name etcd keys, and count them by namespace. */
@@ -39,6 +47,7 @@ export type Cannot = Readonly<Partial<Record<Ability, string>>>;
 
 export const ConnectContextParams = record({
   context: ContextName,
+  kubeconfig: KubeconfigPath,
   /** Shown in place of the context's name. */
   name: v.exactOptional(text(1000)),
 });

@@ -183,7 +183,7 @@ describe.skipIf(under === undefined)('--context', () => {
     const client = await startClient();
     onTestFinished(() => client.stop());
     const context = 'test';
-    expect((await client.request('etcdList/contexts', null)).names).toContain(context);
+    expect((await client.request('etcdList/contexts', {})).names).toContain(context);
     await api.get('/api/v1/events');
     const { tables } = await client.request('etcdList/contextMetrics', { context, seconds: 0 });
     expect(tables[1]?.rows.map(({ cells }) => cells[0]?.text)).toContain('events');

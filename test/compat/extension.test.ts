@@ -254,13 +254,20 @@ describe('data stored by a released version', () => {
     const { stamp, names } = storage.globalState['etcdList.foundContexts'];
     const parts = {
       everywhere: remembered(storage.globalState),
-      settings: { read: () => checkSettings(() => undefined).settings },
+      settings: { read: () => checkSettings(() => undefined).settings, toolsKubeconfig: vi.fn() },
       isTrusted: () => true,
       kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
     };
     const contexts = new KubeContexts(parts as unknown as KubeContextsSetup, () => undefined);
     await contexts.find();
-    expect(contexts.all().map(({ source }) => source.id)).toEqual(names);
+    const sources = contexts.all().map(({ source }) => source);
+    expect(sources).toEqual(names.map((id) => ({ kind: 'context', id })));
+  });
+
+  it('reads the kubeconfigs that were opened', () => {
+    const parts = { everywhere: remembered(storage.globalState) };
+    const contexts = new KubeContexts(parts as unknown as KubeContextsSetup, () => undefined);
+    expect(contexts.opened()).toEqual(storage.globalState['etcdList.kubeconfigs']);
   });
 
   it('reads the columns chosen for each resource', () => {

@@ -347,7 +347,7 @@ describe('an untrusted workspace', () => {
     'etcdList/storedSize': { prefix: '/registry/pods/' },
     'etcdList/usage': { runId: 'u', isExact: false },
     'etcdList/overview': { runId: 'o', seconds: 1 },
-    'etcdList/contexts': null,
+    'etcdList/contexts': {},
     'etcdList/contextMetrics': { context: 'no-such-context', seconds: 0 },
     'etcdList/check': query(),
     'etcdList/checkWorkspace': null,

@@ -14,6 +14,8 @@ export interface NamedConnection {
 
 export interface ContextAccess {
   readonly context: string;
+  /** Undefined for the default kubeconfig. */
+  readonly kubeconfig?: string | undefined;
 }
 
 export interface SnapshotAccess {

@@ -4,15 +4,21 @@ import type { ShowLogin } from '#engine/sources/apiServer/client/loginWait';
 import type { Clock } from '#common/clock';
 import type { ServerSettings } from '../settings';
 
+export interface ContextOptions {
+  readonly kubeconfig?: string | undefined;
+  readonly showLogin?: ShowLogin;
+}
+
 export function clientOptions(
   settings: ServerSettings,
   signal: AbortSignal,
   clock: Clock,
-  showLogin?: ShowLogin,
+  { kubeconfig, showLogin }: ContextOptions = {},
 ): ClientOptions {
   const { byteBudgetMiB } = settings.current;
   return {
     env: process.env,
+    kubeconfig,
     signal,
     clock,
     // Standard input may carry the messages of the language server.

@@ -3,7 +3,11 @@ import { basename } from 'node:path';
 import { bytesText, thousands } from '#common/text/numbers';
 import { DEFAULT_ROOT } from '#engine/kube/resources/resources';
 import type { ConnectParams } from '#protocol/model';
-import type { ConnectContextParams, ConnectSnapshotParams } from '#protocol/sources';
+import {
+  contextSource,
+  type ConnectContextParams,
+  type ConnectSnapshotParams,
+} from '#protocol/sources';
 import type { Replacement } from '#protocol/status';
 import { openSource, type EtcdAddress, type etcdOpener } from '#engine/sources/openSource';
 import { accessVariables } from './accessFlags';
@@ -39,8 +43,8 @@ export function registerConnection(router: Router, deps: ConnectionDeps): void {
       return holder.replaceByDemo(openDemo(pods, deps), combined);
     }),
   );
-  router.handle('etcdList/connectContext', ({ context, name = context }, { signal }) =>
-    holder.replace(name, openContext({ context, name }, deps), signal),
+  router.handle('etcdList/connectContext', (params, { signal }) =>
+    holder.replace(params.name ?? params.context, openContext(params, deps), signal),
   );
   router.handle('etcdList/connectSnapshot', (params, { signal }) =>
     withProgress(deps.startProgress('Reading the snapshot'), signal, (combined, progress) =>
@@ -137,16 +141,17 @@ function openDemo(pods: number, deps: ConnectionDeps): Opening {
 }
 
 function openContext(
-  { context, name }: Required<ConnectContextParams>,
+  { context, kubeconfig, name = context }: ConnectContextParams,
   deps: ConnectionDeps,
 ): Opening {
   return async (_, onChange) => {
     const { settings, holder, clock } = deps;
     const { ContextConnection } = await import('./contextConnection');
-    const client = clientOptions(settings, holder.shutdown, clock, deps.logins(name));
+    const showLogin = deps.logins(name);
+    const client = clientOptions(settings, holder.shutdown, clock, { kubeconfig, showLogin });
     const source = await openSource({ kind: 'context', name: context, client }, deps);
-    const id = { kind: 'context', id: context } as const;
-    return new ContextConnection({ name, id, source, clock, onChange }, { context });
+    const id = contextSource(context, kubeconfig);
+    return new ContextConnection({ name, id, source, clock, onChange }, { context, kubeconfig });
   };
 }
 

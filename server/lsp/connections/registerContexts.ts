@@ -1,16 +1,16 @@
 /** Requests about contexts that are not open. A kubeconfig can start programs, so they need trust. */
 import type { ClientOptions } from '#engine/sources/apiServer/client/contextClient';
-import type { ShowLogin } from '#engine/sources/apiServer/client/loginWait';
 import { plainMessage } from '#engine/notices/failureText';
 import type { Scrape } from '#engine/scrape/model';
 import { noListsText } from '#engine/scrape/noListsText';
 import { readScrape } from '#engine/scrape/readScrape';
 import type { MetricsRead } from '#protocol/metrics';
+import { contextSource, sameSource, type SourceId } from '#protocol/sources';
 import { openSource } from '#engine/sources/openSource';
 import { badRequest, cancelled } from '../failures';
 import { metricsRead } from '../metrics/readMetrics';
 import type { RequestCall, Router } from '../router';
-import { clientOptions } from './clientOptions';
+import { clientOptions, type ContextOptions } from './clientOptions';
 import type { LoginNotices } from './loginNotices';
 import type { ReadTurns } from './readTurns';
 import type { Services } from '../services';
@@ -19,32 +19,32 @@ export function registerContexts(router: Router, services: Services, logins: Log
   const { holder, settings, clock } = services;
   async function run<T>(
     call: RequestCall,
+    options: ContextOptions,
     work: (client: ClientOptions) => Promise<T>,
-    showLogin?: ShowLogin,
   ): Promise<T> {
     holder.requireTrust('Trust this workspace to read your kubeconfig.');
     const signal = AbortSignal.any([call.signal, holder.shutdown]);
     try {
-      return await work(clientOptions(settings, signal, clock, showLogin));
+      return await work(clientOptions(settings, signal, clock, options));
     } catch (error) {
       throw signal.aborted ? cancelled() : error;
     }
   }
-  router.handle('etcdList/contexts', (_, call) =>
-    run(call, async (client) =>
+  router.handle('etcdList/contexts', (params, call) =>
+    run(call, params, async (client) =>
       (await import('#engine/sources/apiServer/client/contextClient')).findContexts(client),
     ),
   );
-  router.handle('etcdList/contextMetrics', ({ context, name = context, seconds }, call) =>
-    run(
-      call,
-      (client) => readMetrics({ context, name, seconds }, client, turnsOf(context)),
-      logins(name),
-    ),
-  );
-  function turnsOf(context: string): ReadTurns | undefined {
-    const { access, turns } = holder.current ?? {};
-    return access && 'context' in access && access.context === context ? turns : undefined;
+  router.handle('etcdList/contextMetrics', (params, call) => {
+    const { context, kubeconfig, name = context, seconds } = params;
+    const turns = turnsOf(contextSource(context, kubeconfig));
+    return run(call, { kubeconfig, showLogin: logins(name) }, (client) =>
+      readMetrics({ context, name, seconds }, client, turns),
+    );
+  });
+  function turnsOf(context: SourceId): ReadTurns | undefined {
+    const { id, turns } = holder.current ?? {};
+    return id && sameSource(id, context) ? turns : undefined;
   }
 }
 

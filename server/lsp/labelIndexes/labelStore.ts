@@ -49,7 +49,7 @@ export class LabelStore implements StoredLabels {
   isFrom({ context, kubeconfig }: NamedCluster): boolean {
     const access = this.allowed().connection?.access;
     if (access === undefined || kubeconfig !== undefined) return false;
-    return 'context' in access && access.context === context;
+    return 'context' in access && access.context === context && access.kubeconfig === undefined;
   }
 
   index(resource: string, namespace: string | undefined): LabelIndex | undefined {

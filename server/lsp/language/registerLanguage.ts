@@ -147,7 +147,10 @@ export function registerLanguage(port: Connection, parts: LanguageParts): Langua
     statusChanged: (status) => {
       const context =
         status.state === 'connected' && status.source.kind === 'context'
-          ? { name: status.source.id, namespace: status.contextNamespace }
+          ? {
+              name: status.source.kubeconfig === undefined ? status.source.id : undefined,
+              namespace: status.contextNamespace,
+            }
           : undefined;
       if (!worker.setContext(context)) return;
       checks.definitionsChanged();

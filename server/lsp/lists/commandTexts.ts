@@ -38,7 +38,7 @@ export function commandTexts(parts: CommandParts): QueryCommands {
   const apiPath = buildApiPath(parts.query, parts.target);
   const { connection } = parts;
   const inContext = (command: string): string =>
-    command && keepSlashes([command, ...contextFlag(connection, programWord)].join(' '));
+    command && keepSlashes([command, ...contextFlags(connection, programWord)].join(' '));
   const isEtcd = connection === undefined || 'reader' in connection;
   return {
     kubectl: inContext(kubectlCommand(parts, apiPath)),
@@ -52,8 +52,12 @@ export function commandTexts(parts: CommandParts): QueryCommands {
   };
 }
 
-const contextFlag = (connection: SourceAccess | undefined, word: Quote): string[] =>
-  connection && 'context' in connection ? [`--context=${word(connection.context)}`] : [];
+function contextFlags(connection: SourceAccess | undefined, word: Quote): string[] {
+  if (connection === undefined || !('context' in connection)) return [];
+  const { context, kubeconfig } = connection;
+  const file = kubeconfig === undefined ? [] : [`--kubeconfig=${word(kubeconfig)}`];
+  return [...file, `--context=${word(context)}`];
+}
 
 /** A request that the engine refuses has no etcdctl command. */
 function emptyIfRefused(text: () => string): string {
@@ -158,7 +162,12 @@ function queryFileBlock(parts: CommandParts): string {
   const lines = [`### ${selectionText(parts.query)}`];
   if (parts.query.serveFrom !== undefined)
     lines.push('# The panel used its watch cache. A query file reads etcd.');
-  const flags = [...requestFlags(parts, fileWord), ...contextFlag(parts.connection, fileWord)];
+  const { connection } = parts;
+  const flags = requestFlags(parts, fileWord);
+  // `--context` alone would mean the context of that name in the default kubeconfig.
+  if (connection && 'context' in connection && connection.kubeconfig !== undefined)
+    lines.push('# A query cannot name a kubeconfig, so this one runs on the open connection.');
+  else flags.push(...contextFlags(connection, fileWord));
   lines.push(['list', fileWord(parts.target.name), ...flags].join(' '));
   return `${lines.join('\n')}\n`;
 }
@@ -174,7 +183,7 @@ function etcdListCommand(parts: CommandParts): string {
   }
   const words = ['etcd-list get', word(target.name), ...flags];
   if (connection === undefined) return words.join(' ');
-  if ('context' in connection) return [...words, ...contextFlag(connection, word)].join(' ');
+  if ('context' in connection) return [...words, ...contextFlags(connection, word)].join(' ');
   if ('snapshot' in connection) {
     const snapshot = `--snapshot=${word(connection.snapshot)}`;
     if (connection.skipsDamage && !query.skipUnreadable) words.push('--skip-unreadable');

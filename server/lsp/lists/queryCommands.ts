@@ -11,9 +11,10 @@ import { toListRequest } from './query';
 import type { Router } from '../router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
-  router.handle('etcdList/commands', async ({ follow = false, ...query }, { signal }) => {
+  router.handle('etcdList/commands', async (params, { signal }) => {
+    const { follow = false, namesContext = false, ...query } = params;
     const target = await findQueryTarget(query, holder, signal);
-    return commandsFor(query, target, holder.current, follow);
+    return commandsFor(query, target, holder.current, follow, namesContext);
   });
 }
 
@@ -22,12 +23,14 @@ export function commandsFor(
   target: ListTarget,
   connection: OpenConnection | undefined,
   follow: boolean,
+  namesContext = false,
 ): QueryCommands {
   const request = toListRequest(query, follow);
   // Only etcdctl's command needs the fields parsed, and an API server may know more of them.
   const hasKeys = connection?.source.cannot.keys === undefined;
   const { options } = listForTarget(hasKeys ? request : { ...request, fieldSelector: '' }, target);
-  return commandTexts({ query, target, options, connection: connection?.access, follow });
+  const access = namesContext ? undefined : connection?.access;
+  return commandTexts({ query, target, options, connection: access, follow });
 }
 
 async function findQueryTarget(

@@ -14,7 +14,8 @@ export interface KnownCustomResource {
 
 /** The kubeconfig context that the editor is connected to. */
 export interface OpenContext {
-  readonly name: string;
+  /** Undefined if it is not in the default kubeconfig, so that no query can name it. */
+  readonly name: string | undefined;
   readonly namespace: string | undefined;
 }
 

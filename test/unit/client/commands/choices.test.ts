@@ -47,11 +47,13 @@ it.each([
   ['Add connection…', 'etcdList.addConnection'],
   ['Open etcd snapshot…', 'etcdList.openSnapshot'],
   ['Import connection…', 'etcdList.importConnection'],
-  ['Open kubeconfig context…', 'etcdList.listContext'],
+  ['Look for contexts again', 'etcdList.listContext'],
+  ['Open kubeconfig…', 'etcdList.openKubeconfig'],
+  ['Remove kubeconfig…', 'etcdList.removeKubeconfig'],
 ])('runs the command of "%s"', async (row, command) => {
   showQuickPick.mockImplementation(async (items) =>
     (await items).find(({ label }) => label === row),
   );
-  expect(await chooseConnection([])).toBeUndefined();
+  expect(await chooseConnection([], true)).toBeUndefined();
   expect(executeCommand).toHaveBeenLastCalledWith(command);
 });

@@ -87,6 +87,7 @@ function setup(connect: (params: ConnectParams) => unknown, answers: (string | u
   const settings = {
     read: () => ({ ...defaultSettings, connections }),
     setContextName: vi.fn(),
+    toolsKubeconfig: () => undefined,
     addConnection: (connection: ConnectionSetting) =>
       Promise.resolve(void connections.push(connection)),
     changeConnection: (named: string, next?: ConnectionSetting) => {

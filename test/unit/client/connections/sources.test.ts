@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { DEMO, recordedSource, sourceIn } from '#client/connections/knownSource';
@@ -9,7 +9,7 @@ import { labelContexts } from '#client/connections/labelContexts';
 import { refused } from '#client/lsp/failure';
 import { FailureError } from '#protocol/errors';
 import { defaultSettings, type Settings } from '#protocol/settings';
-import type { SourceId } from '#protocol/sources';
+import { contextSource, type SourceId } from '#protocol/sources';
 import { connected, FakeMemory, FakeServer } from '../support';
 
 const etcd = { kind: 'etcd', id: 'prod' } as const;
@@ -26,17 +26,19 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
     'etcdList/contexts': () => ({ names: ['dev', 'prod'], current: 'prod' }),
     'etcdList/connect': () => opened(etcd),
     'etcdList/connectDemo': () => opened(DEMO.source),
-    'etcdList/connectContext': (params: { context: string }) =>
-      opened({ kind: 'context', id: params.context }),
+    'etcdList/connectContext': (params: { context: string; kubeconfig?: string }) =>
+      opened(contextSource(params.context, params.kubeconfig)),
     'etcdList/connectSnapshot': () => opened(snapshot),
     'etcdList/disconnect': () => ({ state: 'disconnected' }),
   });
   const state = { isTrusted: true, isBusy: true, stamp: 'first', onChange: (): void => undefined };
+  const tools: { path?: string } = {};
   const settings = {
     ...defaultSettings,
     connections: [{ name: 'prod', endpoints: ['a:1'] }],
     ...changes,
   };
+  const unwatch = vi.fn();
   const prompts = {
     warnOfDamage: vi.fn(),
     noteNoChecksum: vi.fn(),
@@ -51,11 +53,16 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
     memory: new FakeMemory(),
     settings: {
       read: () => settings,
+      toolsKubeconfig: () => tools.path,
       setContextName: (id: string, name: string) => (settings.contextNames = { [id]: name }),
     },
     kubeconfig: {
-      stamp: () => state.stamp,
-      watch: (onChange: () => void) => (state.onChange = onChange),
+      stamp: (others: string[]) => state.stamp + others.join(),
+      watch: (onChange: () => void) => {
+        state.onChange = onChange;
+        return { dispose: unwatch };
+      },
+      isDefault: (path: string) => path === resolve('usual'),
     },
     isTrusted: () => state.isTrusted,
     isBusy: () => state.isBusy,
@@ -63,7 +70,7 @@ function setup(changes: Partial<Settings> = {}, everywhere = new FakeMemory()) {
   } as unknown as ConnectionsSetup);
   const methods = () => lsp.asked.map(({ method }) => method.replace('etcdList/', ''));
   const ids = () => connections.sources().map(({ source }) => `${source.kind} ${source.id}`);
-  return { connections, lsp, state, prompts, everywhere, methods, ids };
+  return { connections, lsp, state, prompts, everywhere, methods, ids, tools, unwatch };
 }
 
 it('warns when it opens a damaged snapshot', async () => {
@@ -147,6 +154,15 @@ describe('kubeconfig contexts', () => {
     });
   });
 
+  it('report a change only if they differ from the last read', async () => {
+    const { connections } = setup();
+    const onChange = vi.fn();
+    connections.changed.on(onChange);
+    await connections.contexts.find();
+    await connections.contexts.find(true);
+    expect(onChange).toHaveBeenCalledOnce();
+  });
+
   it('need no language server in a later session, until the kubeconfig changes', async () => {
     const first = setup();
     await first.connections.findSources();
@@ -154,7 +170,7 @@ describe('kubeconfig contexts', () => {
     await connections.findSources();
     expect([ids(), methods()]).toEqual([first.ids(), []]);
     lsp.answers['etcdList/contexts'] = () => ({ names: ['new'], current: '' });
-    const changed = new Promise((resolve) => connections.changed.on(resolve));
+    const changed = new Promise((done) => connections.changed.on(done));
     state.stamp = 'second';
     state.onChange();
     await changed;
@@ -217,10 +233,111 @@ describe('kubeconfig contexts', () => {
     const files = new KubeconfigFiles({
       KUBECONFIG: [join(folder, 'a'), join(folder, 'b')].join(delimiter),
     });
-    const before = await files.stamp();
-    expect(await files.stamp()).toBe(before);
+    const before = await files.stamp([]);
+    expect(await files.stamp([])).toBe(before);
     writeFileSync(join(folder, 'b'), 'contexts: []');
-    expect(await files.stamp()).not.toBe(before);
+    expect(await files.stamp([])).not.toBe(before);
+    expect(await files.stamp([join(folder, 'c')])).not.toBe(await files.stamp([]));
+    expect(files.isDefault(join(folder, 'a'))).toBe(false);
+    expect(new KubeconfigFiles({ KUBECONFIG: folder }).isDefault(folder)).toBe(true);
+    expect(new KubeconfigFiles({}).isDefault(folder)).toBe(false);
+  });
+});
+
+describe('another kubeconfig', () => {
+  const kubeconfig = resolve('downloads', 'shop.yaml');
+  const inFile = contextSource('prod', kubeconfig);
+  const names = (connections: Connections) => connections.contexts.all().map(({ name }) => name);
+
+  it('has its own contexts beside those of the same name, also in a later session', async () => {
+    const first = setup({ contexts: ['prod'] });
+    const added = await first.connections.contexts.addFile(kubeconfig);
+    expect(added.at(-1)).toEqual({ source: inFile, name: 'prod (shop.yaml)', detail: kubeconfig });
+    expect(first.connections.contexts.isPinned(inFile)).toBe(false);
+    const { connections, lsp } = setup({}, first.everywhere);
+    await connections.findSources();
+    expect(names(connections)).toEqual(['dev', 'prod', 'dev (shop.yaml)', 'prod (shop.yaml)']);
+    await connections.ensureOpen(inFile);
+    expect(lsp.asked.map(({ params }) => params)).toEqual([
+      { context: 'prod', kubeconfig, name: 'prod (shop.yaml)' },
+    ]);
+    expect([connections.isOpen(context), connections.sources()[0]?.source]).toEqual([
+      false,
+      inFile,
+    ]);
+  });
+
+  it('is named by its path if another file has its name, and renamed alone', async () => {
+    const { connections } = setup();
+    const other = resolve('old', 'shop.yaml');
+    for (const path of [kubeconfig, other]) await connections.contexts.addFile(path);
+    await connections.rename(inFile);
+    expect(names(connections).filter((name) => !name.startsWith('dev'))).toEqual([
+      'prod',
+      'live',
+      `prod (${other})`,
+    ]);
+  });
+
+  it('is closed and no longer opens once it is removed', async () => {
+    const { connections, methods, unwatch } = setup();
+    await connections.contexts.addFile(kubeconfig);
+    await connections.findSources();
+    expect(unwatch).not.toHaveBeenCalled();
+    await connections.open(inFile);
+    await connections.removeKubeconfig(resolve('unrelated'));
+    expect(methods()).not.toContain('disconnect');
+    await connections.removeKubeconfig(kubeconfig);
+    expect(unwatch).toHaveBeenCalledOnce();
+    await expect(connections.open(inFile)).rejects.toThrow(/is not open/);
+    await expect(connections.ensureOpen({ ...inFile, id: 'dev' })).rejects.toThrow(/is not open/);
+    expect(() => connections.contextParams(inFile)).toThrow(/is not open/);
+    expect([names(connections), methods().at(-1)]).toEqual([['dev', 'prod'], 'disconnect']);
+  });
+
+  it('is not remembered if it has no contexts', async () => {
+    const { connections, lsp } = setup();
+    lsp.answers['etcdList/contexts'] = () => ({ names: [], current: '' });
+    await expect(connections.contexts.addFile(kubeconfig)).rejects.toThrow(/Found no context in/);
+    expect(connections.contexts.opened()).toEqual([]);
+  });
+
+  it.each([
+    ['the default kubeconfig', undefined, inFile, 'Broken.'],
+    ['the other file', kubeconfig, context, undefined],
+  ])('has one current context if %s is broken', async (_, broken, current, problem) => {
+    const { connections, lsp, tools } = setup();
+    tools.path = kubeconfig;
+    lsp.answers['etcdList/contexts'] = (params: { kubeconfig?: string }) =>
+      params.kubeconfig === broken
+        ? Promise.reject(refused('Broken.'))
+        : { names: ['prod'], current: 'prod' };
+    await connections.findSources();
+    expect(connections.contexts.all()).toMatchObject([{ source: current, isCurrent: true }]);
+    expect(connections.contexts.problem).toBe(problem);
+  });
+
+  it.each(['shop.yaml', '~/shop.yaml', '', resolve('usual')])(
+    'is not read if Kubernetes Tools names a relative path or the default one: %s',
+    async (path) => {
+      const { connections, lsp, tools } = setup();
+      tools.path = path;
+      await connections.findSources();
+      expect(lsp.asked.map(({ params }) => params)).toEqual([{}]);
+    },
+  );
+
+  it('is neither read nor opened in an untrusted workspace', async () => {
+    const { connections, methods, state, tools } = setup();
+    tools.path = kubeconfig;
+    state.isTrusted = false;
+    await connections.findSources();
+    await expect(connections.open(inFile)).rejects.toThrow(/Trust this workspace/);
+    expect(methods()).toEqual([]);
+  });
+
+  it('stays with the row that a command gets', () => {
+    expect(sourceIn({ source: inFile })).toEqual(inFile);
   });
 });
 

@@ -113,7 +113,7 @@ function setup() {
     'etcdList/scrapePart': () => null,
     'etcdList/readMetrics': () => ({ name: 'read' }),
   });
-  const connections = { ensureOpen: vi.fn(), nameOf: vi.fn() };
+  const connections = { ensureOpen: vi.fn(), nameOf: vi.fn(), contextParams: vi.fn() };
   const parts = { lsp: server, connections, panel: { explainQuery: vi.fn() } };
   const metrics = new Metrics(
     new FakeUri('file', '/extension') as unknown as Uri,

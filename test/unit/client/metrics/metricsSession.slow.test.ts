@@ -49,7 +49,11 @@ function setup(subject: MetricsSubject, during?: (token: CancellationToken) => u
     'etcdList/contextMetrics': answer,
   });
   const [ensureOpen, explainQuery, open] = [vi.fn(), vi.fn(), vi.fn()];
-  const connections = { ensureOpen, nameOf: () => 'prod' };
+  const connections = {
+    ensureOpen,
+    nameOf: () => 'prod',
+    contextParams: ({ id }: { id: string }) => ({ context: id }),
+  };
   const posted: ReportMessage<MetricsPageReport>[] = [];
   const session = new MetricsSession(
     subject,

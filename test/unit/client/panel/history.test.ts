@@ -40,6 +40,7 @@ describe('History', () => {
     { query: { ...query, continueToken: 'second' } },
     { query: { ...query, continueToken: 'first', resourceVersionMatch: 'Exact' as const } },
     { follow: true },
+    { source: { kind: 'context' as const, id: 'prod', kubeconfig: '/shop.yaml' } },
   ])('keeps a run that differs in %j when another is removed', async (change) => {
     const history = new History(new FakeMemory());
     const removed = { ...entry(1), query: { ...query, continueToken: 'first' } };

@@ -145,6 +145,7 @@ describe('a query with --context', () => {
     expect(await copyText(server, query, request({ context: 'a; b' }), 'kubectl')).toBe(
       "kubectl get pods --context 'a; b'",
     );
+    expect(server.asked.at(-1)?.params).toMatchObject({ namesContext: true });
   });
 });
 

@@ -13,7 +13,12 @@ vi.mock('vscode', () => ({
   ProgressLocation: {},
   commands: { executeCommand: () => undefined },
   window: { showWarningMessage: vscode.showWarningMessage },
-  workspace: { getConfiguration: () => ({ get: (name: string) => vscode.values[name] }) },
+  workspace: {
+    getConfiguration: () => ({
+      get: (name: string) => vscode.values[name],
+      inspect: (name: string) => vscode.values[name],
+    }),
+  },
 }));
 
 const log = { warn: vi.fn<(text: string) => void>(), show: vi.fn<() => void>() };
@@ -21,6 +26,16 @@ const log = { warn: vi.fn<(text: string) => void>(), show: vi.fn<() => void>() }
 beforeEach(() => {
   vi.clearAllMocks();
   vscode.showWarningMessage.mockResolvedValue(undefined);
+});
+
+it.each([
+  [{ globalValue: { 'vs-kubernetes.kubeconfig': '/a' } }, '/a'],
+  [{ globalValue: { kubeconfig: '/a' }, workspaceValue: { kubeconfig: '/b' } }, '/a'],
+  [{ workspaceValue: { 'vs-kubernetes.kubeconfig': '/b' } }, undefined],
+  [{ globalValue: { 'vs-kubernetes.kubeconfig': 7 } }, undefined],
+])("takes the kubeconfig of Kubernetes Tools only from the user's settings: %j", (value, path) => {
+  vscode.values = { 'vs-kubernetes': value };
+  expect(new SettingsReader(log).toolsKubeconfig()).toBe(path);
 });
 
 it('shows the first invalid setting and logs all of them, once', async () => {

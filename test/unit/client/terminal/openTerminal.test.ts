@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext, TerminalOptions } from 'vscode';
 import { openTerminal } from '#client/terminal/openTerminal';
@@ -79,6 +79,16 @@ it.each([
     `${start}etcd-list get pods -A --limit 100 --snapshot ${path} --root /k8s`,
     false,
   );
+});
+
+it.each([
+  ['/x/shop.yaml', '/x/shop.yaml'],
+  [`/x/a${delimiter}b`, undefined],
+])('uses the kubeconfig %s of the open context, and no other', async (kubeconfig, variable) => {
+  const source = { kind: 'context', id: 'prod', kubeconfig } as const;
+  const { env } = await opened(true, null, '', { ...connected, source });
+  expect(env['KUBECONFIG']).toBe(variable);
+  expect(sendText.mock.lastCall?.[0]).toMatch(/ --kubeconfig \W*\/x\/\S+ --context prod$/);
 });
 
 it('sets only PATH without a connection, and does not start the server', async () => {

@@ -5,6 +5,7 @@ import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { CANCEL_LOGIN, LOGIN_CHANGED, type LoginState } from '#protocol/contexts';
+import { defaultQuery } from '#protocol/model';
 import { listOnAnySource, refusalOf, rowsOf, statusWhere, useServer } from '../../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
 import { writeFakeKubectl } from '../../../support/fakeKubectl';
@@ -39,7 +40,7 @@ describe('a context', () => {
   it('lists the contexts without contacting a server', async () => {
     const calls = writeFakeKubectl(folder, '[ "$2" = current-context ] && echo staging && exit');
     const client = await server.start();
-    expect(await client.request('etcdList/contexts', null)).toEqual({
+    expect(await client.request('etcdList/contexts', {})).toEqual({
       names: ['prod', 'staging'],
       current: 'staging',
     });
@@ -133,11 +134,53 @@ describe('a context', () => {
     writeFakeKubectl(folder);
     const hasRun = await useLoginPlugin();
     const client = await server.start();
-    await client.request('etcdList/contexts', null);
+    await client.request('etcdList/contexts', {});
     expect(hasRun()).toBe(false);
     const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toBe('The login plugin touch printed no token and no certificate.');
     expect(hasRun()).toBe(true);
+  });
+
+  it('of another file uses only that file, although the default one has the same names', async () => {
+    const start = async (name: string) => {
+      const fake = await startFakeApiServer(({ url }, response) =>
+        response.end(
+          url === '/version' ? '{}' : 'apiserver_storage_list_total{resource="pods"} 1\n',
+        ),
+      );
+      const file = join(folder, name);
+      writeFileSync(file, kubeconfigText({ server: fake.url }));
+      return { ...fake, file };
+    };
+    const [usual, other] = [await start('usual'), await start('other')];
+    vi.stubEnv('KUBECONFIG', usual.file);
+    const client = await server.start();
+    const kubeconfig = other.file;
+    const status = await client.request('etcdList/connectContext', { ...prod, kubeconfig });
+    expect(status).toMatchObject({ source: { id: 'prod', kubeconfig }, endpoints: [other.url] });
+    await client.request('etcdList/contextMetrics', { ...prod, kubeconfig, seconds: 0 });
+    expect(usual.requests).toEqual([]);
+
+    const pods = { ...defaultQuery, resource: 'pods', limit: '5' };
+    const flags = `--kubeconfig=${kubeconfig} --context=prod`;
+    expect(await client.request('etcdList/commands', pods)).toMatchObject({
+      kubectl: `kubectl get pods -A ${flags}`,
+      etcdList: `etcd-list get pods -A --limit=5 ${flags}`,
+      queryFile: expect.stringMatching(/open connection.\nlist pods -A --limit=5\n$/) as string,
+    });
+    const own = await client.request('etcdList/commands', { ...pods, namesContext: true });
+    expect(own.kubectl).toBe('kubectl get pods -A');
+  });
+
+  it('passes its file to every kubectl that it starts', async () => {
+    const calls = writeFakeKubectl(folder, `case "$*" in */version*) echo {}; exit;; esac`);
+    const kubeconfig = join(folder, 'other');
+    writeFileSync(kubeconfig, 'contexts: [');
+    const client = await server.start();
+    await client.request('etcdList/contexts', { kubeconfig });
+    await client.request('etcdList/connectContext', { ...prod, kubeconfig });
+    expect(calls().length).toBeGreaterThan(2);
+    expect(calls().filter((call) => !call.endsWith(`--kubeconfig=${kubeconfig}`))).toEqual([]);
   });
 
   it('reads an API server without kubectl, and closes the connection', async () => {
@@ -202,10 +245,10 @@ describe('a context', () => {
   it('says that the kubeconfig is missing only when a context is read', async () => {
     vi.stubEnv('PATH', folder);
     const client = await server.start();
-    expect(await client.request('etcdList/contexts', null)).toEqual({ names: [], current: '' });
+    expect(await client.request('etcdList/contexts', {})).toEqual({ names: [], current: '' });
     const { failure } = await refusalOf(client.request('etcdList/connectContext', prod));
     expect(failure.sentence).toMatch(
-      /^Found no kubeconfig at .*KUBECONFIG.*Connect to demo cluster/,
+      /^Found no kubeconfig at .*Open kubeconfig.*Connect to demo cluster/,
     );
   });
 

@@ -73,12 +73,15 @@ it.each([
 it('labels come from a context only if it is the open one, in the usual kubeconfig', async () => {
   const { store: onEtcd, settings, clock } = await rig();
   expect(onEtcd.isFrom({ context: 'x' })).toBe(false);
+  const access: { context: string; kubeconfig?: string } = { context: 'prod' };
   const connection = Object.create(OpenConnection.prototype, {
-    access: { value: { context: 'prod' } },
+    access: { value: access },
   }) as OpenConnection;
   const holder = { usable: () => ({ connection }) };
   const store = new LabelStore({ holder, settings, clock, log: silentLog });
   expect(store.isFrom({ context: 'prod' })).toBe(true);
   expect(store.isFrom({ context: 'other' })).toBe(false);
   expect(store.isFrom({ context: 'prod', kubeconfig: 'file' })).toBe(false);
+  access.kubeconfig = '/shop.yaml';
+  expect(store.isFrom({ context: 'prod' })).toBe(false);
 });

@@ -1,0 +1,73 @@
+import { beforeEach, expect, it, vi } from 'vitest';
+import type { Services } from '#client/commands/services';
+import { SourceCommands } from '#client/commands/sourceCommands';
+import { commands } from '#protocol/names';
+import { contextSource } from '#protocol/sources';
+import { connected } from '../support';
+
+const window = vi.hoisted(() => ({
+  showOpenDialog: vi.fn(),
+  showQuickPick: vi.fn<(items: Promise<readonly object[]> | readonly object[]) => unknown>(),
+}));
+const confirmed = vi.hoisted(() => vi.fn());
+
+vi.mock('vscode', () => ({ window, ThemeIcon: vi.fn() }));
+vi.mock('#client/common/notices', () => ({ confirmed }));
+
+const FILE = '/downloads/shop.yaml';
+
+beforeEach(() => {
+  vi.resetAllMocks();
+  window.showOpenDialog.mockResolvedValue([{ scheme: 'file', fsPath: FILE }]);
+  window.showQuickPick.mockImplementation(async (items) => (await items).at(-1));
+});
+
+function setup(names: readonly string[] = ['prod']) {
+  const addFile = vi.fn((path: string) =>
+    names.map((name) => ({ source: contextSource(name, path), name, detail: path })),
+  );
+  const connections = {
+    contexts: { addFile, opened: () => [FILE] },
+    requireTrust: vi.fn(),
+    open: vi.fn(() => connected),
+    removeKubeconfig: vi.fn(),
+  };
+  const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
+  const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
+  return { connections, open, remove };
+}
+
+it.each([
+  [['prod'], 0],
+  [['dev', 'prod'], 1],
+])('connects to a context of the opened kubeconfig: %j', async (names, questions) => {
+  const { connections, open } = setup(names);
+  await open();
+  expect(connections.open.mock.calls).toEqual([[contextSource('prod', FILE)]]);
+  expect(window.showQuickPick).toHaveBeenCalledTimes(questions);
+});
+
+it('adds no kubeconfig without trust, without a choice, or that is not on a disk', async () => {
+  const { connections, open } = setup();
+  connections.requireTrust.mockImplementationOnce(() => {
+    throw new Error('Untrusted.');
+  });
+  await expect(open()).rejects.toThrow('Untrusted.');
+  window.showOpenDialog.mockResolvedValue(undefined);
+  await open();
+  window.showOpenDialog.mockResolvedValue([{ scheme: 'vscode-vfs', fsPath: FILE }]);
+  await expect(open()).rejects.toThrow(/Save the kubeconfig to a disk/);
+  expect(connections.contexts.addFile).not.toHaveBeenCalled();
+});
+
+it.each([true, false])('removes a kubeconfig only if the user agrees: %s', async (agrees) => {
+  const { connections, remove } = setup();
+  confirmed.mockResolvedValue(agrees);
+  await remove(undefined);
+  expect(connections.removeKubeconfig.mock.calls).toEqual(agrees ? [[FILE]] : []);
+});
+
+it('names the setting if the file to remove is that of Kubernetes Tools', async () => {
+  const row = { source: contextSource('prod', '/tools.yaml') };
+  await expect(setup().remove(row)).rejects.toThrow(/vs-kubernetes\.kubeconfig/);
+});
