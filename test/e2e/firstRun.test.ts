@@ -20,7 +20,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.button('Connect to demo cluster').click();
     await panel.connectedTo('demo');
     await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
-    await panel.button('List pods').waitFor();
+    await panel.button('List Pods').waitFor();
     await code.screenshot('connected');
   });
 
@@ -29,7 +29,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     if (await workbench().page.locator('.part.sidebar').isVisible())
       await workbench().palette('View: Close Primary Side Bar');
     const panel = await ListPanel.find(workbench());
-    await panel.follow('List pods');
+    await panel.follow('List Pods');
     // The chart appears without a click.
     const bars = panel.frame.locator('.chart-box .bar');
     await bars.nth(6).locator('.matches', { hasText: '37' }).waitFor();

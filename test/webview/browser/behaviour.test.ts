@@ -622,7 +622,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(offered).toEqual(['Demo cluster', 'Manage workspace trust', 'Show log']);
     await panel.page.keyboard.press('Escape');
     await panel.button('Connect to demo cluster').click();
-    await panel.button('List pods').click();
+    await panel.button('List Pods').click();
     await panel.page.getByText('100 rows · more may follow').waitFor();
   });
 

@@ -326,20 +326,14 @@ describe.skipIf(noBrowser)('the panel', () => {
   });
 
   describe('without a connection', () => {
-    it('offers a few sources of each kind, and a search of all', async () => {
+    it('offers the source used last, the demo, and a search of all', async () => {
       await open(disconnected);
       expect(await panel.page.locator('.empty vscode-button').allInnerTexts()).toEqual([
         'Connect to prod',
-        'Connect to eks-team-1',
-        'Connect to eks-team-2',
-        'Connect to eks-team-3',
-        'Connect to monday.db',
-        'All connections…',
         'Connect to demo cluster',
-        'Add connection…',
-        'Open snapshot…',
+        'Other ways to connect…',
       ]);
-      await panel.button('All connections…').click();
+      await panel.button('Other ways to connect…').click();
       await panel.settled();
       expect(panel.host.called('chooseConnection')).toHaveLength(1);
       await panel.host.tell('status', served.onContext('eks-team-40'));
@@ -353,7 +347,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await hasFocus('.connection .menu-item');
       await panel.page.keyboard.press('ArrowDown');
       await panel.page.keyboard.press('Enter');
-      await panel.button('List pods').waitFor();
+      await panel.button('List Pods').waitFor();
       await queryHasFocus();
       expect(panel.host.called('connect')).toEqual([
         { source: { kind: 'context', id: 'eks-team-1' } },
@@ -363,11 +357,12 @@ describe.skipIf(noBrowser)('the panel', () => {
     it('focuses the query after connecting from the empty page', async () => {
       await open(disconnected);
       panel.host.handlers.connect = () => Promise.resolve({ state: 'disconnected' });
+      await panel.host.tell('connections', served.manySources.toReversed());
       await panel.button('Connect to monday.db').click();
       await panel.host.tell('status', { state: 'connecting', name: 'monday.db' });
       await panel.settled();
       await panel.host.tell('status', data.connected());
-      await panel.button('List pods').waitFor();
+      await panel.button('List Pods').waitFor();
       await panel.settled();
       await queryHasFocus();
       expect(panel.host.called('connect')).toEqual([

@@ -413,7 +413,7 @@ describe.skipIf(noBrowser)('running a list', () => {
 
     it('keeps the focus when started from the banner or the empty state', async () => {
       await open(data.untilStopped);
-      await panel.press('List pods');
+      await panel.press('List Pods');
       await focusOn('Stop');
       await panel.page.keyboard.press('Enter');
       await focusOn('Run');

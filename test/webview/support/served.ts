@@ -1,6 +1,6 @@
 /** What the scripted host answers on a kubeconfig context: 300 Pods in pages of 100. */
 import type { EtcdCost } from '#protocol/etcdCost';
-import type { ListDone } from '#protocol/model';
+import type { ListDone, ListRow } from '#protocol/model';
 import type { SourceChoice } from '#protocol/panel';
 import type { ServedPage, ServedTotal, WorkedOut } from '#protocol/served';
 import type { ConnectionStatus } from '#protocol/status';
@@ -136,3 +136,9 @@ export const servedList =
       }),
     );
   };
+
+/** 40 Pods of two workloads, in the order of their keys. */
+export const shopRows = data.rows(0, 40).map((row, index): ListRow => {
+  const app = index < 24 ? 'api' : 'reports';
+  return { ...row, namespace: 'shop', name: `${app}-${100 + index}`, labels: [['app', app]] };
+});

@@ -94,7 +94,7 @@ export const states: readonly PageState[] = [
     },
     reach: (panel) => panel.page.getByText('The panel was reloaded').first().waitFor(),
   },
-  { name: 'ready', reach: (panel) => panel.button('List pods').waitFor() },
+  { name: 'ready', reach: (panel) => panel.button('List Pods').waitFor() },
   {
     name: 'connection-menu',
     reach: async (panel) => {

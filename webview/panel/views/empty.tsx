@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { EXAMPLE_SELECTOR } from '../demoExample';
 import { Actions, connectActions, settingActions, type Action } from './failure';
+import { firstListActions } from './firstSteps';
 import type { ViewProps } from './view';
 
 interface Step {
@@ -10,19 +11,18 @@ interface Step {
   readonly actions: readonly Action[];
 }
 
-function stepOf({ state: { status, trusted, query, example }, controller }: ViewProps): Step {
+function stepOf({ state, controller }: ViewProps): Step {
+  const { status, trusted, example } = state;
   if (status.state === 'connecting') return { title: 'Connecting…', texts: [], actions: [] };
   if (status.state === 'connected') {
-    const resource = query.resource || 'pods';
     const texts = [
-      'Choose a resource, or paste a kubectl command, a URL, a log line or an error. Until you select Run, only names and a sample of objects are read, for suggestions as you type.',
+      'Start with a list below, choose a resource, or paste a kubectl command, a URL, a log line or an error. Until you run a list, only names and a sample of objects are read, for suggestions as you type.',
     ];
     if (example === 'shown')
       texts.unshift(
         `Few Pods here have the label ${EXAMPLE_SELECTOR}. List them to see what etcd reads.`,
       );
-    const act = (): void => void controller.run(false, { resource });
-    return { title: 'Ready', texts, actions: [{ text: `List ${resource}`, act }] };
+    return { title: 'Ready', texts, actions: firstListActions(state, controller) };
   }
   const actions = connectActions(controller);
   if (!trusted) {

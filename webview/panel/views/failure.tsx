@@ -8,7 +8,7 @@ import type { SourceChoice } from '#protocol/panel';
 import type { Controller } from '../controller';
 import { lacks, resetUnsupported } from '../query';
 import { canResume, isElsewhere, type Run } from '../run';
-import { DEMO_CHOICE, firstChoices } from '../sourceChoices';
+import { DEMO_CHOICE } from '../sourceChoices';
 import { smallerQuery } from '../texts';
 import { Button } from '../toolkit';
 
@@ -124,12 +124,11 @@ export const addActions = (controller: Controller): readonly Action[] => [
   { text: 'Open snapshot…', act: () => void controller.connect('snapshot') },
 ];
 
-const MAX_BUTTONS_OF_KIND = 3;
-
 export function connectActions(controller: Controller): readonly Action[] {
-  const { connections, trusted, status } = controller.store.state;
+  const { connections, trusted } = controller.store.state;
   if (!trusted) return [demoAction(controller), trustAction(controller)];
-  const some = firstChoices(connections, MAX_BUTTONS_OF_KIND, status);
+  // The host sorts them: the one used last, and then a pinned context or the current one.
+  const some = connections.filter(({ isCurrent }, index) => index === 0 || isCurrent);
   const named = some.map((choice) => {
     const action = connectAction(controller, choice);
     const isAmbiguous = some.some((other) => other !== choice && other.name === choice.name);
@@ -138,9 +137,8 @@ export function connectActions(controller: Controller): readonly Action[] {
   });
   return [
     ...named,
-    ...(some.length < connections.length ? [moreAction(controller)] : []),
     demoAction(controller),
-    ...addActions(controller),
+    { ...moreAction(controller), text: 'Other ways to connect…' },
   ];
 }
 

@@ -13,6 +13,7 @@ import { TextField } from '../toolkit';
 import { Actions, rootAction, type Action } from './failure';
 import { FilterExtras } from './filterExtras';
 import { focusFilter, goToRows } from './filterKeys';
+import { DoublingLink, firstListActions } from './firstSteps';
 import type { Grid, Point } from './grid';
 import { laterText } from './gridRow';
 import { Menu } from './menu';
@@ -40,6 +41,7 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
   useLayoutEffect(() => grid.update(state), [state]);
   const revisions = run?.snapshots.map(({ revision }) => revision) ?? [];
   const none = run && model.rowCount === 0 ? emptyText(run, model.rows.length, filter !== '') : '';
+  const otherLists = model.rows.length === 0 ? firstListActions(state, controller) : [];
   const isOutdated = run && (isElsewhere(run, state.status) || watchProblem(state) !== undefined);
   return (
     <div class={isOutdated ? 'grid-box outdated' : 'grid-box'} hidden={run === null}>
@@ -56,6 +58,7 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
           {filter !== '' && `${thousands(model.rowCount)} of ${counted(model.rows.length, 'row')}`}
         </span>
         {run && <FilterExtras run={run} grid={grid} />}
+        <DoublingLink state={state} controller={controller} />
         <WatchSwitch state={state} controller={controller} />
         <Menu text="Columns" side="at-end" entries={() => grid.columns.entries()} />
       </div>
@@ -66,10 +69,10 @@ export function Results({ state, controller, grid }: ViewProps & { readonly grid
       )}
       <div class="holder" ref={holder} />
       <SelectedRow state={state} controller={controller} grid={grid} />
-      {run && none !== '' && (
+      {run && (none !== '' || otherLists.length > 0) && (
         <div class="none">
-          <p class="quiet">{none}</p>
-          <Actions actions={searchActions(run, grid, controller)} />
+          {none !== '' && <p class="quiet">{none}</p>}
+          <Actions actions={[...searchActions(run, grid, controller), ...otherLists]} />
         </div>
       )}
       {run && <Actions actions={onwardActions(run, grid, controller)} />}
