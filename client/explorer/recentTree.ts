@@ -4,9 +4,8 @@ import type { TreeDataProvider } from 'vscode';
 import type { HistoryEntry } from '#protocol/model';
 import { commands } from '#protocol/names';
 import type { Memory } from '../common/memory';
-import { selectionText } from '#protocol/queryText';
 import { History, historyKey } from '../panel/history';
-import { runDescription, runEnding, runTooltip } from './runText';
+import { runDescription, runEnding, runTitle, runTooltip } from './runText';
 
 /** Runs shown. */
 const MAX_RUNS = 20;
@@ -14,7 +13,7 @@ const MAX_RUNS = 20;
 const ICONS = { done: 'history', stopped: 'stop-circle', failed: 'warning' } as const;
 
 export function runItem(entry: HistoryEntry, others: readonly HistoryEntry[] = []): TreeItem {
-  const item = new TreeItem(selectionText(entry.query), TreeItemCollapsibleState.None);
+  const item = new TreeItem(runTitle(entry, others), TreeItemCollapsibleState.None);
   item.description = runDescription(entry, others);
   item.tooltip = runTooltip(entry);
   item.iconPath = new ThemeIcon(ICONS[runEnding(entry)]);

@@ -28,8 +28,8 @@ export function runText(entry: HistoryEntry): string {
   return `${result[runEnding(entry)]} · ${timeOfDay(at)}`;
 }
 
-/** All that may differ between two runs with the same title. Empty for a default. */
-function traitsOf({ query, follow, connection }: HistoryEntry): string[] {
+/** The options in which two runs of one selection may differ. Empty for a default. */
+function traitsOf({ query, follow }: HistoryEntry): string[] {
   const { limit, resourceVersion, resourceVersionMatch, continueToken, readMode } = query;
   return [
     Number(limit) > 0 ? `limit ${limit}` : 'no limit',
@@ -40,17 +40,28 @@ function traitsOf({ query, follow, connection }: HistoryEntry): string[] {
     continueToken && `token …${continueToken.slice(-8)}`,
     query.serveFrom ? 'watch cache' : '',
     query.skipUnreadable ? 'skips unreadable' : '',
-    connection,
   ].map(plainText);
 }
 
-/** What tells a run from the others with its title comes first, since a narrow view cuts the end. */
-export function runDescription(entry: HistoryEntry, others: readonly HistoryEntry[]): string {
-  const title = selectionText(entry.query);
-  const alike = others.filter(({ query }) => selectionText(query) === title).map(traitsOf);
+const withSameSelection = (
+  { query }: HistoryEntry,
+  others: readonly HistoryEntry[],
+): HistoryEntry[] => others.filter((other) => selectionText(other.query) === selectionText(query));
+
+/** `limit 5 · pods -l app=web`. Options that tell runs apart come first, since a narrow view cuts the end. */
+export function runTitle(entry: HistoryEntry, others: readonly HistoryEntry[]): string {
+  const alike = withSameSelection(entry, others).map(traitsOf);
   const own = traitsOf(entry).filter((trait, i) => alike.some((traits) => traits[i] !== trait));
-  const parts = new Set([...own, runText(entry), plainText(entry.connection)]);
-  return [...parts].filter(Boolean).join(' · ');
+  return [...own, selectionText(entry.query)].filter(Boolean).join(' · ');
+}
+
+/** The connection comes first if it tells runs apart. */
+export function runDescription(entry: HistoryEntry, others: readonly HistoryEntry[]): string {
+  const differs = withSameSelection(entry, others).some(
+    ({ connection }) => connection !== entry.connection,
+  );
+  const parts = [runText(entry), plainText(entry.connection)].filter(Boolean);
+  return (differs ? parts.toReversed() : parts).join(' · ');
 }
 
 export function runTooltip(entry: HistoryEntry): string {

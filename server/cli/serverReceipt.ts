@@ -92,7 +92,7 @@ export class ServerReceipt {
     const { source, list } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
     const server = (await source.serverVersion?.(this.context.signal)) ?? {};
-    const { summary } = whoServes(list, server, total, workedOut.etcd, workedOut.why);
+    const { summary } = whoServes(list, server, total, workedOut.etcd, { why: workedOut.why });
     return `${summary} ${whyNoPagesText(workedOut)}`.trim();
   }
 

@@ -7,7 +7,7 @@ import { ownRequestsText, whyNoPagesText } from './workedOutText';
 export const EtcdCost = record({
   /** One for the first list of the run, and one for each that continued it. */
   lists: listOf(WorkedOut, Infinity),
-  /** Who serves the run, and what it takes from etcd; empty if neither is known. */
+  /** Who serves the run; empty if that is unknown. */
   summary: text(),
   /** etcd serves the whole run, as it does for Events. */
   isFromEtcd: v.exactOptional(flag),

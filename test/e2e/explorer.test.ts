@@ -46,7 +46,7 @@ describeVSCode([newestVSCode], { name: 'explorer', files, newWindow: false }, (w
     await panel.footerSays(/^100 rows · more may follow/);
     // Recent still has the runs of earlier suites.
     await until('the run at the top of Recent', async () =>
-      (await row(/^pods -l app=nginx/).innerText()).includes('12,700 → 100'),
+      (await row(/(?:^| · )pods -l app=nginx/).innerText()).includes('12,700 → 100'),
     );
     await panel.button('Fetch all pages').click();
     await dialog(code)

@@ -5,7 +5,7 @@ import { MAX_PAGE_KEYS } from '#protocol/doublingPages';
 import type { PageRead } from '#protocol/estimate';
 import { scaleFor, sizesText } from './chartLayout';
 import type { PinnedFigures } from './pinnedRun';
-import { isRunning, requestsOf, type Run } from './run';
+import { awaitsEtcdCost, isRunning, requestsOf, type Run } from './run';
 import {
   clientPagesOf,
   pagesOf,
@@ -16,6 +16,7 @@ import {
   type RunPages,
 } from './runPages';
 import type { Drawing } from './views/pageBars';
+import { filterName } from './whyRun';
 
 export interface ChartContent {
   readonly caption: string;
@@ -42,10 +43,12 @@ const CAPTIONS = {
 /** While a list runs, the scale has room for six doublings, so that its bars grow and never shrink. */
 const EXPECTED_GROWTH = 64;
 
-function mayDouble(run: Run): boolean {
+function canDouble(run: Run): boolean {
   const isPaged = Number(run.query.limit) > 0 && run.query.serveFrom === undefined;
-  return isRunning(run) && isPaged && selectorsOf(run).length > 0;
+  return isPaged && selectorsOf(run).length > 0;
 }
+
+const mayDouble = (run: Run): boolean => isRunning(run) && canDouble(run);
 
 /** Requests that the history did not keep. */
 const omittedFrom = (run: Run): number =>
@@ -101,15 +104,33 @@ function pageSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefi
   };
 }
 
+function workedOutCaption(run: Run, pages: readonly PageRead[]): string {
+  const isFromEtcd = run.etcdCost?.isFromEtcd;
+  if (!pages.some(({ asked }) => asked > Number(run.query.limit)))
+    return `Page size of each round trip${isFromEtcd ? ' to' : ', if read from'} etcd`;
+  const keys = sum(pages.map((page) => page.keys));
+  const cost = `${counted(pages.length, 'request')}, ${counted(keys, 'key')}`;
+  return `etcd cannot filter by ${filterName(run)}, so pages ${isFromEtcd ? '' : 'would '}double: ${cost}`;
+}
+
+/**
+ * The pages arrive after the rows. So that those do not jump, a list whose pages can double gets
+ * its chart at once, and keeps it even for one request.
+ */
 function workedOutSizes(run: Run, pinned: readonly PageRead[]): ChartContent | undefined {
   const pages = workedOutPages(run);
-  if (Math.max(pages.length, pinned.length) < 2 || !pages.some(({ keys }) => keys > 0))
-    return undefined;
-  const sizes = sizesText(pages);
+  const expectsBars = pinned.length > 1 || (canDouble(run) && !run.query.named);
+  const hasBars = (expectsBars || pages.length > 1) && pages.some(({ keys }) => keys > 0);
+  // A walk over several pages gets no bars.
+  const isReserved = expectsBars && !run.follow && awaitsEtcdCost(run);
+  if (!hasBars && !isReserved) return undefined;
+  const sizes = sizesText(pages) || '…';
   return {
-    caption: `Page size of each round trip${run.etcdCost?.isFromEtcd ? ' to' : ', if read from'} etcd (worked out)`,
+    caption: `${workedOutCaption(run, pages)} (worked out)`,
     line: `${sizes} keys per request (worked out)`,
-    summary: `Chart of ${counted(pages.length, 'request')} to etcd, worked out and not measured. Sizes: ${sizes}. The matches of each request are unknown.${pinnedText(pinned)}`,
+    summary: isReserved
+      ? 'Chart of the requests to etcd, not yet worked out.'
+      : `Chart of ${counted(pages.length, 'request')} to etcd, worked out and not measured. Sizes: ${sizes}. The matches of each request are unknown.${pinnedText(pinned)}`,
     drawing: {
       pages,
       pinned,

@@ -180,6 +180,10 @@ export const requestsOf = (run: Run): readonly (RunRequest | RunPage)[] =>
 export const wholeEtcdCost = (run: Run): EtcdCost | undefined =>
   isRunning(run) || run.isWorkingOut ? undefined : run.etcdCost;
 
+/** Through an API server, until etcd's pages are first worked out. */
+export const awaitsEtcdCost = (run: Run): boolean =>
+  run.served && !run.etcdCost && (isRunning(run) || run.isWorkingOut === true);
+
 /** The reply that is arriving now, if it is slow. */
 export const arrivingIn = (run: Run): Arriving | undefined => requestsOf(run).at(-1)?.arriving;
 

@@ -40,7 +40,7 @@ export function requestsWithFixedPages(run: Run): string {
   return fixedPagesRequests(total, hasSeveralLists(run, total));
 }
 
-function filterName({ query }: Run): string {
+export function filterName({ query }: Run): string {
   if (query.contains) return 'content';
   if (query.labelSelector.trim() !== '') return 'label';
   return query.fieldSelector.trim() === '' ? 'shard' : 'field';
@@ -55,10 +55,7 @@ export function whyInShort(run: Run, { evaluated, matched }: KeyRange): string {
   const largest = barsOf(run).reduce((max, { asked }) => Math.max(max, asked), 0);
   if (largest <= limit) return cause;
   const growth = largest === MAX_PAGE_KEYS ? 'grow to the cap' : 'double in size';
-  const until = `${growth} until ${counted(limit, 'matches', 'match')}`;
-  return run.served
-    ? `etcd cannot filter by ${filterName(run)}, so requests to it ${run.etcdCost?.isFromEtcd ? '' : 'would '}${until}.`
-    : `${cause} So requests ${until}.`;
+  return `${cause} So requests ${growth} until ${counted(limit, 'matches', 'match')}.`;
 }
 
 function matchRateText(run: Run): string {

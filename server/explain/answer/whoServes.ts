@@ -19,13 +19,16 @@ interface Server {
   readonly isEtcd?: boolean;
 }
 
-/** The summary is empty if nothing is known. Counters in `run` overrule the rules of the server's version. */
+/**
+ * The summary is empty if nothing is known. Counters in `run` overrule the rules of the server's
+ * version. With `hasChart`, the summary leaves etcd's cost to the chart.
+ */
 export function whoServes(
   { request, target }: Pick<PreparedList, 'request' | 'target'>,
   server: ServerDescription,
   run: Pick<ServedTotal, 'requests' | 'counts'>,
   work?: EtcdPages,
-  why?: WhyNoPages,
+  { why, hasChart }: { readonly why?: WhyNoPages | undefined; readonly hasChart?: true } = {},
 ): Pick<EtcdCost, 'summary' | 'isFromEtcd'> {
   const facts = gatherFacts([{ ...server, origin: { kind: 'context' } }]);
   const asked = { ...withTarget(explainRequestOf(request), target), toEnd: run.requests > 1 };
@@ -36,9 +39,9 @@ export function whoServes(
   // Tokens that are not etcd's suggest an aggregated API, for which the defaults do not hold.
   const mayBeAggregated = why === 'otherStorage' && requestedResourceOf(asked).isCustom;
   const who = measured ?? (plans && !mayBeAggregated ? defaultServer(plans, work) : undefined);
-  const texts = [who?.text, work && etcdWorkText(work, who)];
+  const texts = [who?.text, hasChart ? '' : work && etcdWorkText(work, who)];
   // The API server counts only the lists of what it stores.
-  if (!measured && (who || work)) texts.push(customResourceText(asked));
+  if (!measured && texts.some(Boolean)) texts.push(customResourceText(asked));
   return { summary: texts.filter(Boolean).join(' '), ...(who?.isEtcd && { isFromEtcd: true }) };
 }
 

@@ -56,7 +56,10 @@ export class EtcdCosts {
     const { whoServes } = await import('#explain/answer/whoServes');
     const etcd = joinEtcdPages(lists);
     const { prepared, connection, total } = run;
-    const who = whoServes(prepared, connection.serverDescription, total, etcd, lists[0]?.why);
+    const who = whoServes(prepared, connection.serverDescription, total, etcd, {
+      why: lists[0]?.why,
+      hasChart: true,
+    });
     return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
   }
 }

@@ -59,5 +59,10 @@ describe.skipIf(noBrowser)('above the rows', () => {
     await panel.run();
     await panel.says('some may be missing');
     expect(await strip.count()).toBe(0);
+    expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
+      'fetched',
+      'not evaluated',
+      'matched',
+    ]);
   });
 });

@@ -66,6 +66,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         expect(await textOf('.strip-labels')).toBe('3,003 evaluated');
         expect(await textOf('.served-by')).toBe(served.allPagesCost.summary);
         expect(await textOf('.chart-why')).toMatch(/^Worked out, not measured\./);
+        await panel.unfold('More');
         expect(await panel.button('Run with server counters').count()).toBe(0);
         await panel.page.getByRole('columnheader', { name: 'JSON SIZE' }).waitFor();
         if (process.env['PICTURES'] === '1') await takePictures(panel, `context-${name}`);
@@ -95,10 +96,9 @@ describe.skipIf(noBrowser)('the panel', () => {
         .poll(() => panel.page.locator('.chart-box .size').allTextContents())
         .toEqual(['100', '200', '400', '800']);
       expect(await textOf('.served-by')).toBe(served.firstPageCost.summary);
-      expect(await textOf('.chart-why')).toBe(
-        'etcd cannot filter by label, so requests to it would double in size until 100 match.',
+      expect(await textOf('.chart-fold')).toBe(
+        'etcd cannot filter by label, so pages would double: 4 requests, 1,500 keys (worked out)',
       );
-      expect(await textOf('.chart-fold')).toContain('(worked out)');
       expect(await panel.page.locator('.strip-labels li').allInnerTexts()).toEqual([
         '1,200 evaluated',
         '300 fetched, not needed',
@@ -128,6 +128,7 @@ describe.skipIf(noBrowser)('the panel', () => {
         Promise.resolve({ ...served.firstPageCost, isMetricsForbidden: true });
       await firstPage(panel);
       expect(await textOf('.served-by')).toBe(served.firstPageCost.summary);
+      await panel.unfold('More');
       expect(await panel.button('Run with server counters').count()).toBe(0);
     });
 
@@ -174,7 +175,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       await panel.button('Next page').click();
       await footerSays(panel, '200 rows');
       panel.host.list = served.servedList(served.fromCache);
-      await panel.button('Run with server counters').click();
+      await panel.pressInMore('Run with server counters');
       await panel.page.getByText('The API server scanned 3,003 objects').waitFor();
       await panel.button('Next page').click();
       await footerSays(panel, '200 rows');

@@ -148,8 +148,13 @@ describe.skipIf(noBrowser)('round trips', () => {
     expect(await last.locator('.matches').textContent()).toBe('37');
     expect(await last.locator('title').textContent()).toContain('but not evaluated: 2,799 keys');
     expect(await panel.page.locator('.chart .unused').count()).toBe(1);
-    const legend = await panel.page.locator('.chart-box .legend > span').allInnerTexts();
-    expect(legend).toEqual(['matched', 'evaluated', 'not needed']);
+    const legend = await panel.page.locator('.chart-box .strip-labels li').allInnerTexts();
+    expect(legend).toEqual([
+      '9,901 evaluated',
+      '2,799 fetched, not needed',
+      '37,300 not read',
+      'matched',
+    ]);
   });
 
   const strip = () => panel.page.locator('.strip').first();
@@ -175,7 +180,9 @@ describe.skipIf(noBrowser)('round trips', () => {
     const send = await runByHand();
     expect(await strip().innerText()).toMatch(/^keys\s+Reading…\s+100 evaluated\s+end unknown$/);
     await send(data.request(2, { counted: 900 }));
-    expect(await strip().innerText()).toMatch(/^all 1,000 keys\s.*\s800 not read$/s);
+    expect(await strip().innerText()).toMatch(
+      /^all 1,000 keys\s.*\s800 not read\s+matched\s+asked for, not read$/s,
+    );
   });
 
   it('form a waterfall, in which each begins where the one before ended', async () => {

@@ -103,8 +103,25 @@ describe('worked-out pages', () => {
 
   it('are not called hypothetical if etcd serves the list', () => {
     const run = { ...costing(first), etcdCost: { ...etcdCost, isFromEtcd: true } };
-    expect(chartContent(run)?.caption).toBe('Page size of each round trip to etcd (worked out)');
-    expect(chartContent(costing(first))?.caption).toContain('if read from etcd');
+    expect(chartContent(run)?.caption).toBe(
+      'etcd cannot filter by label, so pages double: 4 requests, 1,500 keys (worked out)',
+    );
+    expect(chartContent(costing(first))?.caption).toContain('so pages would double');
+    const lists = [workedOut(3003, 100, [100])];
+    expect(chartContent({ ...run, etcdCost: { ...run.etcdCost, lists } })?.caption).toBe(
+      'Page size of each round trip to etcd (worked out)',
+    );
+    expect(chartContent(costing(...lists))?.caption).toContain('if read from etcd');
+  });
+
+  it('get room before they arrive, unless the list cannot have bars', () => {
+    const run = ran({});
+    expect(chartContent(run)?.summary).toContain('not yet worked out');
+    expect(chartContent({ ...run, follow: true })).toBeUndefined();
+    expect(chartContent({ ...run, query: { ...query, named: true } })).toBeUndefined();
+    const unfiltered = { ...run, query: emptyQuery };
+    expect(chartContent(unfiltered)).toBeUndefined();
+    expect(chartContent(unfiltered, figuresOf(costing(first)))).toBeDefined();
   });
 
   it('start at the limit again after Next page, and fetch the unused keys again', () => {

@@ -102,14 +102,13 @@ export const workedOut = (
 export const firstPageCost: EtcdCost = {
   lists: [workedOut(3003, 1200, [100, 200, 400, 800])],
   summary:
-    'Kubernetes 1.34 answers this list from its watch cache by default: it scans 3,003 Pods. From etcd, it takes 4 requests and 1,500 keys.',
+    'Kubernetes 1.34 answers this list from its watch cache by default: it scans 3,003 Pods.',
   isMetricsForbidden: false,
 };
 
 export const allPagesCost: EtcdCost = {
   lists: [...firstPageCost.lists, workedOut(1803, 1803, [], 0)],
-  summary:
-    'Kubernetes 1.34 answers this list from its watch cache by default. From etcd, it would evaluate 3,003 keys in all.',
+  summary: 'Kubernetes 1.34 answers this list from its watch cache by default.',
   isMetricsForbidden: false,
 };
 

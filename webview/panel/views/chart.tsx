@@ -2,13 +2,14 @@
 import type { VNode } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { chartContent, type ChartContent } from '../chartContent';
-import { keyRangeOf } from '../keyRange';
+import { keyRangeOf, type KeyRange } from '../keyRange';
 import { isPinned } from '../pinnedRun';
-import { requestsOf, type Run } from '../run';
+import { awaitsEtcdCost, isRunning, requestsOf, type Run } from '../run';
+import { selectorsOf } from '../runPages';
 import { hidesRun } from '../state';
 import { whyInShort } from '../whyRun';
 import { PageBars, useWidth } from './pageBars';
-import { KeyStrip, unusedName } from './strips';
+import { KeyStrip, markItems, Strip, type LegendItem } from './strips';
 import { focusById, type ViewProps } from './view';
 
 export function Chart({ state, controller: { store } }: ViewProps): VNode {
@@ -24,9 +25,9 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
     () => (run ? keyRangeOf(run) : undefined),
     [run?.requests, run?.phase, run?.total, run?.etcdCost],
   );
-  // Where there are bars, their caption says that they are worked out.
-  const basis = run?.served && !shown ? 'Worked out, not measured.' : '';
-  const why = run && range ? `${basis} ${whyInShort(run, range)}`.trim() : '';
+  const isAwaited = run !== null && awaitsEtcdCost(run);
+  const why = run ? whyText(run, range, shown !== undefined) : '';
+  const marks = run && shown ? marksOf(shown, run, range !== undefined) : [];
   const showToken = (): void => {
     if (run)
       store.dispatch({
@@ -51,9 +52,9 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
     <section
       class={isFolded && shown ? 'chart-box folded' : 'chart-box'}
       aria-label={shown ? 'Page sizes' : 'Keys'}
-      hidden={!(shown ?? range) || hidesRun(state)}
+      hidden={!(shown ?? range ?? isAwaited) || hidesRun(state)}
     >
-      {range && <p class="chart-why">{why}</p>}
+      {(range ?? isAwaited) && <p class="chart-why">{why}</p>}
       <div class="chart-parts">
         <div ref={box} class="chart-bars" hidden={!shown}>
           <div class="chart-head">
@@ -67,35 +68,47 @@ export function Chart({ state, controller: { store } }: ViewProps): VNode {
               <span class="chevron" aria-hidden="true" />
             </button>
             <p class="chart-sizes">{shown?.line}</p>
-            {run && shown && legendOf(shown, run, range !== undefined)}
           </div>
           {width > 0 && bars}
         </div>
-        <div class="strips" hidden={!range}>
-          {run && range && <KeyStrip run={run} range={range} onToken={showToken} />}
+        <div class="strips">
+          {run && range && <KeyStrip run={run} range={range} marks={marks} onToken={showToken} />}
+          {isAwaited && (
+            <Strip title="keys" parts={[{ kind: 'open', size: 1, label: 'end unknown' }]}>
+              Reading…
+            </Strip>
+          )}
+          {!range && !isAwaited && shown && (
+            <ul class="strip-labels" aria-hidden="true">
+              {markItems(marks)}
+            </ul>
+          )}
         </div>
       </div>
     </section>
   );
 }
 
-/** Without a range, as in an old run, a bar may include keys that were not evaluated. */
-function legendOf({ drawing }: ChartContent, run: Run, hasRange: boolean): VNode {
+function whyText(run: Run, range: KeyRange | undefined, hasBars: boolean): string {
+  const why = range ? whyInShort(run, range) : '';
+  if (!run.served) return why;
+  // The caption of worked-out bars says both.
+  return hasBars || selectorsOf(run).length === 0 ? '' : `Worked out, not measured. ${why}`.trim();
+}
+
+/** What the bars show and the strip does not. */
+function marksOf({ drawing }: ChartContent, run: Run, hasStrip: boolean): LegendItem[] {
   const { hasMatches, pages, pinned = [], clientPages = [] } = drawing;
-  const item = (name: string, text: string): VNode => (
-    <span>
-      <span class={`swatch ${name}`} />
-      {text}
-    </span>
-  );
-  return (
-    <p class="legend quiet" aria-hidden="true">
-      {pinned.length > 0 && item('outline', 'pinned run')}
-      {hasMatches && item('matched', 'matched')}
-      {item('fetched', hasRange ? 'evaluated' : 'fetched')}
-      {pages.some(({ unused = 0 }) => unused > 0) && item('unused', unusedName(run))}
-      {clientPages.includes(2) && item('page-start', 'next page of the client')}
-      {pages.some(({ asked, keys }) => asked > keys) && item('asked', 'asked for, not read')}
-    </p>
-  );
+  const marks: LegendItem[] = [];
+  const add = (kind: string, label: string): number => marks.push({ kind, label });
+  if (!hasStrip) add('fetched', 'fetched');
+  if (!hasStrip && pages.some(({ unused = 0 }) => unused > 0)) add('unused', 'not evaluated');
+  if (hasMatches) add('matched', 'matched');
+  if (pinned.length > 0) add('outline', 'pinned run');
+  if (clientPages.includes(2)) add('page-start', 'next page of the client');
+  // Each pending request is an outline, so the item would flicker while the list runs.
+  const isPending = isRunning(run) && pages.some(({ asked }) => asked > 0);
+  if (isPending || pages.some(({ asked, keys }) => asked > keys))
+    add('asked', 'asked for, not read');
+  return marks;
 }

@@ -3,11 +3,12 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { FIELD_FILTER, FILTERS, LABEL_FILTER, TEXT_FILTER } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/check';
+import { isServed } from '#protocol/served';
 import type { Controller, FocusTarget } from '../controller';
 import type { FocusStops } from '../focus';
 import { canPin, isPinned } from '../pinnedRun';
 import { emptyQuery, fixEdit, lacks, optionNeeds, setOptions } from '../query';
-import { isRunning } from '../run';
+import { isElsewhere, isRunning } from '../run';
 import { whyNoRun } from '../texts';
 import { Button, Checkbox, Dropdown, TextField } from '../toolkit';
 import { Combobox, type Suggestion } from './combobox';
@@ -283,7 +284,15 @@ function MoreOptions({ showsFields, showsContains, ...view }: OptionsProps): VNo
   );
 }
 
-function RunActions({ state, controller: { store, outputs } }: ViewProps): VNode {
+/** The user may read the API server's counters, and the shown run has not asked for them. */
+function offersCounters({ run, status }: PanelState): boolean {
+  if (!run || !isServed(run.total) || run.etcdCost?.isMetricsForbidden !== false) return false;
+  const isAsked = run.total.counts !== undefined || run.total.whyUncounted !== undefined;
+  return !isAsked && !run.past && !isElsewhere(run, status);
+}
+
+function RunActions({ state, controller }: ViewProps): VNode {
+  const { store, outputs } = controller;
   const { run, detailsOpen, pinned } = state;
   const isRunPinned = run !== null && isPinned(run, pinned);
   return (
@@ -316,6 +325,15 @@ function RunActions({ state, controller: { store, outputs } }: ViewProps): VNode
         onClick={() => void outputs.saveQuery()}
       >
         Save as query
+      </button>
+      <button
+        type="button"
+        class="menu-button"
+        title="Run the list again, and read the API server's /metrics before and after it"
+        hidden={!offersCounters(state)}
+        onClick={() => void controller.runWithCounters()}
+      >
+        Run with server counters
       </button>
     </div>
   );

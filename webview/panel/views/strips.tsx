@@ -5,10 +5,13 @@ import type { KeyRange } from '../keyRange';
 import type { Run } from '../run';
 import { sum } from '../runPages';
 
-interface Part {
+export interface LegendItem {
   readonly kind: string;
-  readonly size: number;
   readonly label: string;
+}
+
+interface Part extends LegendItem {
+  readonly size: number;
 }
 
 interface StripProps {
@@ -16,13 +19,24 @@ interface StripProps {
   readonly parts: readonly Part[];
   /** Lines across the strip, as shares of its width. */
   readonly ticks?: readonly number[];
+  /** The marks of the chart's bars, which share the strip's legend. */
+  readonly marks?: readonly LegendItem[];
   /** The line above the strip. */
   readonly children: ComponentChildren;
 }
 
 const percentage = (share: number): string => `${100 * share}%`;
 
-export function Strip({ title, parts, ticks = [], children }: StripProps): VNode {
+/** A screen reader gets the bars' own summary instead. */
+export const markItems = (marks: readonly LegendItem[]): VNode[] =>
+  marks.map(({ kind, label }) => (
+    <li class="mark quiet" aria-hidden="true">
+      <span class={`swatch ${kind}`} />
+      {label}
+    </li>
+  ));
+
+export function Strip({ title, parts, ticks = [], marks = [], children }: StripProps): VNode {
   const shown = parts.filter(({ size }) => size > 0);
   const whole = sum(shown.map(({ size }) => size));
   const widthOf = ({ size }: Part) => ({ flexGrow: (100 * size) / whole });
@@ -45,6 +59,7 @@ export function Strip({ title, parts, ticks = [], children }: StripProps): VNode
             {part.label}
           </li>
         ))}
+        {markItems(marks)}
       </ul>
     </div>
   );
@@ -63,15 +78,12 @@ function ticksOf({ steps }: KeyRange, whole: number): number[] {
   });
 }
 
-/** The name of the hatched keys, in the strip and in the chart's legend. */
-export const unusedName = ({ phase }: Run): string =>
-  phase === 'done' ? 'not needed' : 'not evaluated';
-
 function keyParts({ evaluated, unused, unread, refetched }: KeyRange, run: Run): Part[] {
+  const unusedName = run.phase === 'done' ? 'not needed' : 'not evaluated';
   const again = refetched > 0 ? ` (${thousands(refetched)} fetched again)` : '';
   return [
     { kind: 'fetched', size: evaluated, label: `${thousands(evaluated)} evaluated${again}` },
-    { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${unusedName(run)}` },
+    { kind: 'unused', size: unused, label: `${thousands(unused)} fetched, ${unusedName}` },
     unread === undefined
       ? { kind: 'open', size: 1 + evaluated * OPEN_END_SHARE, label: 'end unknown' }
       : { kind: 'unread', size: unread, label: `${thousands(unread)} not read` },
@@ -95,17 +107,18 @@ const endingText = ({ served, phase }: Run, share: number): string =>
 interface KeyStripProps {
   readonly run: Run;
   readonly range: KeyRange;
+  readonly marks: readonly LegendItem[];
   readonly onToken: () => void;
 }
 
-export function KeyStrip({ run, range, onToken }: KeyStripProps): VNode {
+export function KeyStrip({ run, range, marks, onToken }: KeyStripProps): VNode {
   const parts = keyParts(range, run);
   const whole = sum(parts.map(({ size }) => size));
   const share = range.evaluated / whole;
   const which = run.query.continueToken === '' ? 'all' : 'last';
   const title = range.unread === undefined ? 'keys' : `${which} ${counted(whole, 'key')}`;
   return (
-    <Strip title={title} parts={parts} ticks={ticksOf(range, whole)}>
+    <Strip title={title} parts={parts} ticks={ticksOf(range, whole)} marks={marks}>
       {/* The two spacers keep the text above the last key evaluated. */}
       <span style={{ flexGrow: share }} />
       {run.phase === 'done' && run.total?.continue ? (

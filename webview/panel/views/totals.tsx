@@ -76,7 +76,6 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
   const { store } = controller;
   const { counting, tab, detailsOpen } = state;
   const source = sourceText(run, state);
-  const served = isServed(run.total) ? etcdText(run) : '';
   const explain = (): void => {
     store.dispatch({ type: 'tab', tab: 'explain' });
     document.getElementById('why-run')?.setAttribute('open', '');
@@ -93,9 +92,8 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
         <button type="button" class="menu-button why" hidden={tab === 'explain'} onClick={explain}>
           Why?
         </button>
-        <CountersLink state={state} controller={controller} run={run} />
       </div>
-      {served !== '' && <p class="served-by">{served}</p>}
+      {run.served && <p class="served-by">{etcdText(run)}</p>}
       {source !== '' && (
         <p
           class={isServed(run.total) && run.total.counts ? 'server-counts' : 'server-counts quiet'}
@@ -118,30 +116,12 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
   );
 }
 
-/** Who serves the list, and what it takes from etcd or why that is unknown. */
+/** Who serves the list, and why etcd's pages are unknown if they are. */
 function etcdText({ etcdCost, isWorkingOut, phase, past }: Run): string {
   if (isWorkingOut) return "Working out etcd's pages…";
   if (etcdCost) return etcdCostText(etcdCost);
   if (phase === 'stopped') return "A stopped list has no chart of etcd's pages.";
   return past ? "etcd's pages were not stored with this run. Run it again to work them out." : '';
-}
-
-function CountersLink(view: ViewProps & { readonly run: Run }): VNode | null {
-  const { state, controller, run } = view;
-  const { total, etcdCost } = run;
-  if (!isServed(total) || etcdCost?.isMetricsForbidden !== false) return null;
-  const isAsked = total.counts !== undefined || total.whyUncounted !== undefined;
-  if (isAsked || run.past || isElsewhere(run, state.status)) return null;
-  return (
-    <button
-      type="button"
-      class="link"
-      title="Runs the list again, and reads the API server's /metrics before and after it"
-      onClick={() => void controller.runWithCounters()}
-    >
-      Run with server counters
-    </button>
-  );
 }
 
 /** What the API server counted, or what the figures of this source leave out. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runDescription, runText, runTooltip } from '#client/explorer/runText';
+import { runDescription, runText, runTitle, runTooltip } from '#client/explorer/runText';
 import type { HistoryEntry } from '#protocol/model';
 import { query, total } from '../support';
 
@@ -22,14 +22,16 @@ it.each([
   [{ continueToken: 'abcdefghijkl' }, 'token …efghijkl'],
   [{ serveFrom: 'watchCache' }, 'watch cache'],
   [{ skipUnreadable: true }, 'skips unreadable'],
-] as const)('tells a run with %j from another with its title', (change, text) => {
+] as const)('begins the title with %j if another run differs in it', (change, text) => {
   const changed = { ...entry, query: { ...query, ...change } };
-  expect(runDescription(changed, [entry, changed])).toBe(`${text} · 2 → 1 · 18:31 · prod`);
+  expect(runTitle(changed, [entry, changed])).toBe(`${text} · pods -l app=nginx`);
+  expect(runTitle(changed, [changed])).toBe('pods -l app=nginx');
 });
 
 it('names the connection first only if it tells runs with one title apart', () => {
   const other = { ...entry, connection: 'dev', follow: true };
-  expect(runDescription(other, [entry, other])).toBe('all pages · dev · 2 → 1 · 18:31');
+  expect(runTitle(other, [entry, other])).toBe('all pages · pods -l app=nginx');
+  expect(runDescription(other, [entry, other])).toBe('dev · 2 → 1 · 18:31');
   const nodes = { ...other, query: { ...query, resource: 'nodes' } };
   expect(runDescription(entry, [entry, nodes])).toBe('2 → 1 · 18:31 · prod');
 });

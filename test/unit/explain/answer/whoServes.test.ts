@@ -33,9 +33,15 @@ describe('whoServes', () => {
     const request = { ...pods.request, resource: 'nests.herons.example' };
     const target = { ...pods.target, name: request.resource, group: 'herons.example' };
     const run = [{ version: 'v1.34.3' }, { requests: 1 }, undefined] as const;
-    expect(summaryOf({ request, target }, ...run, 'otherStorage')).toBe('');
-    expect(summaryOf({ request, target }, ...run, 'timeout')).toContain(CACHE);
-    expect(summaryOf(pods, ...run, 'otherStorage')).toContain(CACHE);
+    expect(summaryOf({ request, target }, ...run, { why: 'otherStorage' })).toBe('');
+    expect(summaryOf({ request, target }, ...run, { why: 'timeout' })).toContain(CACHE);
+    expect(summaryOf(pods, ...run, { why: 'otherStorage' })).toContain(CACHE);
+  });
+
+  it("leaves etcd's cost to a chart", () => {
+    expect(
+      summaryOf(list(), { version: 'v1.34.3' }, { requests: 1 }, WORK, { hasChart: true }),
+    ).toBe(`Kubernetes 1.34 ${CACHE}: it scans 250 Pods.`);
   });
 
   it.each<[string, Partial<ListRequest>, string]>([

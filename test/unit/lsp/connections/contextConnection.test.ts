@@ -191,7 +191,7 @@ it('sends only the list, and counts keys when asked: twice, then once for the ne
     [1000, 2],
     [700, 1],
   ]);
-  expect(summary).toMatch(/^Kubernetes 1\.37 .* 2 requests and 600 keys\.$/);
+  expect(summary).toBe('Kubernetes 1.37 serves this list from etcd by default.');
   await client.request('etcdList/etcdCost', { listId: 'list' });
   expect(sent() - before).toBe(5);
 });

@@ -1,0 +1,128 @@
+/** What a context's panel shows above the rows. With PICTURES=1, screenshots go to build/webview. */
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { EtcdCost } from '#protocol/etcdCost';
+import { launch, noBrowser, openPanel, root, type Panel } from '../support/browser';
+import { firstPage, footerSays, withContext } from '../support/contextStates';
+import { firstPageCost, fromCache, servedList, workedOut } from '../support/served';
+import { themes } from '../support/themes';
+
+const costOf = (...lists: EtcdCost['lists']): EtcdCost => ({ ...firstPageCost, lists });
+const onePage = costOf(workedOut(3003, 100, [100]));
+const allKeys = { keys: 300, evaluated: 300, pages: [{ limit: 0, keys: 300 }] };
+const unlimited = costOf({ etcd: allKeys, ownRequests: [] });
+
+describe.skipIf(noBrowser)('the panel on a context', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launch();
+  });
+  afterAll(() => browser.close());
+
+  async function open(width: number): Promise<Panel> {
+    const panel = await openPanel(browser, { prepare: withContext({}), width });
+    onTestFinished(panel.close);
+    return panel;
+  }
+
+  async function topOf(panel: Panel, selector: string): Promise<number> {
+    await panel.settled();
+    return (await panel.page.locator(selector).first().boundingBox())!.y;
+  }
+
+  async function takePictures(panel: Panel, name: string): Promise<void> {
+    if (process.env['PICTURES'] !== '1') return;
+    for (const theme of themes) {
+      await panel.setTheme(theme);
+      await panel.page.screenshot({ path: join(root, `build/webview/calm-${name}.${theme}.png`) });
+    }
+  }
+
+  /** Runs the query, and returns how far the rows move from its start, and when its cost arrives. */
+  async function jumps(panel: Panel, etcdCost: EtcdCost): Promise<number[]> {
+    const { host } = panel;
+    const { list } = host;
+    const steps: (() => void)[] = [];
+    const held = (): Promise<void> => new Promise((resolve) => steps.push(resolve));
+    host.openEnded.add('etcdCost');
+    host.list = (...given) => held().then(() => list(...given));
+    host.handlers.etcdCost = () => held().then(() => etcdCost);
+    await panel.run();
+    await expect.poll(() => steps).toHaveLength(1);
+    const atStart = await topOf(panel, '.grid-tools');
+    steps[0]!();
+    await expect.poll(() => steps).toHaveLength(2);
+    await footerSays(panel, '100 rows');
+    const withRows = await topOf(panel, '.grid-tools');
+    steps[1]!();
+    await panel.says(etcdCost.summary);
+    return [withRows - atStart, (await topOf(panel, '.grid-tools')) - withRows];
+  }
+
+  it.each([
+    ['four pages', 1400, 'app=nginx', '100', firstPageCost],
+    ['four pages', 900, 'app=nginx', '100', firstPageCost],
+    ['four pages', 700, 'app=nginx', '100', firstPageCost],
+    ['one page', 900, 'app=nginx', '100', onePage],
+    ['no selector', 900, '', '100', onePage],
+    ['no limit', 900, 'app=nginx', '', unlimited],
+  ])('keeps the rows in place: %s, %i px', async (name, width, labels, limit, etcdCost) => {
+    const panel = await open(width);
+    await panel.textbox('labels').fill(labels);
+    await panel.textbox('limit').fill(limit);
+    const moved = await jumps(panel, etcdCost);
+    await takePictures(panel, `${name.replace(' ', '-')}-${width}`);
+    expect(moved).toEqual([0, 0]);
+  });
+
+  it.each([1400, 700])('has two lines between the headline and the bars: %i px', async (width) => {
+    const panel = await open(width);
+    await firstPage(panel);
+    const { y, height } = (await panel.page.locator('.summary').boundingBox())!;
+    const linePx = 18;
+    expect(Math.floor(((await topOf(panel, '.chart')) - y - height) / linePx)).toBe(2);
+  });
+
+  it('shows neither bars nor a remark about them without a selector', async () => {
+    const panel = await open(900);
+    await jumps(panel, onePage);
+    expect(await panel.page.locator('.chart-box').innerText()).toMatch(/^all 3,003 keys\s/);
+  });
+
+  it('explains the dashed and the dotted line in the legend of the strip', async () => {
+    const panel = await open(700);
+    await firstPage(panel);
+    const both = costOf(
+      workedOut(1450, 1200, [100, 200, 400, 750]),
+      workedOut(250, 250, [100, 150]),
+    );
+    panel.host.handlers.etcdCost = () => Promise.resolve(both);
+    await panel.button('Next page').click();
+    await panel.page.locator('.chart .page-start').waitFor({ state: 'attached' });
+    expect(await panel.page.locator('.chart-box .strip-labels li').allInnerTexts()).toEqual([
+      '1,450 evaluated (250 fetched again)',
+      'next page of the client',
+      'asked for, not read',
+    ]);
+    await takePictures(panel, 'legend');
+  });
+
+  it('runs with server counters from ⋯, with the keyboard alone', async () => {
+    const panel = await open(700);
+    const { keyboard } = panel.page;
+    await firstPage(panel);
+    const counters = panel.button('Run with server counters');
+    expect(await counters.count()).toBe(0);
+    await panel.press('More');
+    await counters.waitFor();
+    await panel.focus('Save as query');
+    await keyboard.press('Tab');
+    await takePictures(panel, 'more');
+    panel.host.list = servedList(fromCache);
+    await keyboard.press('Enter');
+    await panel.says('The API server scanned 3,003 objects');
+    expect(await counters.count()).toBe(0);
+    await panel.page.locator('#run:focus').waitFor();
+  });
+});
