@@ -35,7 +35,8 @@ function sourceEntries(state: PanelState, controller: Controller): readonly Menu
     checked: isOpen(source, status),
     act: () => void controller.connect({ source }),
   }));
-  return some.length < all.length ? [...entries, moreAction(controller)] : entries;
+  // Only VS Code's list has "Open kubeconfig…" and "Import connection…".
+  return trusted ? [...entries, moreAction(controller)] : entries;
 }
 
 function entries(state: PanelState, controller: Controller): readonly MenuEntry[] {
