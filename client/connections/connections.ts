@@ -119,8 +119,8 @@ export class Connections {
   }
 
   /**
-   * All sources, for menus. The one used last in this workspace comes first. The current context
-   * follows, unless the settings name contexts to show first.
+   * All sources, for menus. The one used last in this workspace comes first. The contexts that the
+   * settings show first follow, or else the current one.
    */
   sources(): readonly KnownSource[] {
     const { memory, settings } = this.setup;
@@ -128,7 +128,7 @@ export class Connections {
     const last = memory.get(LAST_SOURCE_KEY) ?? { kind: 'etcd', id: memory.get(LAST_ETCD_KEY) };
     const rank = ({ source, isCurrent }: KnownSource): number => {
       if (fits(SourceId, last) && sameSource(source, last)) return 0;
-      return isCurrent && !hasPinned ? 1 : 2;
+      return (hasPinned ? this.contexts.isPinned(source) : isCurrent) ? 1 : 2;
     };
     return this.all().toSorted((a, b) => rank(a) - rank(b));
   }
@@ -197,6 +197,8 @@ export class Connections {
     if (kind === 'etcd') this.written(id);
     this.contexts.requireFile(source);
     if (kind === 'context' && !(await this.contexts.has(source))) {
+      // If the file is gone or broken, this throws the reason.
+      if (kubeconfig !== undefined) await this.contexts.read(kubeconfig);
       const file = kubeconfig === undefined ? 'Your default kubeconfig' : plainText(kubeconfig);
       throw refused(`${file} has no context "${plainText(id)}".`);
     }

@@ -177,7 +177,8 @@ export class KubeContexts {
     this.watching = { paths, subscription };
   }
 
-  private async read(kubeconfig?: string): Promise<FoundContexts> {
+  /** Throws a failure if the file is missing or broken. */
+  async read(kubeconfig?: string): Promise<FoundContexts> {
     const params = kubeconfig === undefined ? {} : { kubeconfig };
     const { names, current } = await this.setup.lsp.request('etcdList/contexts', params);
     return { names: names.filter((name) => fits(ContextName, name)), current };

@@ -132,7 +132,7 @@ describe('kubeconfig contexts', () => {
   it('are listed without connecting, with those of the settings first', async () => {
     const { connections, methods, ids } = setup({ contexts: ['gone', 'prod'] });
     await Promise.all([connections.findSources(), connections.findSources()]);
-    expect(ids()).toEqual(['etcd prod', 'context gone', 'context prod', 'context dev']);
+    expect(ids()).toEqual(['context gone', 'context prod', 'etcd prod', 'context dev']);
     expect(methods()).toEqual(['contexts']);
   });
 
@@ -293,6 +293,16 @@ describe('another kubeconfig', () => {
     await expect(connections.ensureOpen({ ...inFile, id: 'dev' })).rejects.toThrow(/is not open/);
     expect(() => connections.contextParams(inFile)).toThrow(/is not open/);
     expect([names(connections), methods().at(-1)]).toEqual([['dev', 'prod'], 'disconnect']);
+  });
+
+  it('says whether the file is gone, or only lacks the context', async () => {
+    const { connections, lsp } = setup();
+    await connections.contexts.addFile(kubeconfig);
+    const lacking = connections.ensureOpen({ ...inFile, id: 'old' });
+    await expect(lacking).rejects.toThrow(/shop\.yaml has no context "old"/);
+    lsp.answers['etcdList/contexts'] = () => Promise.reject(refused('It does not exist.'));
+    await connections.contexts.find(true);
+    await expect(connections.ensureOpen(inFile)).rejects.toThrow('It does not exist.');
   });
 
   it('is not remembered if it has no contexts', async () => {

@@ -172,6 +172,24 @@ describe('a context', () => {
     expect(own.kubectl).toBe('kubectl get pods -A');
   });
 
+  it('is found in a UTF-16 file, and never in the default one if its file is empty or gone', async () => {
+    vi.stubEnv('PATH', folder);
+    const [kubeconfig, usual] = [join(folder, 'other'), join(folder, 'usual')];
+    const text = kubeconfigText({ server: 'http://127.0.0.1:1' });
+    writeFileSync(usual, text);
+    vi.stubEnv('KUBECONFIG', usual);
+    const client = await server.start();
+    const find = () => client.request('etcdList/contexts', { kubeconfig });
+    // An internal failure would hide the contexts of all other files too.
+    const { failure } = await refusalOf(find());
+    expect(failure.code).not.toBe('internal');
+    expect(failure.sentence).toMatch(/other does not exist/);
+    writeFileSync(kubeconfig, '');
+    expect((await find()).names).toEqual([]);
+    writeFileSync(kubeconfig, `\uFEFF${text}`, 'utf16le');
+    expect((await find()).names).toContain('prod');
+  });
+
   it('passes its file to every kubectl that it starts', async () => {
     const calls = writeFakeKubectl(folder, `case "$*" in */version*) echo {}; exit;; esac`);
     const kubeconfig = join(folder, 'other');
