@@ -16,3 +16,8 @@ export function nextPageSize(limit: bigint): bigint {
 /** The same rule for estimates and charts, which count in numbers. */
 export const MAX_PAGE_KEYS = Number(MAX_PAGE_SIZE);
 export const nextPageKeys = (keys: number): number => Number(nextPageSize(BigInt(keys)));
+
+/** On an older API server, the pages of a list with a selector cannot be worked out. */
+const OLDEST_MINOR = 30;
+export const isTooOldForPages = (kubernetesVersion: string): boolean =>
+  Number(/^v?1\.(\d+)/.exec(kubernetesVersion)?.[1]) < OLDEST_MINOR;

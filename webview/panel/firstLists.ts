@@ -1,5 +1,6 @@
 /** The lists that the panel offers to a new user, who then needs to type no query. */
 import { isKeyPrefix } from '#common/text/keyPrefix';
+import { isTooOldForPages } from '#protocol/doublingPages';
 import { etcdPagesOf } from '#protocol/etcdCost';
 import type { ListQuery } from '#protocol/model';
 import { doublingQuery } from './doublingQuery';
@@ -12,8 +13,6 @@ import { intendedByEntry, isOpen } from './sourceChoices';
 type Connected = Extract<PanelState['status'], { state: 'connected' }>;
 
 const FALLBACK_NAMESPACE = 'default';
-/** On an older API server, the pages of a list with a selector cannot be worked out. */
-const OLDEST_MINOR = 30;
 
 /** `namespace` is the query bar's. The fallback of Warning Events does not narrow the Pods. */
 export function podsQuery(namespace: string, { contextNamespace = '' }: Connected): ListQuery {
@@ -50,6 +49,7 @@ const isPlainList = ({ query }: Run): boolean =>
   selectorsOf({ query }).length + setOptions(query).length === 0 && !isKeyPrefix(query.resource);
 
 function getsBars({ served, etcdCost }: Run, { kubernetesVersion = '' }: Connected): boolean {
-  const isTooOld = Number(/^v?1\.(\d+)/.exec(kubernetesVersion)?.[1]) < OLDEST_MINOR;
-  return !served || (etcdPagesOf(etcdCost?.lists).length > 0 && !isTooOld);
+  return (
+    !served || (etcdPagesOf(etcdCost?.lists).length > 0 && !isTooOldForPages(kubernetesVersion))
+  );
 }

@@ -12,7 +12,7 @@ import type { ServerDescription } from '#engine/store/cache/versions/serverDescr
 import { decodeIfValid, encodeContinue } from '#engine/store/continueToken';
 import { narrowList } from '#engine/store/narrow';
 import { isUnfiltered } from '#engine/store/predicate';
-import { nextPageKeys } from '#protocol/doublingPages';
+import { isTooOldForPages, nextPageKeys } from '#protocol/doublingPages';
 import type { EtcdPages, ServedPage, WhyNoPages, WorkedOut } from '#protocol/served';
 import { parseReply, requestPath } from './apiPath';
 import type { ApiServerStore, PageEnd } from './apiServerStore';
@@ -23,7 +23,6 @@ import { resourceVersionOf } from './servedItem';
 import { metadataOnlyRead } from './smallReads';
 
 const TIMEOUT_MS = 5000;
-const OLDEST_MINOR = 30;
 /** No single object is this large, so the server has ignored the limit. */
 const MAX_REPLY_BYTES = 4_000_000;
 /** Far more than etcd can hold. It bounds the pages that a wrong count would make. */
@@ -152,7 +151,7 @@ class KeyCounter {
   async requireRelease(): Promise<void> {
     const { version = '' } = await this.server.version(this.signal);
     this.signal.throwIfAborted();
-    if (Number(/^v?1\.(\d+)/.exec(version)?.[1]) < OLDEST_MINOR) throw new NoPages('oldRelease');
+    if (isTooOldForPages(version)) throw new NoPages('oldRelease');
   }
 
   /** The keys from where the request begins to the end of its range. */
