@@ -7,6 +7,7 @@ import { CST, Lexer } from 'yaml';
 import type { Span } from '#engine/kube/selectors/index';
 import { controlOf, type Control } from './branches';
 import { firstIndex } from '#common/firstIndex';
+import { lineStart } from '#common/sourceText/lines';
 import { applyEdits } from '#common/sourceText/mappedText';
 
 export interface MaskedText {
@@ -60,18 +61,31 @@ export function multilineTemplates(text: string): Span[] {
 
 const COMMENT = /^\{\{-?\s*\/\*[^]*\*\/\s*-?\}\}$/;
 
-/** A template that writes whole lines becomes blanks, any other one letters. */
+/** A template becomes blanks if it writes whole lines, a key if it begins an item's map, or else letters. */
 export function maskTemplates(text: string): MaskedText {
   const written = normalizeLineBreaks(text);
   const templates = groupByLine(written, findTemplates(written)).flatMap((group) => {
     const isAlone = isAloneOnLine(written, group);
-    return group.map((template) =>
-      describeTemplate(written, template, isAlone || template.isComment === true),
-    );
+    return group.map((template, i) => ({
+      ...describeTemplate(written, template, isAlone || template.isComment === true),
+      isKey: i === 0 && !template.isComment && writesFirstKeys(written, template),
+    }));
   });
-  return mask(written, templates, (inside, { isBlank }) =>
-    isBlank ? inside.replace(/[^\r\n]/g, ' ') : 'x'.repeat(inside.length),
-  );
+  return mask(written, templates, (inside, { isBlank, isKey }) => {
+    if (isKey) return ':'.padStart(inside.length, 'x');
+    return isBlank ? inside.replace(/[^\r\n]/g, ' ') : 'x'.repeat(inside.length);
+  });
+}
+
+/** The indentation of the next line, if that has a key. Skips comments and lines of templates. */
+const NEXT_KEY = /^[ \t]*(?:#.*)?\r?\n(?:[ \t]*(?:(?:#|\{[{%]).*)?\r?\n)*( *)[\w./-]+:/;
+const MAX_KEY_DISTANCE = 1_000;
+
+/** Whether a list item begins with the template, and goes on with keys. */
+function writesFirstKeys(text: string, { start, end }: Span): boolean {
+  const before = text.slice(lineStart(text, start), start);
+  if (!/^ *(?:- +)+$/.test(before)) return false;
+  return NEXT_KEY.exec(text.slice(end, end + MAX_KEY_DISTANCE))?.[1]?.length === before.length;
 }
 
 function describeTemplate(

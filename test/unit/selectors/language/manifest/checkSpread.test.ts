@@ -18,6 +18,18 @@ describe('a spread constraint', () => {
     expect(marks(template)).toEqual([['selects-no-pod', 'app: api']]);
   });
 
+  it.each(['indent 4 | trim', 'nindent 4'])('is checked below a template with %s', (pipe) => {
+    const below = (line: string): string =>
+      pod('').replace(
+        ' {}',
+        `\n  topologySpreadConstraints:\n  - {{ toYaml . | ${pipe} }}\n    ${line}`,
+      );
+    const misses = below('labelSelector: {matchLabels: {app: api}}');
+    expect(marks(misses)).toEqual([['selects-no-pod', 'app: api']]);
+    // The template may write the selector.
+    expect(marks(below('topologyKey: zone'))).toEqual([]);
+  });
+
   it('says for each release what an empty selector counts', () => {
     const [[code, , message] = []] = found(pod(spread('{}')));
     expect(code).toBe('empty-selector');

@@ -51,6 +51,19 @@ describe('a template', () => {
   });
 
   it.each([
+    ['- {{ a }}\n  b: 1', '- xxxxxx:\n  b: 1'],
+    ['- {{ a }} # c\r\n\r\n# d\r\n  b: 1', '- xxxxxx: # c\r\n\r\n# d\r\n  b: 1'],
+    ['- {{ a }}\n{{ if c }}\n  b: 1', '- xxxxxx:\n          \n  b: 1'],
+    ['- {{ a }}\nb: 1', '- xxxxxxx\nb: 1'],
+    ['- {{ a }}\n  b', '- xxxxxxx\n  b'],
+    ['- {{ a }}: 1\n  b: 1', '- xxxxxxx: 1\n  b: 1'],
+    ['a: {{ a }}\n   b: 1', 'a: xxxxxxx\n   b: 1'],
+    ['- #@a/b\n  b: 1', '-      \n  b: 1'],
+  ])('is masked as a key only if it begins the map of an item: %j', (text, wanted) => {
+    expect(masked(text)).toBe(wanted);
+  });
+
+  it.each([
     ['#@ load("a")\na: 1\n', '            \na: 1\n'],
     ['a:\n  #@overlay/match missing_ok=True\n  b: 1', `a:\n  ${' '.repeat(31)}\n  b: 1`],
     ['a: #@overlay/replace\n  b: 1', `a: ${' '.repeat(17)}\n  b: 1`],
