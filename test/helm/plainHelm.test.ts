@@ -183,6 +183,26 @@ describeHelm('compared with plain Helm', (helm) => {
     expect([plainErrors(chart), plainErrors(chart, namedValues(message))]).toEqual([[], undefined]);
   });
 
+  it.each([
+    ['a: [north]', 'if eq (len .Values.a) 0'],
+    ['a: {b: c}', 'if eq (len .Values.a) 0'],
+    ['a: north', 'if eq (len .Values.a) 0'],
+    ['a: ""', 'if gt (len .Values.a) 0'],
+    ['a: [north]', '$size := len .Values.a }}{{ if eq $size 0'],
+    ['a: [north]', '$size := len .Values.a }}{{ if not .Values.a'],
+    ['a: {create: []}', 'range .Values.a.create'],
+    ['a: {create: {}}', 'range .Values.a.create'],
+  ])('keeps the type of the value in %s for "%s"', async (values, condition) => {
+    const files = { 'values.yaml': values, 'templates/a.yaml': budget(condition, LABELS) };
+    const { findings } = await lint(files);
+    expect(findings.filter(({ code }) => code !== 'not-checked')).toEqual([]);
+  });
+
+  it('empties a list to render what needs that', async () => {
+    const files = { 'values.yaml': 'a: [b]', 'templates/a.yaml': budget('if not .Values.a') };
+    expect((await lint(files)).message).toContain('Found with a=[].');
+  });
+
   it('names the missing dependencies once, and leaves their Pods to them', async () => {
     const { found, notes } = await lint({
       'Chart.yaml': `${METADATA}dependencies: [{ name: cache, version: &v 1.0.0 }, { name: db, version: *v }]`,

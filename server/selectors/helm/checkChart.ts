@@ -567,7 +567,9 @@ function podLabelProbes(chart: ChartFiles, templates: readonly Template[]): Swit
 const isMadeUp = (value: unknown): boolean => /zq\d+unknown/.test(JSON.stringify(value));
 
 const switchText = ({ path, value }: Switch): string =>
-  isMadeUp(value) ? `a value for ${path}` : `${path}=${String(value)}`;
+  isMadeUp(value)
+    ? `a value for ${path}`
+    : `${path}=${Array.isArray(value) ? '[]' : String(value)}`;
 
 function firstOfEach<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
   const seen = new Set<string>();

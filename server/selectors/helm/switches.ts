@@ -62,7 +62,7 @@ const isPlain = ({ value, isChange }: Switch): boolean =>
 
 /** A made-up map or list may lack the fields that the chart expects, or have others. */
 export const hasMadeUpFields = ({ switches }: Guard): boolean =>
-  switches.some(({ value, isChange }) => isChange && value instanceof Object);
+  switches.some(({ value, isChange }) => isChange && value instanceof Object && isSet(value));
 
 export class GuardReader {
   /** The first condition of each helper. */
@@ -186,6 +186,8 @@ export class GuardReader {
     const path = this.pathOf(other, scope);
     if (path === undefined) return [];
     const current = this.defaultOf(path);
+    // The literal is about a size or an item, and cannot take the value's place.
+    if (current instanceof Object || String(other).split(',').includes('len')) return [];
     if (name === 'eq' || name === 'ne') {
       const value = text === literal ? Number(text) : text;
       return isEqual ? [{ path, value, isChange: value !== current }] : [];
@@ -219,13 +221,15 @@ export class GuardReader {
     const current = this.defaultOf(path);
     if (isSet(current) === isOn) return { path, value: isOn && current, isChange: false };
     const change = (value: unknown, at = path): Switch => ({ path: at, value, isChange: true });
+    if (Array.isArray(current)) return change(isOn ? [{ name: this.unknown }] : []);
+    // Helm merges maps, so only null empties one.
     if (!isOn) return change(current === true ? false : null);
+    const isBudget = /(?:budget|pdb)$/i.test(path);
+    if (current instanceof Object && !isBudget) return change({ [this.unknown]: this.unknown });
     if (current === false || /(?:enabled?|create)$/i.test(path)) return change(true);
     if (/(?:minAvailable|maxUnavailable)$/.test(path)) return change(1);
     if (current === 0 || /replica(?:s|Count)$/i.test(path)) return change(2);
-    if (Array.isArray(current)) return change([{ name: this.unknown }]);
-    if (/(?:budget|pdb)$/i.test(path)) return change(1, `${path}.maxUnavailable`);
-    return change(current instanceof Object ? { [this.unknown]: this.unknown } : this.unknown);
+    return isBudget ? change(1, `${path}.maxUnavailable`) : change(this.unknown);
   }
 }
 
