@@ -14,6 +14,7 @@ import {
 import { nameStem, type IndexedObject } from '../objectIndex';
 import { describeEffect, mayLabelNamespace } from '../policies';
 import { describeEntry, forAnyRelease, relatedTo } from '../places';
+import { NAMING_KEYS } from '../../manifest/ownLabels';
 import { CONTROLLER_LABEL, templatePath } from '../../manifest/roles';
 import { Distance, isSameObject, mayBeMet, some, take, type Search } from '../search';
 import {
@@ -37,7 +38,7 @@ export function checkSelection(
   if (requirements.length === 0 || isMatchedBeside(search, owner, selection)) return [];
   const miss =
     selection.purpose === 'antiAffinity'
-      ? missOfOwnPods(owner, selection)
+      ? missOfOwnPods(search, owner, selection)
       : findNearMiss(search, owner, selection);
   if (miss === undefined) return [];
   const open = miss.failing.filter((each) => mayBeAdded(search, owner, each, miss));
@@ -64,6 +65,7 @@ function isMatchedBeside(
 
 /** A term that names another workload is not a miss. */
 function missOfOwnPods(
+  search: Search,
   owner: IndexedObject,
   { requirements }: ObjectSelection,
 ): NearMiss | undefined {
@@ -72,13 +74,25 @@ function missOfOwnPods(
   const looksOwn = failing.every(
     (each) =>
       wantedValues(each).some((value) => isOwnName(each.key, value, requirements, object)) ||
-      misspelledLabel(each, object),
+      misspelledLabel(each, object) ||
+      hasUnusedKey(search, each, object),
   );
   if (failing.length === 0 || !looksOwn || object.isFragment) return undefined;
   return { entry: owner, likeness: Likeness.name, distance: Distance.file, failing };
 }
 
 const RELEASE_KEYS = ['release', 'app.kubernetes.io/instance'];
+
+/** All workloads of a release share the instance. */
+const WORKLOAD_KEYS = NAMING_KEYS.filter((key) => !key.endsWith('instance'));
+
+/** Whether it asks for a name of the object's Pods under a key that no Pod has. */
+function hasUnusedKey(search: Search, asked: SelectorRequirement, own: ObjectSummary): boolean {
+  const names = WORKLOAD_KEYS.flatMap((key) => own.labels.get(key) ?? []);
+  if (!wantedValues(asked).some((value) => names.includes(value))) return false;
+  const pods = search.scan([search.within('pods', Distance.far)]);
+  return !some(pods, ({ object }) => object.labels.has(asked.key));
+}
 
 /** Shared words are not enough: `db-backup` may avoid a `db` that no file has. */
 function isOwnName(

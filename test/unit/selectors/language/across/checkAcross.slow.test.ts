@@ -359,6 +359,8 @@ describe('anti-affinity', () => {
     ['app: queue, role: broker', 'app: queue-broker, role: broker'],
     ['app: queue', 'app: cart-queue'],
     ['app: queue', 'part: cart'],
+    ['app: mill, component: grinder', 'unit: grinder'],
+    ['app: mill', 'unit: mill'],
   ])('misses its own Pods with %s, if it has another of their names: %s', (own, term) => {
     const text = ofChart(own, term);
     const found = check({ 'a.yaml': text });
@@ -379,12 +381,20 @@ describe('anti-affinity', () => {
     ['app: backup, target: db', 'app: db'],
     ['app: exporter, target: db', 'cluster: db'],
     ['app: shop, backend: db', 'app: shop-db'],
+    ['app: backup, instance: db', 'cluster: db'],
+    ['app: backup, app.kubernetes.io/instance: db', 'cluster: db'],
+    ['app: backup, component: db', 'app: db'],
     ['app: shop-queue', 'part-of: shop'],
     ['app: blue-queue, release: blue', 'app: blue-search, release: blue'],
     ['app: blue-queue, release: blue', 'app: queue, release: green'],
     ['app: blue-queue, release: blue, role: a', 'app: queue, release: blue, role: b'],
   ])('with %s may avoid %s', (own, term) => {
     expect(codes({ 'a.yaml': ofChart(own, term) })).toEqual([]);
+  });
+
+  it('may ask for its own component under a key that other Pods have', () => {
+    const text = ofChart('app: mill, component: grinder', 'unit: grinder');
+    expect(codes({ 'a.yaml': text, 'b.yaml': workload('other', 'unit: sieve') })).toEqual([]);
   });
 
   it('may name the Pods of an operator', () => {
