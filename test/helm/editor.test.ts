@@ -355,6 +355,25 @@ spec:
     await expect.poll(first).toBe('{{- include "oven.labels" $ | nindent 6 }}');
   });
 
+  it('completes a monitor without a label that its Service has only with an option', async () => {
+    const name = 'templates/monitor.yaml';
+    const labels =
+      'app: oven\nchart: oven-1.2.0\nrelease: {{ $name }}\n{{ if .Values.a }}probed: oven{{ end }}';
+    const files = {
+      'values.yaml': 'a: false',
+      'templates/_all.tpl': `{{ define "all" }}{{ $name := .Release.Name }}\n${labels}{{ end }}`,
+      [SERVICE]: `{{ if .Values.a }}\n${service().replace('spec:', '  labels: {{- include "all" . | nindent 4 }}\nspec:').replace(LABELS, 'id: a')}{{ end }}`,
+      [name]:
+        'apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: { name: oven }\nspec:\n  selector:\n    matchLabels:\n      \n',
+    };
+    const code = await start(ovenWith(files));
+    await code.open(name);
+    const position = { line: 6, character: 6 };
+    const first = async () =>
+      (await code.ask<CompletionList>('completion', name, { position })).items[0]?.label;
+    await expect.poll(first).toBe("app: oven, release: '{{ .Release.Name }}'");
+  });
+
   it('runs nothing until the workspace is trusted, and says so once', async () => {
     const pid = watchHelm();
     const code = await editor(

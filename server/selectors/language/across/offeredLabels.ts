@@ -48,7 +48,7 @@ interface Source {
   readonly detail: string;
   /** Its whole selector may be the first item, which Enter accepts. */
   readonly isCertain?: boolean;
-  /** Its whole selector would also select another workload's Pods, so a key comes first. */
+  /** Its whole selector may also select other objects, so a key comes first. */
   readonly isTooWide?: boolean;
   /** It is the object that has the selector, or a copy of that. */
   readonly isOwner?: boolean;
@@ -154,18 +154,29 @@ function ownSources(
   const narrow = (it: LabelSource): LabelSource =>
     selects === 'own' ? withNamingSelector(it, names) : it;
   const fromRender = rendered.length === 1 ? rendered.map(({ object }) => stable(object)) : [];
-  return [
-    ...fromRender.map((it) => (it.selectorLines ? it : narrow(it))),
-    ...own.map((it) => narrow(it.isName ? { ...it, selectorKeys: usualKey } : it)),
-  ].map((labels) => {
-    const isTooWide = selects === 'own' && !labels.selectorLines && selectsOther(labels, others);
+  const written = own.map((it) => (it.isName ? { ...it, selectorKeys: usualKey } : it));
+  return [...fromRender, ...written].map((all) => {
+    const labels = all.selectorLines && fromRender.includes(all) ? all : narrow(all);
+    const selectsOther =
+      !labels.selectorLines && others.some((it) => !it.isOwner && selectsObject(labels, it.labels));
+    const isTooWide = selects === 'own' && (selectsOther || dropsTemplate(all, labels, own[0]));
     return { labels, title, detail: `${title}, this file`, isCertain: true, isTooWide };
   });
 }
 
-function selectsOther({ labels, selectorKeys }: LabelSource, objects: readonly Source[]): boolean {
+function selectsObject({ labels, selectorKeys }: LabelSource, object: LabelSource): boolean {
   const asked = [...labels].filter(([key]) => selectorKeys?.includes(key));
-  return objects.some((it) => !it.isOwner && hasLabels(it.labels, asked));
+  return hasLabels(object, asked);
+}
+
+/** A templated label may be all that tells apart the workloads of a `range`. */
+function dropsTemplate(all: LabelSource, kept: LabelSource, written?: LabelSource): boolean {
+  const dropped = all.selectorKeys?.filter((key) => !kept.selectorKeys?.includes(key)) ?? [];
+  return dropped.some((key) => {
+    const template = all.labelTemplates?.get(key) ?? written?.labelTemplates?.get(key);
+    // `.Release.Service` is always `Helm`.
+    return all.labels.has(key) && template?.includes('.Release.Service') === false;
+  });
 }
 
 function objectSources(search: Search, context: ManifestCompletionContext): Source[] {
@@ -173,7 +184,7 @@ function objectSources(search: Search, context: ManifestCompletionContext): Sour
   const sourceOf = (entry: IndexedObject, file = fileOf(entry, search.path)): Source => {
     const title = titleOf(entry.object);
     // A query may well ask for one release.
-    const labels = selects ? stable(entry.object) : entry.object;
+    const labels = selects ? selectable(entry.object) : entry.object;
     const isRendered = ownerName === undefined || entry.object.anyRelease !== undefined;
     const isNamesake = isRendered ? entry.path === search.path : entry.object.name === ownerName;
     const isOwner = isNamesake && entry.object.kind === owner?.kind;
@@ -184,6 +195,14 @@ function objectSources(search: Search, context: ManifestCompletionContext): Sour
   const isFirstKnown = !isAboutOthers && isFirstCertain(search, ranked);
   return ranked.flatMap((entry, i) => {
     const isCertain = isFirstKnown && i === 0;
+    const source = sourceOf(entry);
+    const all = stable(entry.object);
+    // Without its other labels, a Service may look like another one.
+    const isTooWide =
+      isCertain &&
+      ranked.some(
+        ({ object }) => selectsObject(source.labels, object) && !selectsObject(all, object),
+      );
     const added = search.addedLabels(entry);
     const isOnlyLabel = entry.object.labels.size === 0 && added.length === 1;
     const fromOverlays = added.map((label) => ({
@@ -191,7 +210,7 @@ function objectSources(search: Search, context: ManifestCompletionContext): Sour
       labels: { labels: new Map([label]), selectorKeys: isOnlyLabel ? [label[0]] : [] },
       isCertain,
     }));
-    return [{ ...sourceOf(entry), isCertain }, ...fromOverlays];
+    return [{ ...source, isCertain, isTooWide }, ...fromOverlays];
   });
 }
 
@@ -219,6 +238,16 @@ function stable(object: DocumentObject): LabelSource {
     isStableLabel(key, value, object.name),
   );
   return { ...object, labels: new Map(labels) };
+}
+
+/** A Service may have its other labels only with some option, unless the chart's own lines are copied. */
+function selectable(object: DocumentObject): LabelSource {
+  const { role, name = '', kind, selectorKeys, selectorLines } = object;
+  const source = stable(object);
+  const isCopied = selectorLines && selectorKeys?.every((key) => source.labels.has(key));
+  if (role !== 'services' || isCopied) return source;
+  const names = [name, nameWithoutKind(name, kind)];
+  return withNamingSelector({ ...source, selectorLines: undefined }, names);
 }
 
 function fileOf({ path, folder }: IndexedObject, from: string): string {

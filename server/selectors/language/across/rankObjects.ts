@@ -15,6 +15,10 @@ interface Evidence {
   readonly nameLength: number;
   /** The same for a label that names it, such as `app`. */
   readonly labelLength: number;
+  /** Its name and name labels that are inside the name of the selector's object, each `asWords`. */
+  readonly foundNames: readonly string[];
+  /** The name of the selector's object without those. */
+  readonly restOfName: string;
   /** The selector's object has a name, and no word of it is in this one's name or name labels. */
   readonly isStranger: boolean;
   readonly distance: number;
@@ -68,11 +72,17 @@ export function rankObjects(search: Search, context: ManifestCompletionContext):
     const { object } = entry;
     // A label that is inside all of several names is usually just the chart's name.
     const values = isOneName ? NAME_KEYS.map((key) => object.labels.get(key)) : [];
+    const name = nameWithoutKind(object.name ?? '', object.kind);
+    const foundNames = [name, ...values].flatMap((it = '') =>
+      lengthInName(it) ? asWords(it) : [],
+    );
     return {
       fits: hasLabels(object, otherLabels),
       isPolicyTarget: policyLabels !== undefined && hasLabels(object, [...policyLabels]),
-      nameLength: lengthInName(nameWithoutKind(object.name ?? '', object.kind)),
+      nameLength: lengthInName(name),
       labelLength: Math.max(0, ...values.map(lengthInName)),
+      foundNames,
+      restOfName: foundNames.reduce((rest, it) => rest.replace(it, '--'), words[0] ?? ''),
       isStranger: ownerName !== undefined && ![object.name, ...values].some(sharesWord),
       distance: search.distance(entry),
       isJob: isJob(object.kind),
@@ -91,7 +101,7 @@ export function isFirstCertain(
 ): boolean {
   const [best] = ranked;
   if (best === undefined) return false;
-  const { nameLength, labelLength, isStranger, distance } = best.evidence;
+  const { nameLength, labelLength, restOfName, isStranger, distance } = best.evidence;
   const isNamed = nameLength > 0 || (labelLength > 0 && distance < Distance.far);
   // An operator creates objects that no file shows.
   const hasUnseenRival =
@@ -99,8 +109,10 @@ export function isFirstCertain(
   const isOneOfMany = distance === Distance.far && index.get(best.object.role, 'all').size > 1;
   if (!isNamed && (hasUnseenRival || isOneOfMany)) return false;
   if (isStranger && distance > Distance.file) return false;
+  // `allow-web-to-db` names two workloads. `web-api` names only one, even if `web` exists.
   const isRival = (other: RankedObject): boolean =>
-    isNamed ? compare(best, other) === 0 : other.evidence.distance <= distance;
+    other.evidence.foundNames.some((name) => restOfName.includes(name)) ||
+    (isNamed ? compare(best, other) === 0 : other.evidence.distance <= distance);
   // A copy for another environment gives the same selector.
   return !ranked.some((it) => isRival(it) && selectorOf(it.object) !== selectorOf(best.object));
 }

@@ -43,12 +43,13 @@ export function nameWithoutKind(name: string, kind: string): string {
   );
 }
 
-/** A workload's selector cannot change, so it gets no label that may, such as a switch for a sidecar. */
+/** Keeps the labels that name the object. Others may change, such as a switch for a sidecar. */
 export function withNamingSelector(source: LabelSource, names: readonly string[]): LabelSource {
   const { labels, labelTemplates, selectorKeys, selectorLines } = source;
   if (selectorKeys === undefined) return source;
+  const written = (key: string): string => labelTemplates?.get(key) ?? labels.get(key) ?? '';
   const usual = selectorKeys.filter(
-    (key) => NAMING_KEYS.includes(key) || labelTemplates?.get(key)?.includes('.Release.Name'),
+    (key) => NAMING_KEYS.includes(key) || written(key).includes('.Release.Name'),
   );
   const hasName = (key: string): boolean => names.some((name) => name === labels.get(key));
   const kept = usual.length > 0 || selectorLines ? usual : selectorKeys.filter(hasName);

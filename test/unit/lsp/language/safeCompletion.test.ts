@@ -39,6 +39,10 @@ describe("a workload's selector", () => {
     ['team: red, run: web', 'run: web'],
     ['team: web, app: shop', 'app: shop'],
     ['team: red', 'team'],
+    ['app: a, gate: {{ .name }}', 'app'],
+    [`${CALL}, component: a, gate: {{ .name }}`, 'component'],
+    ['app: a, heritage: {{ .Release.Service }}', 'app: a'],
+    ['app: a, version: {{ .Chart.Version }}', 'app: a'],
     [`${CALL}, component: a, team: b`, `${CALL.replace('8', '6')}, component: a`],
   ])('gets only the labels that name it, of %s', (labels, wanted) => {
     expect(texts(workload('web', labels, EMPTY))[0]).toBe(wanted);
@@ -59,6 +63,36 @@ describe("a workload's selector", () => {
     const text = workload('web', `${CALL}, component: a`, EMPTY);
     expect(texts(text, workload('db', 'component: a'))[0]).toContain('include');
   });
+});
+
+describe("a monitor's selector", () => {
+  const MONITOR = `${head('monitoring.coreos.com/v1', 'ServiceMonitor', 'web')}  selector: {matchLabels: {‸}}\n`;
+  const service = (name: string, labels: string): string =>
+    `${head('v1', 'Service', `${name}, labels: {${labels}}`)}  ports: []\n`;
+
+  it.each([
+    ['app: shop, component: a, probed: shop', 'app: shop, component: a'],
+    ['team: red, service: web', 'service: web'],
+    ['team: red', 'team'],
+  ])('gets only the labels that name a Service with %s', (labels, wanted) => {
+    expect(texts(MONITOR, service('web', labels))[0]).toBe(wanted);
+  });
+
+  it('starts with a key if only another label tells two Services apart', () => {
+    const web = service('web', 'app: shop, scraped: a');
+    expect(texts(MONITOR, web, service('db', 'app: shop'))[0]).toBe('app');
+    expect(texts(MONITOR, web, service('db', 'app: shop, scraped: a'))[0]).toBe('app: shop');
+  });
+});
+
+it('completes a spread constraint whose item begins with a template', () => {
+  const spread = `      topologySpreadConstraints:
+      - {{ toYaml .Values.spread | indent 8 | trim }}
+        labelSelector:
+          matchLabels:
+            ‸
+`;
+  expect(texts(workload('web', 'app: web', spread))[0]).toBe('app: web');
 });
 
 it("offers a Node's role without a value, even if another file has one", () => {

@@ -382,6 +382,24 @@ describe('the first item, which Enter accepts', () => {
   it.each<[string, string, Record<string, string>, string]>([
     ['a name inside the name', 'allow-till-in', TWO, 'app: till'],
     ['part of a word', 'tills', TWO, 'app'],
+    ['two names', 'allow-gateway-to-till', { ...TWO, 'app/a.yaml': app('gateway') }, 'app'],
+    ['a near and a far name', 'till-to-db', { ...TWO, 'far/db.yaml': app('db') }, 'app'],
+    ['a name and a label', 'till-to-a', { ...TWO, 'app/a.yaml': workload('v1', 'app: a') }, 'app'],
+    [
+      'a name beside a longer one',
+      'till-to-till-api',
+      { ...TWO, 'app/a.yaml': app('till-api') },
+      'app',
+    ],
+    [
+      'a name and a label that all share',
+      'mall-a',
+      {
+        'app/a.yaml': workload('a', 'app: mall, id: a'),
+        'app/b.yaml': workload('b', 'app: mall, id: b'),
+      },
+      'app: mall, id: a',
+    ],
     [
       'the longer of two names',
       'till-api-v2',
