@@ -50,13 +50,16 @@ export interface CompletionParts {
 /** Longest time that completion waits for etcd or the workspace. What comes later is there the next time. */
 const WAIT_MS = 1000;
 
-/** Characters that start completion; letters always do. */
-export const TRIGGERS = [' ', ':', '=', ',', '(', '!', '/', '-', '"', "'", '&', '?', '{'];
+/** Characters that start completion; letters always do. After others, VS Code keeps its old rows. */
+export const TRIGGERS = [' ', ':', '=', ',', '(', '!', '/', '-', '.', '"', "'", '&', '?', '{'];
 
 const none: CompletionList = { isIncomplete: false, items: [] };
 
 /** Makes the editor ask again at the next letter. */
 const askAgain: CompletionList = { isIncomplete: true, items: [] };
+
+/** Matches no typed text. Such a row leaves Enter alone, and still keeps the file's words out. */
+const HIDDEN = ' ';
 
 export async function complete(
   parts: CompletionParts,
@@ -67,7 +70,8 @@ export async function complete(
   const { version } = document;
   const offset = document.offsetAt(position);
   const answer = await parts.worker.request(document, 'completionContextAt', offset, signal);
-  if (!answer.answered || document.version !== version) return askAgain;
+  if (document.version !== version) return outdatedList(parts, document, position, signal);
+  if (!answer.answered) return askAgain;
   const context: ManifestCompletionContext | undefined = answer.value;
   if (context === undefined || (context.isInSchema === true && parts.schemaCompletes()))
     return none;
@@ -76,32 +80,59 @@ export async function complete(
     storedNames(parts, context, signal),
   ]);
   const places = usesWorkspace(context) ? await parts.analyses.placesOf(document) : [];
-  if (document.version !== version) return askAgain;
+  if (document.version !== version) return outdatedList(parts, document, position, signal);
   const found = mergedItems(context, places, names);
-  const keepsValue = mustKeepValue(context, found);
-  const items = (keepsValue ? typedFirst(found, context, document.getText()) : found.items).map(
+  const keepsText = mustKeepText(context, found.items);
+  const items = (keepsText ? typedFirst(found, context, document.getText()) : found.items).map(
     (item, i) => itemOf(document, context, withNote(item, i, names), i),
   );
-  if (keepsValue && items[0] !== undefined) items[0].preselect = true;
+  if (keepsText && items[0] !== undefined) items[0].preselect = true;
   // If the editor filtered values by itself, the next letter could bring another one to the top.
-  return { isIncomplete: keepsValue || !found.complete || !isRead || !!names.isReading, items };
+  const asksAgain = keepsText || (context.selects !== undefined && context.choices.length > 0);
+  return { isIncomplete: asksAgain || !found.complete || !isRead || !!names.isReading, items };
 }
 
-/** True in a selector even without offers, because the editor would then offer the file's words. */
-function mustKeepValue({ kind, selects }: ManifestCompletionContext, found: CompletionItems) {
-  if (selects === undefined || (kind !== 'labelValue' && kind !== 'fieldValue')) return false;
-  return selects !== 'nothing' || found.items.length > 0;
+/** Without a row of ours, VS Code would offer the file's words for the new text, and not ask again. */
+async function outdatedList(...request: Parameters<typeof complete>): Promise<CompletionList> {
+  const [{ worker }, document, position, signal] = request;
+  const offset = document.offsetAt(position);
+  const answer = await worker.request(document, 'completionContextAt', offset, signal);
+  if (!answer.answered) return answer.why === 'outdated' ? outdatedList(...request) : askAgain;
+  if (answer.value === undefined || !mustKeepText(answer.value, [])) return askAgain;
+  const textEdit = { range: { start: position, end: position }, newText: '' };
+  return { ...askAgain, items: [{ label: 'as typed', filterText: HIDDEN, textEdit }] };
 }
 
-/** Puts an item that changes nothing first, for Enter. Only an empty value may get another one. */
+/** Whether Enter may be meant to end the line. Offers or not, the editor has the file's words. */
+function mustKeepText(context: ManifestCompletionContext, items: readonly CompletionItem[]) {
+  const { kind, selects, isInMap, choices, typed } = context;
+  if (selects === undefined) return false;
+  // Operators are a closed set, so Enter may complete a half-typed one.
+  if (kind === 'choice') return choices.some(({ text }) => typed === '' || typed === text);
+  if (kind === 'labelKey') return isInMap !== true;
+  return NEEDS_LABELS.has(kind) && (selects !== 'nothing' || items.length > 0);
+}
+
+/** Puts a row that changes nothing first, for Enter. It is hidden unless another row is shown. */
 function typedFirst({ items }: CompletionItems, context: CompletionContext, text: string) {
-  const { typed, span, target } = context;
-  const mayFill = items[0] === undefined || items[0].isCertain || target.resource === 'nodes';
-  if (span.start === span.end && mayFill) return items;
+  const { kind, typed, span, target } = context;
+  const isGuess = items[0] !== undefined && !items[0].isCertain && target.resource !== 'nodes';
+  const isValue = kind === 'labelValue' || kind === 'fieldValue';
+  if (span.start === span.end && !(isValue && isGuess)) return items;
   const edit = { span, text: text.slice(span.start, span.end) };
   const label = cellText(edit.text) || '(new value)';
   const added = { label, detail: 'as typed', edit, filterText: typed, sortText: '' };
-  return [...new Set([items.find((it) => it.edit.text === edit.text) ?? added, ...items])];
+  const others = items.filter((it) => it.edit.text !== edit.text);
+  const hasRival = kind !== 'choice' && others.some((it) => isShown(it.filterText, typed));
+  if (typed !== '' && !hasRival) return [{ ...added, filterText: HIDDEN }];
+  return [items.find((it) => it.edit.text === edit.text) ?? added, ...others];
+}
+
+/** VS Code shows a row only if the first typed character begins one of its words. */
+function isShown(filterText: string, typed: string): boolean {
+  const words = filterText.split(/(?<![a-zA-Z\d])|(?=[^a-z\d])/);
+  const first = words.findIndex((word) => word[0]?.toLowerCase() === typed[0]?.toLowerCase());
+  return first >= 0 && matching([words.slice(first).join('')], typed, String).length > 0;
 }
 
 /** An editor's list has no place for a note but its rows, and an extra row could be accepted. */

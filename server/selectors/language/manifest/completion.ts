@@ -46,6 +46,8 @@ export interface ManifestCompletionContext extends CompletionContext {
   readonly policyLabels?: PodLabels | undefined;
   /** A chart's helper writes some labels of the selector. */
   readonly hasCall?: boolean;
+  /** The cursor is in a map of labels, where a key is followed by a colon and a value. */
+  readonly isInMap?: boolean;
   /** Set if the selector is still empty. */
   readonly layout?: LabelsLayout | undefined;
 }
@@ -217,15 +219,16 @@ export class CompletionFinder {
     const block = this.layoutIn(value, anchor);
     const hasCall = callsIn(this.tree, this.text, anchor, value).length > 0;
     const layout = hasCall ? undefined : block;
+    const map = { target, layout, hasCall, isInMap: true };
     if (isScalar(value.node) && block !== undefined)
-      this.complete(value.node, { kind: 'labelKey', target, layout, hasCall, isKey: true });
+      this.complete(value.node, { ...map, kind: 'labelKey', isKey: true });
     const entries = this.tree.entries(value);
     const alreadyUsed = withoutCursor(entries.map(({ key }) => String(key.value)));
     const otherLabels = entries
       .filter(({ keySpan, span }) => !this.isIn(keySpan) && !this.isIn(span))
       .filter(({ span }) => !this.tree.overlapsTemplate(span))
       .map((entry) => [String(entry.key.value), stringValue(entry) ?? ''] as const);
-    const known = { target, otherLabels, layout, hasCall };
+    const known = { ...map, otherLabels };
     for (const entry of entries) {
       if (this.isIn(entry.keySpan)) {
         const isKey = this.isColonAdded || (entry.isMissingColon && this.isImplicit(entry));

@@ -1,4 +1,5 @@
 /** Requests that wait while the document changes or labels are read. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { complete } from '#lsp/language/completion';
 import { MatchCounts } from '#lsp/language/matchCounts';
@@ -52,6 +53,24 @@ describe('completion', () => {
     });
     const answer = await complete(parts, document, at(NAMESPACE), signal);
     expect(answer).toEqual({ isIncomplete: true, items: [] });
+  });
+
+  it.each([
+    ['selector', [{ filterText: ' ', textEdit: { newText: '' } }]],
+    ['other', []],
+  ])("keeps the file's words out of a changed selector only: %s", async (field, items) => {
+    const { desk, parts } = setUp();
+    const service = `apiVersion: v1\nkind: Service\nspec:\n  ${field}:\n    app: s`;
+    const document = documentOf(service, 'untitled:a.yaml');
+    desk.hold();
+    const asked = complete(parts, document, document.positionAt(service.length), signal);
+    for (const letters of ['h', 'hi']) {
+      change(document, service + letters);
+      desk.worker.changed(document);
+      await nextTurn();
+    }
+    desk.letGo();
+    expect(await asked).toMatchObject({ isIncomplete: true, items });
   });
 
   it("leaves only the schema's items to an extension that completes from the schema", async () => {

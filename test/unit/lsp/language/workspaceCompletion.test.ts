@@ -510,6 +510,60 @@ describe('the first item, which Enter accepts', () => {
   });
 });
 
+/** No typed text matches it, so the editor shows no list. */
+const HIDDEN_ROW = { detail: 'as typed', filterText: ' ' };
+
+describe('Enter in an expression or a topologyKey', () => {
+  const pod = (spec: string): string => `${head('v1', 'Pod')}  ${spec}\n`;
+  const term = (fields: string): string =>
+    pod(
+      `affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{${fields}}]}}}`,
+    );
+  const expression = (fields: string): string => term(`matchExpressions: [{${fields}}]`);
+  const peer = (key: string): string => policy(`podSelector: {matchExpressions: [{key: ${key}}]}`);
+
+  it.each([
+    [expression('key: role|'), 'role', 'node-role.kubernetes.io/control-plane'],
+    [pod('topologySpreadConstraints: [{topologyKey: zo|}]'), 'zo', 'topology.kubernetes.io/zone'],
+    [term('matchFields: [{key: name|}]'), 'name', 'metadata.name'],
+    [peer('"sha|"'), 'sha', 'shard'],
+  ])('keeps a typed key: %j', async (text, label, offered) => {
+    const found = await completeAt(text, shopBeside);
+    expect(found).toMatchObject({ afterEnter: text.replace('|', ''), isIncomplete: true });
+    expect(found.first).toMatchObject({ label, filterText: label, preselect: true });
+    expect(found.labels).toContain(offered);
+  });
+
+  it.each([
+    [peer('|'), 'app'],
+    [expression('operator: |'), 'In'],
+  ])('fills %j, unless letters have come since', async (text, label) => {
+    expect((await completeAt(text, shopBeside)).first).toMatchObject({ label, preselect: true });
+  });
+
+  it.each(['key: rack|', 'key: kubernetes.io/hostname|', 'operator: In|', 'operator: Exists|'])(
+    'shows no list after %s',
+    async (fields) => {
+      const found = await completeAt(expression(fields));
+      expect(found).toMatchObject({ first: HIDDEN_ROW, labels: [] });
+    },
+  );
+
+  it.each([
+    [expression('operator: Ex|'), expression('operator: Exists')],
+    [service('\n    app: shop\n    sha|'), service('\n    app: shop\n    shard: ')],
+    [service(' {sha|: x}'), service(' {shard: x}')],
+  ])('completes a half-typed operator, or key of a map: %j', async (text, afterEnter) => {
+    const found = await completeAt(text, shopBeside);
+    expect(found.afterEnter).toBe(afterEnter);
+    expect(found.first).not.toHaveProperty('preselect');
+  });
+
+  it('asks again at the next letter of an operator, which may end it', async () => {
+    expect((await completeAt(expression('operator: Exist|'))).isIncomplete).toBe(true);
+  });
+});
+
 describe('Enter in a value', () => {
   const peer = (labels: string): string => policy(`podSelector: {matchLabels: {${labels}}}`);
   const gateway = { 'app/a.yaml': workload('gateway', 'app: gateway, tier: edge') };
@@ -537,10 +591,25 @@ describe('Enter in a value', () => {
     },
   );
 
-  it('preselects no key, since the editor would keep its typed start', async () => {
+  it('preselects no key of a map, since the editor would keep its typed start', async () => {
     const { first } = await completeAt(service(' {ap|}'), { files });
     expect(first).toHaveProperty('label');
     expect(first).not.toHaveProperty('preselect');
+  });
+
+  it.each([
+    ['a new value', 'shiny'],
+    ['a known value that begins no other', 'gateway'],
+    ['a value that is only inside a word of another', 'way'],
+  ])('shows no list after %s', async (_title, value) => {
+    const found = await completeAt(peer(`app: ${value}|`), { files });
+    expect(found).toMatchObject({ first: HIDDEN_ROW, labels: [], isIncomplete: true });
+    expect(found.afterEnter).toBe(peer(`app: ${value}`));
+  });
+
+  it.each(['web-api', 'webApi', 'web.a-pi'])('protects api from %s', async (other) => {
+    const found = await completeAt(peer('app: api|'), { files: { 'app/a.yaml': app(other) } });
+    expect(found).toMatchObject({ first: { filterText: 'api' }, labels: [other] });
   });
 
   it('finds a typed value that is known only once in the list', async () => {
@@ -549,7 +618,7 @@ describe('Enter in a value', () => {
   });
 
   it("keeps the file's words out of a selector, but not out of other labels", async () => {
-    expect((await completeAt(service(' {app: green|}'))).first?.label).toBe('green');
+    expect((await completeAt(service(' {app: green|}'))).first).toMatchObject(HIDDEN_ROW);
     const field = '{nodeSelectorTerms: [{matchFields: [{key: metadata.name, values: [n|]}]}]}';
     const volume = `${head('v1', 'PersistentVolume')}  nodeAffinity: {required: ${field}}\n`;
     expect((await completeAt(volume)).first?.label).toBe('n');
