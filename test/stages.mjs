@@ -75,6 +75,7 @@ export const EACH_COMMIT = [
   stage('format', [], ['npm', 'run', 'fmt:check']),
   stage('generated', [], node('generate/run.mjs', '--check')),
   stage('unused', ['generated'], node('test/unused.mjs')),
+  stage('typing', ['package'], node('test/corpus/completion/typing.mjs')),
 ];
 
 /** What `--all` adds: other systems, other releases, DuckDB, other projects' manifests, and the floors of coverage. */

@@ -14,8 +14,8 @@ const POLL_MS = 200;
 const MAX_POLLS = 300;
 /** A list that stays incomplete for this long is final. */
 const MAX_RETRIES = 30;
-/** `CompletionItemKind.Value` of the protocol. */
-const VALUE_KIND = 12;
+/** A place whose list is incomplete until the workspace is read. */
+const NEEDS_WORKSPACE = `apiVersion: v1\nkind: Service\nspec:\n  selector:\n    zzzzzz${CURSOR}`;
 
 /** Installs the editor of VS Code into the cache, and returns its matcher. */
 async function loadMatcher() {
@@ -38,7 +38,7 @@ function cursorIn(text) {
 }
 
 /** As `CompletionModel` does: the best match of the typed text first, and then by `sortText`. */
-function inEditorOrder(items, before) {
+export function inEditorOrder(items, before) {
   const options = { firstMatchCanBeWeak: false, boostFullMatch: true };
   const scored = items.flatMap((item) => {
     const typed = before.slice(item.textEdit.range.start.character).trimStart();
@@ -60,17 +60,18 @@ export function accept(text, { textEdit: { range, newText } }) {
   return text.slice(0, start) + newText + CURSOR + text.slice(end + CURSOR.length);
 }
 
+/** Resolves when the server has read the workspace. Without `helm`, it renders no chart. */
 export async function startEditor(program, helm, root) {
-  const server = spawn(process.execPath, [program, 'lsp', '--helm'], {
+  const server = spawn(process.execPath, [program, 'lsp', ...(helm ? ['--helm'] : [])], {
     stdio: ['pipe', 'pipe', 'inherit'],
-    env: { ...process.env, PATH: dirname(helm) + delimiter + process.env.PATH },
+    env: helm && { ...process.env, PATH: dirname(helm) + delimiter + process.env.PATH },
   });
   const rpc = createMessageConnection(server.stdout, server.stdin);
   rpc.onClose(() => rpc.dispose());
   const workspaceFolders = [{ uri: pathToFileURL(root).href, name: 'replay' }];
   rpc.onRequest((method) => (method === 'workspace/workspaceFolders' ? workspaceFolders : null));
   rpc.listen();
-  await rpc.sendRequest('initialize', {
+  const { capabilities } = await rpc.sendRequest('initialize', {
     processId: process.pid,
     rootUri: null,
     workspaceFolders,
@@ -96,10 +97,22 @@ export async function startEditor(program, helm, root) {
     else await notify('didOpen', file, { languageId: 'yaml', text });
     open.add(file);
   }
+  const close = (file) => open.delete(file) && notify('didClose', file);
+  async function list(file, text) {
+    await write(file, text.replace(CURSOR, ''));
+    const { line, character } = cursorIn(text);
+    return request('completion', file, { line, character });
+  }
+
+  const scratch = join(root, 'unsaved.yaml');
+  while ((await list(scratch, NEEDS_WORKSPACE)).isIncomplete) await pause(POLL_MS);
+  await close(scratch);
 
   return {
     write,
-    close: (file) => open.delete(file) && notify('didClose', file),
+    close,
+    list,
+    triggers: capabilities.completionProvider.triggerCharacters,
     /** Waits until Helm has rendered a template, or the server says why it has not. */
     async waitForRender(file, position) {
       for (let polls = 0; polls < MAX_POLLS; polls++, await pause(POLL_MS)) {
@@ -113,9 +126,8 @@ export async function startEditor(program, helm, root) {
       const { before, ...position } = cursorIn(text);
       for (let retries = 0; ; retries++, await pause(POLL_MS)) {
         const { isIncomplete, items } = await request('completion', file, position);
-        // A list of values stays incomplete if it has a guess. Its keys were asked for before.
-        const hasValues = items[0]?.kind === VALUE_KIND;
-        if (!isIncomplete || hasValues || items.length >= 100 || retries === MAX_RETRIES)
+        // A list that protects the typed text always stays incomplete.
+        if (!isIncomplete || items[0]?.preselect || items.length >= 100 || retries === MAX_RETRIES)
           return inEditorOrder(items, before);
       }
     },

@@ -1,0 +1,104 @@
+// Types a line key by key, and follows VS Code's list of suggestions with its default settings: when
+// it opens, when it asks the server again, and when it shows the words of the document instead.
+import { accept, inEditorOrder } from './editor.mjs';
+import { CURSOR } from './selectors.mjs';
+
+/** In YAML, a word is a decimal number or has no punctuation but `_`. */
+const WORD = /-?\d*\.\d\w*|[^\s!-/:-@[-^`{-~]+/g;
+const CLOSERS = { '"': '"', "'": "'", '{': '}', '[': ']', '(': ')' };
+
+const NO_ROWS = { items: [], isIncomplete: false };
+
+export const withoutExtension = { triggers: [], list: () => NO_ROWS };
+
+class Typist {
+  /** The open list: its `items`, the rows that are `shown`, and where its word began. */
+  session;
+  /** What the editor has closed behind the cursor. */
+  closers = '';
+
+  constructor(server, above, indent, below) {
+    Object.assign(this, { server, above, typed: indent, below });
+  }
+
+  get text() {
+    return this.above + this.typed + CURSOR + this.closers + this.below;
+  }
+
+  /** The word that ends at the cursor, which may be empty. */
+  get word() {
+    const last = [...this.typed.matchAll(WORD)].at(-1)?.[0] ?? '';
+    const text = this.typed.endsWith(last) ? last : '';
+    return { text, start: this.typed.length - text.length, opensList: Number.isNaN(Number(text)) };
+  }
+
+  async press(key) {
+    this.closers =
+      this.closers[0] === key ? this.closers.slice(1) : (CLOSERS[key] ?? '') + this.closers;
+    this.typed += key;
+    const { session, word, server } = this;
+    if (server.triggers.includes(key) && !word.opensList) {
+      const list = await server.list(this.text);
+      this.open(list.items.length === 0 && session?.hasWords ? session : list);
+    } else if (session === undefined) await this.openIfInWord();
+    else if (word.text !== '' && word.start > session.start) {
+      // In a new word the editor keeps the rows that it has, even those of an incomplete list.
+      if (word.opensList) await this.reopen(session);
+    } else if (session.isIncomplete && word.text !== '') this.open(await server.list(this.text));
+    else {
+      this.open(session, session.start);
+      if (this.session === undefined) await this.openIfInWord();
+    }
+  }
+
+  async reopen(session) {
+    const list = session.hasWords ? await this.server.list(this.text) : NO_ROWS;
+    this.open(list.items.length > 0 ? list : session);
+  }
+
+  async openIfInWord() {
+    if (!this.word.opensList) return;
+    const list = await this.server.list(this.text);
+    this.open(list.items.length > 0 ? list : this.documentWords());
+  }
+
+  open(list, start = this.word.start) {
+    const shown = inEditorOrder(list.items, this.typed);
+    const column = list.column ?? this.typed.length;
+    this.session = shown.length > 0 ? { ...list, shown, start, column } : undefined;
+  }
+
+  documentWords() {
+    const line = this.above.split('\n').length - 1;
+    const start = { line, character: this.word.start };
+    const range = { start, end: { line, character: this.typed.length } };
+    const items = [...new Set(this.text.replace(CURSOR, '').match(WORD))]
+      .filter((word) => word !== this.word.text && Number.isNaN(Number(word)))
+      .map((label) => ({ label, sortText: label, textEdit: { range, newText: label } }));
+    return { items, isIncomplete: false, hasWords: true };
+  }
+
+  /** The line after the first row is accepted, which also replaces what was typed since it came. */
+  accepted() {
+    const { shown, column } = this.session;
+    const { range, newText } = shown[0].textEdit;
+    const end = { ...range.end, character: range.end.character + this.typed.length - column };
+    const text = accept(this.text, { textEdit: { range: { ...range, end }, newText } });
+    return text.slice(this.above.length, text.length - this.below.length).replace(CURSOR, '');
+  }
+}
+
+/**
+ * Types `line` between `above` and `below`, and presses Enter. `server` has the `triggers`, and a `list`
+ * for a text with a cursor. Returns what Enter did, and the line after it.
+ */
+export async function typeLine(server, above, line, below) {
+  const [indent] = /^ */.exec(line);
+  const typist = new Typist(server, above, indent, below);
+  for (const key of line.slice(indent.length)) await typist.press(key);
+  const { session } = typist;
+  if (session === undefined) return { outcome: 'new line', result: line };
+  const result = typist.accepted();
+  if (result !== line) return { outcome: session.hasWords ? 'word' : 'changed', result };
+  return { outcome: session.shown.length > 1 ? 'second Enter' : 'swallowed', result };
+}
