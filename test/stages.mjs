@@ -53,10 +53,8 @@ export const EACH_COMMIT = [
   get('kubernetes'),
   get('helm'),
   get('client-go', ['get-oracle']),
-  tests('e2e', ['package', 'get-etcd', 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
+  tests('e2e', [...onKubernetes, 'get-vscode', 'get-helm'], node('test/e2e/run.mjs'), {
     shortened: quick,
-    // With `--all`, one test runs kubectl.
-    after: ['get-kubernetes'],
   }),
   vitest('processes', ['package', 'get-etcd'], projects('store', 'fault', 'cli', 'lsp'), {
     shortened: quick,

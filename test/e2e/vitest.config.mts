@@ -7,9 +7,9 @@ import { v8Flags } from '../support/v8Flags.mjs';
 
 const withPictures = process.env['PICTURES'] === '1';
 
-/** What each commit runs: the main features, Secrets and workspace trust. */
+/** What each commit runs: the first list on a cluster, the main features, Secrets and workspace trust. */
 const MAIN_FILES =
-  '{smoke,package,tokens,status,queryFiles,manifests,closedFiles,helm,secrets,workspaceTrust}.test.ts';
+  '{smoke,package,ownCluster,tokens,status,queryFiles,manifests,closedFiles,helm,secrets,workspaceTrust}.test.ts';
 
 function chosenFiles(): string {
   if (process.env['TEST_RELEASES'] === 'others') return 'smoke.test.ts';

@@ -17,6 +17,8 @@ export { newestVSCode, vscodeVersions };
 export interface SuiteOptions extends FolderOptions {
   /** With `false`, reuses the previous suite's window, without its editors and connection. */
   readonly newWindow?: false;
+  /** Starts another VS Code, which has none of the state that other suites have stored. */
+  readonly newProfile?: true;
   /** Packages of other extensions that run beside ours. */
   readonly neighbours?: () => Promise<readonly string[]>;
   /** Called before VS Code opens, for values that are known only then, such as server ports. */
@@ -113,7 +115,7 @@ export function describeVSCode(
       requireOrSkip(`VS Code ${version}`, findCodeServer(version), outcome) ||
       requireOrSkip('Chromium', findChromium(), outcome);
     describe.skipIf(missing)(`${options.name}, in VS Code ${version}`, () => {
-      const isShared = version === newestVSCode && !options.neighbours;
+      const isShared = version === newestVSCode && !options.neighbours && !options.newProfile;
       let workbench: Workbench | undefined;
 
       beforeAll(async () => {
