@@ -128,13 +128,13 @@ export const walkthroughs = [
   walkthrough(
     'firstList',
     'Get started with etcd LIST Explorer',
-    'See what a list costs etcd, read a continue token, and check your selectors. A kubeconfig is enough.',
+    'See what a list costs etcd. A kubeconfig is enough.',
     FIRST_STEPS,
   ),
   walkthrough(
     'diagnosis',
     'Diagnose a cluster with etcd LIST Explorer',
-    'Find out who serves a list, who loads your cluster, what fills etcd, and what an error means.',
+    'Find out who loads your cluster, and what fills etcd.',
     DIAGNOSIS_STEPS,
   ),
 ];
