@@ -203,6 +203,12 @@ describeHelm('compared with plain Helm', (helm) => {
     expect((await lint(files)).message).toContain('Found with a=[].');
   });
 
+  it('warns of a template that fails with an empty list', async () => {
+    const template = budget('if not .Values.a', 'app: {{ .Values.no.such }}');
+    const { findings } = await lint({ 'values.yaml': 'a: [b]', 'templates/a.yaml': template });
+    expect(findings.map(({ code }) => code)).toContain('template-fails');
+  });
+
   it('names the missing dependencies once, and leaves their Pods to them', async () => {
     const { found, notes } = await lint({
       'Chart.yaml': `${METADATA}dependencies: [{ name: cache, version: &v 1.0.0 }, { name: db, version: *v }]`,

@@ -48,6 +48,18 @@ describe("a workload's selector", () => {
     expect(texts(workload('web', labels, EMPTY))[0]).toBe(wanted);
   });
 
+  it("is filled from the render, although a helper fills in the chart's version", () => {
+    const path = resolve('/shop/templates/web.yaml');
+    const { summary } = new ManifestFile(workload('web', 'app: a, chart: a-1.2.0')).analyze();
+    const labelTemplates = new Map([['chart', 'a-{{ .Chart.Version }}']]);
+    const objects = summary!.objects.map((it) => ({ ...it, anyRelease: 'r', labelTemplates }));
+    const index = new ObjectIndex();
+    index.set(path, { objects, editedKeys: [] });
+    const text = workload('"{{ .name }}"', '{{- include "labels" . | nindent 8 }}', EMPTY);
+    const context = new ManifestFile(text.replace('‸', '')).completionContextAt(text.indexOf('‸'));
+    expect(offeredLabels(context!, [{ index, path }])[0]?.text).toBe('app: a');
+  });
+
   it('gets a bare matchLabels if no label names it', () => {
     expect(texts(workload('web', 'team: red', '  selector:\n    ‸\n'))).toEqual(['matchLabels:']);
   });
