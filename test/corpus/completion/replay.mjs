@@ -6,15 +6,7 @@ import { parseArgs } from 'node:util';
 import { root as project } from '../../../scripts/setup.mjs';
 import { findHelm, newestHelm } from '../../helm/helm.mjs';
 import { accept, startEditor } from './editor.mjs';
-import {
-  CURSOR,
-  draw,
-  groupBy,
-  isAnswerable,
-  isRight,
-  questionsFor,
-  readFolder,
-} from './selectors.mjs';
+import { CURSOR, draw, groupBy, isRight, questionsFor, readFolder } from './selectors.mjs';
 import { checkManifests, checkTemplates } from './validity.mjs';
 
 const USAGE = `Usage: node test/corpus/completion/replay.mjs [OPTIONS] FOLDER...
@@ -59,8 +51,7 @@ async function askAbout(editor, selector) {
     const texts = items.filter((item) => !isTyped(item)).map(({ textEdit }) => textEdit.newText);
     const rank = texts.findIndex((each) => isRight(each, question, selector)) + 1;
     const place = { folder: basename(root), file, line: line + 1, name };
-    const answerable = isAnswerable(question, selector);
-    const row = { ...place, type, kind, ...asked, answerable, rank, first: texts[0] };
+    const row = { ...place, type, kind, ...asked, rank, first: texts[0] };
     rows.push(row);
     // Two letters only filter the same items.
     for (const item of asked.variant === 'two letters' ? [] : items.slice(0, +options.accept)) {
@@ -133,26 +124,16 @@ for (const [chart, all] of groupBy(trials, ({ selector }) => selector.chart)) {
 }
 if (options.rows) writeFileSync(options.rows, rows.map((it) => `${JSON.stringify(it)}\n`).join(''));
 
-const plain = rows.filter(({ variant }) => variant === '');
-const scored = plain.filter(({ answerable }) => answerable);
-const unanswerable = plain.filter(({ answerable }) => !answerable);
-console.log(`${drawn.length} of ${chosen.length} selectors, ${scored.length} scored questions`);
-console.log(`${unanswerable.length} more have an answer that is in no file or standard label\n`);
+const scored = rows.filter(({ variant }) => variant === '');
+console.log(`${drawn.length} of ${chosen.length} selectors, ${scored.length} scored questions\n`);
 const tables = { selector: 'kind', file: 'type', folder: 'folder' };
 for (const [title, field] of Object.entries(tables)) {
   const groups = groupBy(scored, (row) => row[field]);
   printScores(title, groups);
 }
-const byQuestion = groupBy(
-  rows.filter(({ answerable }) => answerable),
-  ({ part, variant }) => (variant ? `${part}, ${variant}` : part),
-);
+const byQuestion = groupBy(rows, ({ part, variant }) => (variant ? `${part}, ${variant}` : part));
 printScores('question', byQuestion);
-printScores('score', [
-  ['answerable', scored],
-  ['not answerable', unanswerable],
-  ['all', plain],
-]);
+printScores('score', [['all', scored]]);
 
 const byVerdict = groupBy(trials, ({ verdict }) => verdict);
 const counts = ['valid', 'invalid', 'not checked'].map(

@@ -109,20 +109,15 @@ function* labelledObjects(text) {
   }
 }
 
-const wordsOf = (text) => text.match(/[\w./-]+/g) ?? [];
-
 /** Copies of a selector count once. `lot` is its place in the draw. */
 export function readFolder(root, seed) {
   const selectors = new Map();
   const objects = [];
-  /** How often the files have each word. */
-  const words = new Map();
   const files = readdirSync(root, { recursive: true, withFileTypes: true })
     .filter((each) => each.isFile() && /\.ya?ml$/.test(each.name))
     .map((each) => join(each.parentPath, each.name));
   for (const file of files.sort()) {
     const text = readFileSync(file, 'utf8').replaceAll('\r', '');
-    for (const word of wordsOf(text)) words.set(word, (words.get(word) ?? 0) + 1);
     const above = /^(.*)[\\/]templates[\\/]/.exec(file)?.[1];
     const chart = above && existsSync(join(above, 'Chart.yaml')) ? above : undefined;
     const isBuilt = [dirname(file), dirname(dirname(file))].some(
@@ -138,7 +133,7 @@ export function readFolder(root, seed) {
         const before = documents.slice(0, index).join('');
         const after = documents.slice(index + 1).join('');
         const line = before.split('\n').length - 1 + found.at;
-        const place = { root, file, line, type, chart, text, before, lines, after, objects, words };
+        const place = { root, file, line, type, chart, text, before, lines, after, objects };
         if (!selectors.has(id)) selectors.set(id, { ...found, ...place, lot });
       }
     }
@@ -199,26 +194,6 @@ function selectedBy(text, { objects, chart, kind, owner, namespace }) {
     .filter((each) => labels.every(([key, value]) => String(each.labels[key]) === value))
     .map(({ name }) => String(name));
   return [...new Set(names)].sort((a, b) => a.localeCompare(b)).join();
-}
-
-/** The keys that Kubernetes defines for Nodes and namespaces, and their fixed values. */
-const STANDARD_WORDS = [
-  /^(?:beta\.)?kubernetes\.io\/(?:os|arch|hostname|instance-type|metadata\.name)$/,
-  /^(?:topology|failure-domain\.beta|node|pod-security)\.kubernetes\.io\//,
-  /^node-role\.kubernetes\.io\/(?:control-plane|master)$/,
-  /^(?:linux|windows|amd64|arm64|ppc64le|s390x|privileged|baseline|restricted)$/,
-  /^(?:default|kube-system|kube-public|kube-node-lease)$/,
-];
-
-/** False if a word of the answer is neither elsewhere in the files nor standard. Templates are not judged. */
-export function isAnswerable({ wanted }, { words, kind }) {
-  const needed = wordsOf(wanted.replace(/^.*\{\{.*$| #.*/gm, ''));
-  const mayBeStandard = ['node', 'namespace', 'topologyKey'].includes(kind);
-  return needed.every(
-    (word) =>
-      words.get(word) > needed.filter((each) => each === word).length ||
-      (mayBeStandard && STANDARD_WORDS.some((pattern) => pattern.test(word))),
-  );
 }
 
 /**
