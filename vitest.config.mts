@@ -12,6 +12,9 @@ type Options = TestProjectInlineConfiguration['test'];
 /** Keeps tests, and the programs that they start, away from the developer's own clusters. */
 const noKubeconfig = { KUBECONFIG: join(import.meta.dirname, 'no-kubeconfig'), KUBERC: 'off' };
 
+/** Printed commands are quoted alike, whatever the developer's shell is. */
+const env = { ...noKubeconfig, ETCD_LIST_SHELL: 'sh' };
+
 /** Tests whose files share a process: each of them undoes what it changes. */
 const project = (name: string, include: string[], seconds: number, options?: Options) => ({
   test: {
@@ -19,8 +22,7 @@ const project = (name: string, include: string[], seconds: number, options?: Opt
     include,
     isolate: false,
     execArgv: v8Flags,
-    // Printed commands are quoted alike, whatever the developer's shell is.
-    env: { ...noKubeconfig, ETCD_LIST_SHELL: 'sh' },
+    env,
     setupFiles: 'test/support/propertySeed.ts',
     testTimeout: seconds * 1000,
     hookTimeout: seconds * 1000,
@@ -47,6 +49,9 @@ const mocking = unitTestsWith('vi.mock(');
 const slow = 'test/{unit,vectors}/**/*.slow.test.ts';
 const isQuick = process.env['TEST_SIZE'] === 'quick';
 const leftOut = isQuick ? [slow] : [];
+
+/** `npm test` draws a sample of these faults, in processes that have loaded the source already. */
+const sweeps = 'test/fault/sweep/*.test.ts';
 
 /** These have a small input in `npm test`, and a large one in the `large` stage of `--all`. */
 const sized = [...unitTestsWith('support/testSize'), 'test/vectors/embedded.test.ts'];
@@ -92,7 +97,9 @@ export default defineConfig({
     // Compiles a source again only when it has changed since the last run in this folder, once for all projects.
     experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache },
     projects: [
-      project('unit', ['test/unit/**/*.test.ts'], 60, { exclude: [...mocking, linux, ...leftOut] }),
+      project('unit', ['test/unit/**/*.test.ts', sweeps], 60, {
+        exclude: [...mocking, linux, ...leftOut],
+      }),
       project('mocked', mocking, 60, { ...isolated, exclude: leftOut }),
       project('linux', [linux], 60, isolated),
       project('large', large, 160, { exclude: mocking }),
@@ -104,7 +111,11 @@ export default defineConfig({
       project('install', ['test/install/install.test.ts'], 300),
       project('windows', ['test/install/windows.test.ts'], 300),
       project('store', ['test/store/**/*.test.ts'], 180, { globalSetup: sharedEtcd }),
-      project('fault', ['test/fault/**/*.test.ts'], 160, programsWithEtcd),
+      project('fault', ['test/fault/**/*.test.ts'], 160, {
+        ...programsWithEtcd,
+        exclude: [sweeps],
+      }),
+      project('sweep', [sweeps], 300, { env: { ...env, SWEEP: 'all' } }),
       project('cli', ['test/cli/**/*.test.ts'], 160, programsWithEtcd),
       project('lsp', ['test/lsp/**/*.test.ts'], 160, programsWithEtcd),
       project('cluster', ['test/cluster/**/*.test.ts'], 160, onCluster(kubernetesRelease)),

@@ -62,6 +62,7 @@ export const EACH_COMMIT = [
   vitest('large', [], projects('large', 'large-mocked'), { shortened: quick }),
   tests('quick', ['package'], ['.ci/with-node', '20.19', 'npm', 'test'], { env: quick }),
   vitest('panel', ['package'], ['--config', 'test/webview/vitest.config.mts']),
+  vitest('sweep', ['package', 'get-etcd'], projects('sweep')),
   vitest('referee', ['get-etcd', 'get-oracle'], projects('referee')),
   vitest('cluster', [...onKubernetes, ...clients], projects('cluster')),
   vitest('drill', [...onKubernetes, 'get-helm'], projects('drill')),
