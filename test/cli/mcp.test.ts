@@ -290,18 +290,21 @@ describe('the tools on an API server of 1.30 with 300,000 Pods', () => {
       metadata: {},
       items: [{ metadata: { name: 'a' } }],
     },
-    '/api/v1/pods': {
-      apiVersion: 'v1',
-      kind: 'PodList',
-      metadata: { resourceVersion: '7', continue: 'x', remainingItemCount: 300_000 },
-      items: [{ metadata: { namespace: 'a', name: 'p', annotations: { a: 'x'.repeat(5000) } } }],
-    },
   };
+  const pod = { metadata: { namespace: 'a', name: 'p', annotations: { a: 'x'.repeat(5000) } } };
+  const fullPage = (limit: number) => ({
+    apiVersion: 'v1',
+    kind: 'PodList',
+    metadata: { resourceVersion: '7', continue: 'x', remainingItemCount: 300_000 },
+    items: Array.from({ length: limit }, () => pod),
+  });
   const kubeconfig = join(folder, 'kubeconfig');
 
   async function start() {
     const server = await startFakeApiServer(({ url = '' }, response) => {
-      const reply = replies[url.split('?')[0]!];
+      const { pathname, searchParams } = new URL(url, 'https://server.invalid');
+      const limit = Number(searchParams.get('limit') ?? 1);
+      const reply = pathname === '/api/v1/pods' ? fullPage(limit) : replies[pathname];
       response.writeHead(reply ? 200 : 404).end(JSON.stringify(reply ?? { kind: 'Status' }));
     });
     writeFileSync(kubeconfig, kubeconfigText({ server: server.url }));
