@@ -1,8 +1,10 @@
 /** What the explorer view shows, without a tie to VS Code. */
 import { describeCut } from '#common/text/prefixCut';
+import { describeFailedGroups } from '#common/text/failedGroups';
 import { withoutQuotes } from '#common/text/keyPrefix';
 import { plainText } from '#common/text/escape';
 import { bytesText, thousands, counted } from '#common/text/numbers';
+import { asSentence } from '#common/text/sentences';
 import { MAX_LEVEL_ENTRIES, type KeyLevel, type StoredResource } from '#protocol/explorer';
 import { defaultQuery, type ListQuery } from '#protocol/model';
 import type { QueryToExplain } from '#protocol/queryToExplain';
@@ -149,8 +151,10 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
     ranked.length <= shown + 1
       ? ranked
       : [...ranked.slice(0, shown), { kind: 'more', nodes: ranked.slice(shown) }];
-  const cut = stored[0]?.cut;
+  const { cut, failedGroups } = stored[0] ?? {};
   if (cut) rows.push({ kind: 'message', text: `There are ${describeCut(cut)}.` });
+  if (failedGroups)
+    rows.push({ kind: 'message', text: asSentence(describeFailedGroups(failedGroups)) });
   return isCounted ? rows : [note, ...rows];
 }
 

@@ -14,6 +14,8 @@ export interface StoredResource {
   readonly namespaced: boolean;
   /** Set on the first resource if etcd has more prefixes than were read. */
   readonly cut?: PrefixCut;
+  /** Set on the first resource if an API server's discovery failed for some groups. Untrusted text. */
+  readonly failedGroups?: readonly string[];
 }
 
 export interface StoredNamespace {

@@ -1,6 +1,7 @@
 /** `resources`: how many objects each resource has. */
 import { compareBytes, concatBytes, utf8 } from '#common/bytes';
 import { cellText } from '#common/text/escape';
+import { describeFailedGroups } from '#common/text/failedGroups';
 import { UNKNOWN } from '#common/text/figures';
 import { counted, thousands } from '#common/text/numbers';
 import { describeCut } from '#common/text/prefixCut';
@@ -27,9 +28,10 @@ export function runResources(plan: ResourcesPlan, context: Context): Promise<voi
     notes.clearStatus();
     if (resources.length === 0) return noteEmptyRoot(source, context);
     const hasKeys = source.cannot.keys === undefined;
-    await rows.write(resourceTable(resources.toSorted(byKey), hasKeys, rows.isTTY));
+    const shown = hasKeys ? resources : resources.filter(({ keys }) => keys !== 0);
+    await rows.write(resourceTable(shown.toSorted(byKey), hasKeys, rows.isTTY));
     if (hasKeys) printReads(resources, context);
-    else note(context, resources.some(({ keys }) => keys !== undefined) ? FROM_METRICS : NO_COUNTS);
+    else printServedNotes(resources, resources.length - shown.length, context);
   });
 }
 
@@ -49,6 +51,13 @@ function printReads(resources: readonly CountedResource[], context: Context): vo
   context.notes.line(
     `${counted(resources.length, 'prefix', 'prefixes')}, counted with keys-only reads`,
   );
+}
+
+function printServedNotes(all: readonly CountedResource[], empty: number, context: Context): void {
+  const failedGroups = all[0]?.failedGroups;
+  if (failedGroups) warn(context, describeFailedGroups(failedGroups));
+  note(context, all.some(({ keys }) => keys !== undefined) ? FROM_METRICS : NO_COUNTS);
+  if (empty > 0) note(context, `not shown: ${counted(empty, 'resource')} with a count of 0`);
 }
 
 function scopeText({ namespaced, details }: CountedResource): string {

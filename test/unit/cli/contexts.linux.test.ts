@@ -51,6 +51,18 @@ describe('--context', () => {
     ]);
   });
 
+  it('counts the resources that it hides because their metric is 0', async () => {
+    const served = { resources: [{ name: 'pods' }, { name: 'nodes' }] };
+    const counts = ['{resource="pods"} 0', '{resource="nodes"} 3'];
+    const { printed, said } = await run(
+      `case "$*" in */metrics*) ${scrape(counts.map((each) => `apiserver_storage_objects${each}`))}
+      ;; */apis*) echo '{"groups":[]}';; *) echo '${JSON.stringify(served)}';; esac`,
+      ...['resources', '--context=a'],
+    );
+    expect(printed).toMatch(/^RESOURCE.*\nnodes +3 .*\n$/);
+    expect(said).toContain('note: not shown: 1 resource with a count of 0');
+  });
+
   it('does not count Secrets with kubectl, which would fetch one', async () => {
     const served = { resources: [{ name: 'secrets', kind: 'Secret', verbs: ['list'] }] };
     const { printed, said } = await run(

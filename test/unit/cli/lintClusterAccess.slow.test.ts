@@ -110,12 +110,25 @@ it('fails on a list whose tokens form a ring', async () => {
   expect(pages).toBe(3);
 });
 
+it.each([
+  ['/pods', 503, 1],
+  ['/services', 500, 1],
+  ['/pods', 403, 0],
+  ['/podmonitors', 500, 0],
+  ['/podmonitors', 503, 0],
+  ['/podmonitors', 502, 1],
+])('if %s answers %d, exits with %d', async (path, status, exitCode) => {
+  const { code, output } = await lint(failing(path, status));
+  expect(code, output).toBe(exitCode);
+  expect(output).toContain(exitCode === 0 ? 'Not checked' : `${path} in context prod: ${status}`);
+});
+
 const fileWith = (...objects: object[]): string =>
   write({ 'all.yaml': objects.map((each) => stringify(each)).join('---\n') });
 
 it.each([
   ['/deployments', 403, 'Deployment', 'deployments.apps, since you may not list them'],
-  ['/services', 500, 'Service', 'services, since the server failed to list them'],
+  ['/services', 404, 'Service', 'services, since the server failed to list them'],
   ['/monitoring.coreos.com/v1', 503, 'PodMonitor', 'podmonitors.monitoring.coreos.com'],
 ])('warns on the object of a file if %s answers %d', async (path, status, kind, text) => {
   const file = fileWith(cart, service('cart', { app: 'cart' }), monitor);

@@ -320,13 +320,17 @@ export class ApiServerSource implements Source {
     );
   }
 
-  /** Has counts only if the user may read the metrics. Then it leaves out empty resources, as etcd does. */
+  /** Has counts only if the user may read the metrics. Fails without the core group. */
   async resources(signal: AbortSignal): Promise<StoredResource[]> {
+    const discovery = new Discovery(this.getter(signal));
     const [served, scrape] = await Promise.all([
-      new Discovery(this.getter(signal)).listableResources(),
+      discovery.listableResources(),
       this.scrape(signal).catch(() => undefined),
     ]);
     signal.throwIfAborted();
+    const coreError = discovery.failedGroups.get('');
+    if (coreError) throw coreError;
+    const failedGroups = [...discovery.failedGroups.keys()].sort();
     const all = served.map((definition): StoredResource => {
       const resource = definitionName(definition);
       const { keys, bytes } = scrape?.stored.get(resource) ?? {};
@@ -339,8 +343,8 @@ export class ApiServerSource implements Source {
       };
     });
     return all
-      .filter(({ keys }) => keys !== 0)
-      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || rank(a) - rank(b));
+      .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || rank(a) - rank(b))
+      .map((each, i) => (i === 0 && failedGroups.length > 0 ? { ...each, failedGroups } : each));
   }
 
   async resourceNames(signal: AbortSignal): Promise<ResourceNames> {
@@ -355,7 +359,7 @@ export class ApiServerSource implements Source {
   ): Promise<string[]> {
     const discovery = new Discovery(this.getter(signal));
     const served = await discovery.listableResources();
-    for (const group of discovery.failedGroups) onFailedGroup?.(group);
+    for (const group of discovery.failedGroups.keys()) onFailedGroup?.(group);
     return served
       .map(definitionName)
       .filter((name) => findResource(name)?.resource.custom !== false)

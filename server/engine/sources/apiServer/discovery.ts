@@ -43,8 +43,8 @@ export class Discovery implements Catalog {
   /** The versions of each group, once `/apis` has been read. */
   private groups: ReadonlyMap<string, readonly GroupVersion[]> | undefined;
   private readonly resources = new Map<string, Promise<CustomDefinition[]>>();
-  /** The groups that were skipped, since their discovery failed. */
-  readonly failedGroups = new Set<string>();
+  /** The groups that were skipped, with the errors of their discovery. */
+  readonly failedGroups = new Map<string, ClusterError>();
   /** Resources that cannot be listed, such as `tokenreviews`. */
   private readonly unlistable = new Set<string>();
 
@@ -93,7 +93,7 @@ export class Discovery implements Catalog {
     const groups = ['', ...(await this.groupNames())].filter((each) => !isCustomGroup(each));
     const match = matchDefinitions(word, await this.readGroups(groups.filter(mayMatchGroup)));
     if (match !== undefined) return customTarget(match.definition, match.version, DEFAULT_ROOT);
-    const failed = [...this.failedGroups].filter(mayMatchGroup).sort(compareUtf8);
+    const failed = [...this.failedGroups.keys()].filter(mayMatchGroup).sort(compareUtf8);
     if (failed.length > 0) notice({ kind: 'failedGroups', groups: failed });
     return undefined;
   }
@@ -102,7 +102,7 @@ export class Discovery implements Catalog {
     return Promise.resolve(undefined);
   }
 
-  isReadFailure(error: unknown): boolean {
+  isReadFailure(error: unknown): error is ClusterError {
     return error instanceof ClusterError;
   }
 
@@ -130,7 +130,7 @@ export class Discovery implements Catalog {
           definitions.push(...(await this.readGroup(group)));
         } catch (error) {
           if (!this.isReadFailure(error)) throw error;
-          this.failedGroups.add(group);
+          this.failedGroups.set(group, error);
         }
       }
     };

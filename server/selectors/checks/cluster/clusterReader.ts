@@ -1,6 +1,7 @@
 /** Reads what the checks need from any source, in pages. It never reads a Secret or a ConfigMap. */
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { toPrintable } from '#engine/kube/print/printable';
+import { findResource } from '#engine/kube/resources/resources';
 import { cached } from '#selectors/language/cached';
 import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import { readPages, type ListPage } from '#engine/lists/pages';
@@ -68,7 +69,9 @@ export class ClusterReader {
   async countAll(): Promise<number> {
     let total = 0;
     await this.inParallel(await this.storedKinds(), async (kind) => {
-      const page = await this.list(kind, ALL, 1).catch((error: unknown) => void whyUnread(error));
+      const page = await this.list(kind, ALL, 1).catch(
+        (error: unknown) => void whyUnread(error, kind),
+      );
       total += page ? page.items.length + Number(page.remainingItemCount ?? 0) : 0;
     });
     return total;
@@ -187,7 +190,8 @@ export class ClusterReader {
       try {
         return await this.readAll(kind, namespace, most);
       } catch (error) {
-        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts) return whyUnread(error);
+        if (!isExpired(error) || restarts === CLUSTER_LIMITS.restarts)
+          return whyUnread(error, kind);
       }
     }
   }
@@ -261,13 +265,17 @@ const causeOf = (error: unknown): unknown =>
 const isExpired = (error: unknown): boolean =>
   isStoreError(causeOf(error), 'expired') || isStoreError(causeOf(error), 'expiredWithContinue');
 
-/** Throws an error that concerns the whole source. */
-function whyUnread(error: unknown): Unread['reason'] {
+/** Throws an error that concerns the whole source, such as a 503 for a built-in resource. */
+function whyUnread(error: unknown, { resource }: StoredKind): Unread['reason'] {
   if (isExpired(error)) return 'failed';
   const cause = causeOf(error);
-  if (cause instanceof StatusError && cause.status === 403) return 'forbidden';
-  // An aggregated API or a conversion webhook may be down, or a definition just deleted.
-  if (cause instanceof StatusError && [404, 500, 503].includes(cause.status)) return 'failed';
+  const status = cause instanceof StatusError ? cause.status : undefined;
+  if (status === 403) return 'forbidden';
+  // A definition may just have been deleted.
+  if (status === 404) return 'failed';
+  // An aggregated API or a conversion webhook may be down.
+  const isBuiltIn = findResource(resource)?.resource.custom === false;
+  if (!isBuiltIn && (status === 500 || status === 503)) return 'failed';
   if (isUnreadable(cause) || cause instanceof TargetError) return 'unreadable';
   throw error;
 }

@@ -103,6 +103,15 @@ it('says below the resources that more prefixes follow', async () => {
   ]);
 });
 
+it('names the groups whose discovery failed below the resources', async () => {
+  const { tree, lsp } = setup(connected);
+  lsp.answers['etcdList/storedResources'] = () => [{ ...pods, failedGroups: ['apps', 'a\nb'] }];
+  expect(await tree.getChildren(await first(tree))).toContainEqual({
+    kind: 'message',
+    text: 'The resources of apps, a\\nb are missing, because discovery failed for them.',
+  });
+});
+
 it('opens the overview of a clicked connection', async () => {
   const { tree } = setup(off);
   const [, closed] = await tree.getChildren();

@@ -1,7 +1,7 @@
 /** One request to an API server, and the work that several requests share. */
 import { once } from 'node:events';
 import type { Deadline } from './deadline';
-import { ClusterError } from './errors';
+import { ClusterError, type StatusError } from './errors';
 import type { KubectlOptions } from './kubectl';
 
 export interface ServerCallOptions extends Omit<KubectlOptions, 'onStderr'> {
@@ -50,8 +50,10 @@ export interface Call {
   readonly programs: StartedPrograms;
   /** Stays set if the login did not succeed. */
   isLoggingIn: boolean;
+  /** The replies that asked us to try again, until another reply comes. */
+  refusals: StatusError[];
   /** Restarts a timeout that counts silence. */
-  noteBytes(): void;
+  noteProgress(): void;
 }
 
 interface Run<T> {

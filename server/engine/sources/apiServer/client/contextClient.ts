@@ -1,6 +1,8 @@
 /** Reads the API server of a kubeconfig context: directly, or else through kubectl. */
 import { decodedText } from '#common/decodedText';
+import { MIN_BUSY_BYTES } from '#common/silence';
 import { cellText } from '#common/text/escape';
+import { counted } from '#common/text/numbers';
 import type { FoundContexts } from '#protocol/contexts';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
 import { Deadline } from './deadline';
@@ -38,7 +40,7 @@ export interface Limit {
 }
 
 interface Timeout extends Limit {
-  /** It limits the whole request. Otherwise it counts only the time in which nothing arrives. */
+  /** It limits the whole request. Otherwise it counts only silence, which includes a trickle. */
   readonly isTotal?: boolean;
 }
 
@@ -54,6 +56,8 @@ class TimedCall implements Call {
   readonly deadline: Deadline;
   readonly programs: StartedPrograms;
   isLoggingIn = false;
+  refusals: StatusError[] = [];
+  private bytesSinceProgress = 0;
 
   constructor(
     options: ClientOptions,
@@ -64,8 +68,15 @@ class TimedCall implements Call {
     this.programs = new StartedPrograms(options, this.deadline.signal);
   }
 
-  noteBytes(): void {
+  noteProgress(): void {
+    this.bytesSinceProgress = 0;
     if (this.timeout.isTotal !== true) this.deadline.restart();
+  }
+
+  /** A trickle counts as silence, or the read would never end. */
+  noteBytes(count: number): void {
+    this.bytesSinceProgress += count;
+    if (this.bytesSinceProgress >= MIN_BUSY_BYTES) this.noteProgress();
   }
 
   /** The error to throw in place of this one. */
@@ -73,11 +84,18 @@ class TimedCall implements Call {
     if (this.signal.aborted) return this.signal.reason;
     if (!this.deadline.hasExpired) return this.programs.withDetails(error);
     const { text, advice, isTotal } = this.timeout;
+    const end = `${text}${this.programs.details}. ${advice}`;
+    if (this.isLoggingIn) {
+      const message = `cannot read ${what}: the login did not finish in ${end}`;
+      return new ClusterError(message, { kind: 'timeout', duringLogin: true });
+    }
+    const refusal = this.refusals.at(-1);
+    if (refusal !== undefined) {
+      const times = counted(this.refusals.length, 'time');
+      return new StatusError(`${refusal.message} (refused ${times} in ${text})`, refusal);
+    }
     const fault = isTotal ? 'did not finish in' : 'stood still for';
-    return new ClusterError(`reading ${what} ${fault} ${text}${this.programs.details}. ${advice}`, {
-      kind: 'timeout',
-      duringLogin: this.isLoggingIn,
-    });
+    return new ClusterError(`reading ${what} ${fault} ${end}`, { kind: 'timeout' });
   }
 }
 
@@ -207,7 +225,7 @@ export class ContextClient {
         }
         call.deadline.pause();
         const fillsLink = size > LARGE_REPLY_BYTES && options.onStream === undefined;
-        for (const each of fillsLink ? this.calls : [call]) each.noteBytes();
+        for (const each of fillsLink ? this.calls : [call]) each.noteBytes(piece.length);
         yield piece;
         call.deadline.resume();
       }

@@ -88,7 +88,8 @@ export class HttpTransport {
       const maxRetries = options.noRetries === true ? 0 : MAX_RETRIES;
       const request = { path, accept, connection, maxRetries, onSend };
       const response = await this.sendWithRetries(request, call);
-      call.noteBytes();
+      call.refusals = [];
+      call.noteProgress();
       const body = readBody(response, signal);
       if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
@@ -123,7 +124,8 @@ export class HttpTransport {
       hasRenewed ||= renews;
       const seconds = renews ? 0 : retryAfterSeconds(response);
       if (seconds === undefined || retries === request.maxRetries) return response;
-      await shortOutput(readBody(response, signal));
+      const body = await shortOutput(readBody(response, signal));
+      if (!renews) call.refusals.push(statusError(this.cannotRead(request.path), response, body));
       await setTimeout(seconds * 1000, undefined, { signal });
     }
   }

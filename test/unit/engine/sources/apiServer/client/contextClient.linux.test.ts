@@ -341,11 +341,54 @@ describe('a timeout of 10 minutes', () => {
   it('does not end a reply whose headers and body keep arriving', async () => {
     const { start, pass } = await slowServer();
     const reply = await start('/pods');
-    for (const length of [0, 10, 10, 10]) {
+    for (const length of [0, 4096, 4096, 4096]) {
       pass(6);
       await reply.send(length);
     }
     expect(await reply.end()).toBe('complete');
+  });
+
+  it.each([
+    [1, /stood still/],
+    [2048, /^complete$/],
+  ])('needs 4 kB within the timeout: %d bytes every 4 minutes', async (length, outcome) => {
+    const { start, pass } = await slowServer();
+    const reply = await start('/pods');
+    await reply.send(4096);
+    for (let i = 0; i < 4; i++) {
+      pass(4);
+      await reply.send(length);
+    }
+    expect(await reply.end()).toMatch(outcome);
+  });
+
+  it('names the 429s if the time ends between the retries', async () => {
+    const { pass } = await slowServer();
+    const server = await serve((_, response, count) =>
+      count < 3 ? response.writeHead(429, { 'Retry-After': '0' }).end('busy') : undefined,
+    );
+    const reply = open({ timeout: { ...limit(MINUTE), text: '60 s' } })();
+    const failed = expect(reply).rejects.toMatchObject({
+      status: 429,
+      message:
+        'cannot read /api in context prod: 429 Too Many Requests: busy (refused 2 times in 60 s)',
+    });
+    await waitFor(() => server.requests[2]);
+    pass(1);
+    await failed;
+  });
+
+  it('does not blame a 429 for a later reply that stalls', async () => {
+    const { pass } = await slowServer();
+    await serve((_, response, count) =>
+      count === 1 ? response.writeHead(429, { 'Retry-After': '0' }).end() : response.write('{'),
+    );
+    let hasBegun = false;
+    const reply = open({ timeout: limit(MINUTE) })('/api', { onReply: () => (hasBegun = true) });
+    const failed = expect(reply).rejects.toThrow('stood still');
+    await waitFor(() => hasBegun);
+    pass(1);
+    await failed;
   });
 
   it('ends a reply that stops arriving, and does not send the request again', async () => {
@@ -362,14 +405,14 @@ describe('a timeout of 10 minutes', () => {
     const { start, pass } = await slowServer(true);
     const reply = await start('/pods');
     pass(6);
-    await reply.send(10);
+    await reply.send(4096);
     pass(6);
     expect(await reply.end()).toMatch(/did not finish in/);
   });
 
   it.each<[string, number, GetOptions, RegExp]>([
     ['does not count the wait behind a large reply', 100_000, {}, /^complete$/],
-    ['counts the wait beside a small reply', 1000, {}, /stood still/],
+    ['counts the wait beside a small reply', 10_000, {}, /stood still/],
     ['counts the wait beside a busy watch', 100_000, { onStream: () => undefined }, /stood still/],
   ])('%s', async (_, length, how, outcome) => {
     const { start, pass } = await slowServer();
@@ -867,9 +910,16 @@ describe('over TLS', () => {
   });
 
   it('times out on a silent plugin, without a terminal', async () => {
-    plugin({}, 'exec /bin/sleep 600');
+    const runs = plugin({}, 'exec /bin/sleep 600');
     await serveTls({ exec });
-    await expect(open({ timeout: limit(200) })()).rejects.toThrow('stood still for 200');
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const failed = expect(open({ timeout: limit(600_000) })()).rejects.toThrow(
+      'cannot read /api in context prod: the login did not finish in 600000. Raise it',
+    );
+    await waitFor(() => runs().length > 0);
+    vi.advanceTimersByTime(600_000);
+    await failed;
   });
 
   it('treats a silent server as an outage, but not a plugin that waits', async () => {
