@@ -8,6 +8,7 @@ import {
   type ServerCost,
   type UnknownCost,
 } from '#engine/sources/apiServer/serverCost';
+import { compactJson } from '#engine/kube/print/json';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ListOutcome } from '#engine/lists/run';
 import type { CommandError } from '#engine/lists/totals';
@@ -110,7 +111,7 @@ export class ServerReceipt {
   private printJson(counters: ServerCounters, rows: number, rest: object): void {
     const measured = { bytes: this.bytes, durationMs: Number(this.durationMs.toFixed(3)) };
     const line = { type: 'apiServer', requests: counters.requests(), rows, ...measured, ...rest };
-    this.context.notes.line(JSON.stringify(line));
+    this.context.notes.line(compactJson(line));
   }
 }
 

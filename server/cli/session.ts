@@ -6,6 +6,7 @@ import { bytesText } from '#common/text/numbers';
 import { EncryptionConfigError } from '#engine/kube/encryption/configFile';
 import { Encryption } from '#engine/kube/encryption/encryption';
 import type { ListEngine } from '#engine/lists/prepare';
+import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { createStoreMetrics, type StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { openSource, type ContextAddress, type SourceAddress } from '#engine/sources/openSource';
 import type { EtcdAccess, Source } from '#engine/sources/source';
@@ -140,6 +141,7 @@ export function contextAddress(plan: ContextPlan, context: Context): ContextAddr
         if (line !== lastLine) notes.line(line);
         lastLine = line;
       },
+      onWarning: showWarningsOnce((text) => warn(context, text)),
       timeout: {
         value: commandTimeoutMs,
         text: `${commandTimeoutMs / 1000} s`,

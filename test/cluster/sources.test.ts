@@ -34,6 +34,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['an API server does not show its keys', /, starting right after .*/g],
   ['the command that lists resources differs', /; "[\w -]+resources" lists .*/g],
   ['an API server has no history', /\. If it was deleted, .*/g],
+  ['only an API server sends warnings', /^warning: the API server says: .*\n/gm],
   ['an API server has no plain keys', /^If you mean etcd keys.*\n/gm],
   ['only a snapshot names its revisions', /(?<=^this revision is compacted).*/gm],
   ['the cluster keeps writing', /(?<=^ {2}revision |compacts revision |current: )\d+/gm],

@@ -63,7 +63,8 @@ function take(draft: Draft, body: Exclude<ListEvent['body'], { kind: 'request' |
       return;
     case 'notice':
       if (body.isProgress) draft.progressNote = body.text;
-      else draft.notices = [...draft.notices, body.text];
+      // Each page may bring the same warning of the API server.
+      else draft.notices = [...new Set([...draft.notices, body.text])];
   }
 }
 

@@ -1,6 +1,7 @@
 /** `get`: one page of a list, a list to its end, or one object. */
 import { ClusterError } from '#engine/sources/apiServer/client/errors';
 import { latin1 } from '#common/bytes';
+import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { SEARCH_LIMITS } from '#common/text/searchLimits';
 import { keyText } from '#engine/kube/print/keyText';
@@ -378,7 +379,7 @@ function continueLines(
 ): string[] {
   const start = lastKey === undefined ? 'at its start key' : `right after ${keyText(lastKey)}`;
   return [
-    `${style.bold(`${more}, continue token:`)} ${continueToken}`,
+    `${style.bold(`${more}, continue token:`)} ${cellText(continueToken)}`,
     `  revision ${resourceVersion}${cannot.keys === undefined ? `, starting ${start}` : ''}`,
     `  expires (410) once etcd compacts revision ${resourceVersion}`,
     `  next page: ${continueCommand(invocation, continueToken)}`,

@@ -109,6 +109,8 @@ export interface OpenOptions {
   /** Ask an API server for the rows of its `Table`. Whole objects may still come. */
   readonly asTable?: boolean;
   readonly onServedPage?: OnServedPage;
+  /** Called with each warning that an API server sends with the user's list, made safe to print. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /** The options for `runList`, and what only one kind of source has. */

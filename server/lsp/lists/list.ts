@@ -12,6 +12,7 @@ import { runList, type ListHandlers, type ListOutcome } from '#engine/lists/run'
 import type { TableColumns } from '#engine/kube/columns/tableColumns';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { emptyRootSentence } from '#engine/notices/requestFailures';
+import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { unreadableReason } from '#engine/notices/storeFailures';
 import type { Failure } from '#protocol/errors';
 import type { ListDone, ListParams, ListTotal, Taken, UnreadableEntry } from '#protocol/model';
@@ -298,6 +299,7 @@ async function openList(
     signal,
     engine: { clock, log, metrics, gates, guardUnlimitedReads: !params.confirmed },
     countsCost,
+    onWarning: showWarningsOnce((text) => events.notice(`Warning: ${text}`)),
     onServedPage: (page, done, arriving) => {
       if (done) served.addRequest(page);
       events.page(page, done, arriving);

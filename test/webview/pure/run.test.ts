@@ -492,3 +492,8 @@ it('drops a note of progress when the list ends, and keeps the other notes', () 
   const ended = afterRefusal(run, 'a', { code: 'etcd', sentence: 'Gone.' });
   expect(ended).toMatchObject({ progressNote: undefined, notices: ['found'] });
 });
+
+it('shows a note once, although each page brings it', () => {
+  const notices = [0, 1].map((seq) => event(seq, { kind: 'notice', text: 'old' }));
+  expect(afterEvents(fresh(), notices).notices).toEqual(['old']);
+});

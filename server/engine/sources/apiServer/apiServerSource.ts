@@ -44,7 +44,7 @@ import { describeScrape } from '../describe/describeScrape';
 import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery } from './discovery';
 import type { ScrapeOptions } from './scrapeServers';
-import { pageGetter, readNamespaces, readServedObject } from './smallReads';
+import { asksForMetadata, pageGetter, readNamespaces, readServedObject } from './smallReads';
 import { sparingSecrets } from './sparingSecrets';
 import { checkTokenOnServer } from './tokenOnServer';
 import { workOutPages, type CountingServer } from './workOutPages';
@@ -119,10 +119,13 @@ export class ApiServerSource implements Source {
   }
 
   /** Only for a list or a watch that the user asked for. */
-  private userGetter(signal: AbortSignal): GetPath {
+  private userGetter(signal: AbortSignal, onWarning?: OpenOptions['onWarning']): GetPath {
     return (path, options) => {
       const either = options?.signal ? AbortSignal.any([signal, options.signal]) : signal;
-      return this.observeReply(this.client.get(path, { ...options, signal: either }), either);
+      return this.observeReply(
+        this.client.get(path, { ...options, signal: either, onWarning }),
+        either,
+      );
     };
   }
 
@@ -228,9 +231,9 @@ export class ApiServerSource implements Source {
   }
 
   async open(list: PreparedList, options: OpenOptions): Promise<OpenList> {
-    const { signal, countsCost = false, onServedPage } = options;
+    const { signal, countsCost = false, onServedPage, onWarning } = options;
     const { clock } = this;
-    const getter = options.engine ? this.userGetter(signal) : this.getter(signal);
+    const getter = options.engine ? this.userGetter(signal, onWarning) : this.getter(signal);
     const get = countsCost ? onOneServer(getter) : getter;
     const readCost = countsCost
       ? await startCounting(get, list.target, { clock, signal })
@@ -242,6 +245,9 @@ export class ApiServerSource implements Source {
       clock,
       onServedPage,
     );
+    // Our own reads must stay small, and must not fetch whole Secrets.
+    store.served.mayAskForWhole =
+      options.engine !== undefined && asksForMetadata(list.request, options);
     // Our own reads bypass `getter`: if they fail, the connection is still good.
     const server: CountingServer = {
       get: sparingSecrets(this.client.get),

@@ -47,6 +47,8 @@ export class ApiServerStore implements PageStore<StoredValue> {
   requests = 0;
   end: PageEnd | undefined;
   hasShortPage = false;
+  /** Set it for a list of metadata, which some proxies refuse with 400. */
+  mayAskForWhole = false;
   private needsWholeObjects = false;
   private readonly sentTokens = new Set<string>();
 
@@ -116,6 +118,10 @@ export class ApiServerStore implements PageStore<StoredValue> {
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       if (isGet(request) && isMissingObject(error)) return undefined;
+      if (this.mayAskForWhole && this.requests === 1 && error.status === 400) {
+        this.needsWholeObjects = true;
+        return this.send(path, request);
+      }
       throw listError(error, this.list, request.continueToken);
     }
   }

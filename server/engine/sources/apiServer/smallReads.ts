@@ -19,17 +19,20 @@ const METADATA_ONLY =
 export const metadataOnlyRead =
   (get: GetPath): GetPath =>
   (path, options) =>
-    get(path, { ...options, accept: METADATA_ONLY });
+    get(path, { accept: METADATA_ONLY, ...options });
 
 const TABLE = 'application/json;as=Table;g=meta.k8s.io;v=v1,application/json';
 
+/** The server refuses to send one object as a list of metadata, and confirms a shard in it only since 1.38. */
+export const asksForMetadata = (request: ListRequest, wanted: OpenOptions): boolean =>
+  wanted.metadataOnly === true && !isGet(request) && !request.shardSelector;
+
 /** Asks for the smallest form of a list's pages that is enough. */
 export function pageGetter(get: GetPath, request: ListRequest, wanted: OpenOptions): GetPath {
-  // A table never confirms a shard, and a list of metadata only since 1.38.
-  if (request.shardSelector) return get;
-  if (wanted.asTable === true) return (path, options) => get(path, { accept: TABLE, ...options });
-  // The server refuses to send one object as a list of metadata.
-  return wanted.metadataOnly === true && !isGet(request) ? metadataOnlyRead(get) : get;
+  // A table never confirms a shard.
+  if (wanted.asTable === true && !request.shardSelector)
+    return (path, options) => get(path, { accept: TABLE, ...options });
+  return asksForMetadata(request, wanted) ? metadataOnlyRead(get) : get;
 }
 
 /** Empty for a user who may not list them, as in many shared clusters. */

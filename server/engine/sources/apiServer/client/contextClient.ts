@@ -50,6 +50,7 @@ export interface ClientOptions extends ServerCallOptions, SharedLoginOptions {
   readonly timeout: Timeout;
   /** Bytes of one reply, unpacked. */
   readonly byteBudget: Limit;
+  readonly onWarning?: GetOptions['onWarning'];
 }
 
 class TimedCall implements Call {
@@ -198,7 +199,12 @@ export class ContextClient {
 
   /** Implements `GetPath`. */
   readonly get = (path: string, options: GetOptions = {}): AsyncIterable<string> =>
-    decodedText(this.readWithinLimits(path, options));
+    decodedText(
+      this.readWithinLimits(path, {
+        ...options,
+        onWarning: options.onWarning ?? this.options.onWarning,
+      }),
+    );
 
   /** Cancels the running requests, and all later ones. */
   close(): void {
@@ -284,14 +290,14 @@ export class ContextClient {
 
   private async *readWithKubectl(
     path: string,
-    { needsAccept, onStream }: GetOptions,
+    { needsAccept, onStream, onWarning }: GetOptions,
     call: Call,
   ): AsyncGenerator<Uint8Array, void> {
     if (needsAccept === true)
       throw new NeedsAcceptError('this context needs kubectl, which would fetch whole Secrets');
     if (onStream) {
       // kubectl does not show when a quiet watch begins, so check that it reaches the server.
-      await shortOutput(this.readWithKubectl('/version', {}, call));
+      await shortOutput(this.readWithKubectl('/version', { onWarning }, call));
       call.deadline.lift();
       onStream();
     }
@@ -303,7 +309,7 @@ export class ContextClient {
     });
     try {
       const options = wait.watch(this.forKubectl(call.programs.options), mayBePluginLine);
-      for await (const piece of getRaw(target, path, options)) {
+      for await (const piece of getRaw(target, path, options, onWarning)) {
         wait.end();
         yield piece;
       }

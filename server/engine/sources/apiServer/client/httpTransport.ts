@@ -90,6 +90,7 @@ export class HttpTransport {
       const response = await this.sendWithRetries(request, call);
       call.refusals = [];
       call.noteProgress();
+      for (const warning of readWarnings(response)) options.onWarning?.(warning);
       const body = readBody(response, signal);
       if (response.statusCode !== 200 && response.statusCode !== alsoStatus) {
         throw statusError(this.cannotRead(path), response, await shortOutput(body));
@@ -187,6 +188,14 @@ function readBody(response: IncomingMessage, signal: AbortSignal): AsyncIterable
     ? pipeline(response, createGunzip({ chunkSize: 64 * 1024 }), () => undefined)
     : response;
   return addAbortSignal(signal, body);
+}
+
+/** Like kubectl, reads only warnings with code 299. A proxy may join several in one header. */
+function readWarnings({ headers }: IncomingMessage): string[] {
+  const header = Buffer.from(headers.warning ?? '', 'latin1').toString();
+  return [...header.matchAll(/(?:^|,)\s*299 \S+ "((?:[^"\\]|\\.)+)"/g)].map(([, quoted = '']) =>
+    cellText(maskMessage(quoted.replace(/\\(.)/g, '$1'))),
+  );
 }
 
 function unpackedSize({ headers }: IncomingMessage): number | undefined {

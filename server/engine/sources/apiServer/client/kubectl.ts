@@ -23,6 +23,8 @@ export interface GetOptions {
   readonly onSend?: () => void;
   /** Called when the reply begins, with its size unpacked if that is known. kubectl shows neither. */
   readonly onReply?: (size: number | undefined) => void;
+  /** Called with each warning of the server, made safe to print. Replaces the client's `onWarning`. */
+  readonly onWarning?: ((text: string) => void) | undefined;
   /** Replaces the client's timeout with this much silence. */
   readonly silenceMs?: number;
   /** For a watch. Called when the reply begins; from then on, its time and size have no limit. */
@@ -86,12 +88,14 @@ export async function* getRaw(
   { context, prefix }: KubectlTarget,
   path: string,
   options: KubectlOptions,
+  onWarning: GetOptions['onWarning'],
 ): AsyncGenerator<Uint8Array> {
   const what = `${cellText(path)} in context ${cellText(context)}`;
   let status: StatusFields | undefined;
   const onStderr = (line: string): void => {
     status ??= parseStatusLine(line);
-    options.onStderr(line);
+    if (onWarning && line.startsWith('Warning: ')) onWarning(line.replace('Warning: ', ''));
+    else options.onStderr(line);
   };
   try {
     const args = [`--context=${context}`, 'get', '--raw', prefix + path];

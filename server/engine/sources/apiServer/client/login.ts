@@ -4,6 +4,7 @@ import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { newClusters, newUsers } from '@kubernetes/client-node/dist/config_types.js';
+import { latin1, utf8 } from '#common/bytes';
 import { cellText } from '#common/text/escape';
 import type { ContextSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError } from './errors';
@@ -54,10 +55,12 @@ async function createLogin(
     // As with kubectl, the proxy resolves the server's name.
     'proxy-url': proxyUrl.replace(/^socks5:/, 'socks5h:'),
   };
+  // Node.js sends one byte for each character of a header, and the server reads UTF-8.
+  const as = latin1(utf8(user.as)) || undefined;
   const config = new KubeConfig();
   config.loadFromOptions({
     clusters: newClusters([{ name, cluster: forLibrary }]),
-    users: newUsers([{ name, user: { ...user, as: user.as || undefined } }]),
+    users: newUsers([{ name, user: { ...user, as } }]),
     contexts: [{ name, cluster: name, user: name }],
     currentContext: name,
   });

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { Clock } from '#common/clock';
 import { cellText } from '#common/text/escape';
+import { parseYamlData } from '#engine/kube/decode/yamlData';
 import type { ClusterSettings, PluginSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError, ProgramStartError } from './errors';
 import { runProgram, shortOutput, type ProgramOptions } from './runProgram';
@@ -26,7 +27,7 @@ const Credential = v.pipe(
   }),
   v.check(({ token, clientCertificateData }) => token !== '' || clientCertificateData !== ''),
 );
-const PluginOutput = v.pipe(v.string(), v.parseJson(), v.object({ status: Credential }));
+const PluginOutput = v.object({ status: Credential });
 
 export type Credential = v.InferOutput<typeof Credential>;
 
@@ -60,9 +61,18 @@ export async function runLoginPlugin(
     if (!(error instanceof ProgramStartError)) throw error;
     throw new NeedsKubectlError(`${name} did not start`, { kind: 'login', cause: error });
   });
-  const result = v.safeParse(PluginOutput, output);
+  const result = v.safeParse(PluginOutput, parseOutput(output));
   if (!result.success) throw failure('printed no token and no certificate');
   return result.output.status;
+}
+
+/** Like kubectl, accepts JSON and YAML. Drops the parser's error, which may quote a secret. */
+function parseOutput(output: string): unknown {
+  try {
+    return /^\s*\{/.test(output) ? JSON.parse(output) : parseYamlData(output)[0]?.data;
+  } catch {
+    return undefined;
+  }
 }
 
 async function clusterInfo({

@@ -145,6 +145,15 @@ describe('a direct read', () => {
     });
   });
 
+  it("passes on the server's warnings as text", async () => {
+    const hidden = Buffer.from('299 - "é\x9b2J"').toString('latin1');
+    const Warning = ['299 - "a, \\"b\\"", 299 proxy "c"', '110 - "stale"', hidden];
+    await serve((_, response) => response.writeHead(200, { Warning }).end());
+    const warnings: string[] = [];
+    await open({ onWarning: (each) => warnings.push(each) })();
+    expect(warnings).toEqual(['a, "b"', 'c', 'é\\x9b2J']);
+  });
+
   it('does not follow a redirect', async () => {
     const { requests } = await serve((_, response) =>
       response.writeHead(302, { Location: '/login' }).end(),
@@ -579,6 +588,14 @@ describe('kubectl', () => {
     expect(lines).toEqual(['error: invalid proxy-url ftp://***@proxy.test/a@b']);
   });
 
+  it("passes on the server's warnings apart from its other lines", async () => {
+    script('bin/kubectl', `${CONFIG_VIEW}\necho 'Warning: old\nother' >&2; exit 1`);
+    const [warnings, lines]: [string[], string[]] = [[], []];
+    const get = open({ onWarning: (it) => warnings.push(it), onStderr: (it) => lines.push(it) });
+    await expect(get()).rejects.toThrow('kubectl could not read');
+    expect([warnings, lines]).toEqual([['old'], ['other']]);
+  });
+
   it('throws the status that it prints', async () => {
     script('bin/kubectl', 'echo "Error from server (Expired): too old" >&2; exit 1');
     await expect(open()()).rejects.toMatchObject({ status: 410, upstream: 'too old' });
@@ -657,10 +674,20 @@ describe('over TLS', () => {
     await expect(reply).rejects.toMatchObject({ kind: 'login' });
   });
 
-  it('impersonates a user', async () => {
-    const { requests } = await serveTls({ token: 'abc', as: 'ann' });
+  it.each(['ann', 'Zoé', 'Łucja'])('impersonates %s, in UTF-8', async (as) => {
+    const { requests } = await serveTls({ token: 'abc', as });
     await open()();
-    expect(requests[0]?.headers['impersonate-user']).toBe('ann');
+    const sent = String(requests[0]?.headers['impersonate-user']);
+    expect(Buffer.from(sent, 'latin1').toString()).toBe(as);
+  });
+
+  it('accepts a plugin that prints YAML', async () => {
+    const yaml = 'status:\\n  token: abc\\n  expirationTimestamp: 2001-01-01T00:00:00Z\\n';
+    const logins = script('.kube/login', `printf '${yaml}'`);
+    await serveTls({ exec });
+    const get = open();
+    expect([await get(), await get()]).toEqual(['Bearer abc', 'Bearer abc']);
+    expect(logins()).toHaveLength(2);
   });
 
   it.each([{ 'certificate-authority': certificates.wrongCa }, { 'tls-server-name': 'other.test' }])(
@@ -721,6 +748,7 @@ describe('over TLS', () => {
 
   it.each([
     ['echo "session expired" >&2; exit 1', /login failed: session expired$/],
+    ['echo "a: [hunter2"; exit', /login printed no token and no certificate$/],
     ['echo hunter2; exit', /login printed no token and no certificate$/],
   ])('repeats a login that failed only after a pause: %s', async (before, message) => {
     const logins = plugin({}, before);

@@ -1,0 +1,8 @@
+/** Returns a listener for an API server's warnings. The server repeats them with each page. */
+export function showWarningsOnce(show: (text: string) => void): (warning: string) => void {
+  const shown = new Set<string>();
+  return (warning) => {
+    if (!shown.has(warning)) show(`the API server says: ${warning}`);
+    shown.add(warning);
+  };
+}
