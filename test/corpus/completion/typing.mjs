@@ -16,6 +16,8 @@ const OUTCOMES = {
   word: 'changes the line with a word of the file',
 };
 const FAULTS = ['swallowed', 'changed', 'word'];
+/** Programs write longer files, and each key would parse one anew. */
+const MAX_FILE_LENGTH = 20_000;
 
 const text = (value) => ({ type: 'string', default: value });
 const { values: options, positionals } = parseArgs({
@@ -65,10 +67,13 @@ async function typeSelector(editor, selector) {
   return rows;
 }
 
-const found = chooseFolders().flatMap((folder) => readFolder(folder, options.seed));
+const found = chooseFolders()
+  .flatMap((folder) => readFolder(folder, options.seed))
+  .filter((selector) => selector.text.length <= MAX_FILE_LENGTH);
 const drawn = draw(found, Number(options.count));
 const rows = [];
 for (const [root, selectors] of groupBy(drawn, (each) => each.root)) {
+  console.error(`Typing ${selectors.length} selectors in ${basename(root)}`);
   const editor = await startEditor(resolve(options.program), undefined, root);
   for (const selector of selectors) rows.push(...(await typeSelector(editor, selector)));
   editor.stop();
