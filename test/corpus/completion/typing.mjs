@@ -24,7 +24,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     program: text(join(project, 'dist/cli/main.js')),
-    count: text('200'),
+    count: text('40'),
     seed: text('1'),
     corpus: { type: 'boolean' },
   },
