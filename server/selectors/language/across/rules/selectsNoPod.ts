@@ -88,6 +88,8 @@ const WORKLOAD_KEYS = NAMING_KEYS.filter((key) => !key.endsWith('instance'));
 
 /** Whether it asks for a name of the object's Pods under a key that no Pod has. */
 function hasUnusedKey(search: Search, asked: SelectorRequirement, own: ObjectSummary): boolean {
+  // An operator labels the Pods that it creates with a key of its own domain.
+  if (asked.key.includes('/') && !asked.key.startsWith('app.kubernetes.io/')) return false;
   const names = WORKLOAD_KEYS.flatMap((key) => own.labels.get(key) ?? []);
   if (!wantedValues(asked).some((value) => names.includes(value))) return false;
   const pods = search.scan([search.within('pods', Distance.far)]);

@@ -361,6 +361,7 @@ describe('anti-affinity', () => {
     ['app: queue', 'part: cart'],
     ['app: mill, component: grinder', 'unit: grinder'],
     ['app: mill', 'unit: mill'],
+    ['app: mill, component: grinder', 'app.kubernetes.io/component: grinder'],
   ])('misses its own Pods with %s, if it has another of their names: %s', (own, term) => {
     const text = ofChart(own, term);
     const found = check({ 'a.yaml': text });
@@ -384,6 +385,7 @@ describe('anti-affinity', () => {
     ['app: backup, instance: db', 'cluster: db'],
     ['app: backup, app.kubernetes.io/instance: db', 'cluster: db'],
     ['app: backup, component: db', 'app: db'],
+    ['app: mill, component: web', 'cnpg.io/cluster: mill'],
     ['app: shop-queue', 'part-of: shop'],
     ['app: blue-queue, release: blue', 'app: blue-search, release: blue'],
     ['app: blue-queue, release: blue', 'app: queue, release: green'],
