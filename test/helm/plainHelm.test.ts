@@ -190,9 +190,11 @@ describeHelm('compared with plain Helm', (helm) => {
     ['a: ""', 'if gt (len .Values.a) 0'],
     ['a: [north]', '$size := len .Values.a }}{{ if eq $size 0'],
     ['a: [north]', '$size := len .Values.a }}{{ if not .Values.a'],
+    ['a: {b: c}', '$size := len .Values.a }}{{ if not .Values.a'],
+    ['a: north', '$size := len .Values.a }}{{ if not .Values.a'],
     ['a: {create: []}', 'range .Values.a.create'],
     ['a: {create: {}}', 'range .Values.a.create'],
-  ])('keeps the type of the value in %s for "%s"', async (values, condition) => {
+  ])('blames no template for what we make of %s for "%s"', async (values, condition) => {
     const files = { 'values.yaml': values, 'templates/a.yaml': budget(condition, LABELS) };
     const { findings } = await lint(files);
     expect(findings.filter(({ code }) => code !== 'not-checked')).toEqual([]);

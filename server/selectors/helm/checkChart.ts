@@ -294,8 +294,9 @@ class ChartCheck {
       const own = changes.filter((each) =>
         guards.some((guard) => guard.template === template && guard.switches.includes(each)),
       );
+      // Null removes a value, where a user may only empty it.
       const isOffered = ({ path, value }: Switch): boolean =>
-        !isMadeUp(value) && chart.defaultOf(path) !== undefined;
+        value !== null && !isMadeUp(value) && chart.defaultOf(path) !== undefined;
       if (own.length === 0 || !own.every(isOffered) || this.broken.has(template)) continue;
       const { output, analysis } = all.find((each) => each.output.template === template) ?? {};
       const isOwnText = renderer.hasInvalidYaml && output?.unknowns.length === 0;
