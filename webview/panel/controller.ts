@@ -83,7 +83,7 @@ export class Controller {
     this.names = new NameSuggestions(store, rpc);
     this.selectors = new SelectorHelp(store, rpc);
     this.watcher = new Watcher(store, rpc, () => this.fetchAllPages());
-    this.trail = new Trail(store, rpc, (query, follow) => this.runGiven(query, follow));
+    this.trail = new Trail(store, rpc, (query, follow) => this.runLink(query, follow));
     this.summaries = new RowSummaries(rpc);
     this.outputs = new Outputs(store, rpc);
     this.inspector = new TokenInspector(store, rpc, debounceMs);
@@ -159,6 +159,14 @@ export class Controller {
   /** Puts a query from the host into the query bar and runs it. */
   runGiven(query: ListQuery, follow: boolean): void {
     this.replaceQuery(query);
+    void this.run(follow);
+  }
+
+  /** A link within the context's namespace does not make that namespace the user's own choice. */
+  private runLink(query: ListQuery, follow: boolean): void {
+    const { namespace, ...rest } = { ...emptyQuery, ...query };
+    this.store.dispatch({ type: 'intended', intended: null });
+    this.setQuery(namespace === this.store.state.query.namespace ? rest : { ...rest, namespace });
     void this.run(follow);
   }
 

@@ -81,3 +81,16 @@ it('keeps a query that was meant for this context', async () => {
   panel.switchTo(shop);
   expect(await panel.namespace()).toBe('');
 });
+
+it.each([
+  ['shop', 'pay'],
+  ['web', 'web'],
+])('after a link to the namespace %s, another context lists %s', async (linked, expected) => {
+  const panel = open(shop, ['default']);
+  panel.controller.edit({ namespace: 'shop' });
+  panel.controller.trail.goTo({ ...mine, namespace: linked, limit: '4' });
+  panel.switchTo(
+    Object.assign(onContext('pay'), { contextNamespace: 'pay', connectionNumber: 102 }),
+  );
+  expect(await panel.namespace()).toBe(expected);
+});
