@@ -63,7 +63,8 @@ export class ToolCall {
   footer(): object {
     const words = ['etcd-list', ...(this.plan.isDemo ? ['demo', '--'] : []), ...(this.argv ?? [])];
     const command = this.argv && keepSlashes(words.map(shellWord).join(' '));
-    return { messages: this.messages, command };
+    // A tool may run several commands, which get the same warning from an API server.
+    return { messages: [...new Set(this.messages)], command };
   }
 
   /** Returns its standard output. Rejects with `CliError`. */

@@ -3,9 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { runApp } from '#cli/app';
+import type { McpPlan } from '#cli/args/plan';
+import { ToolCall } from '#cli/mcp/toolCall';
+import { systemClock } from '#common/clock';
 import { runCommand } from '../../cli/inProcess';
 import { listOnAnySource, useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { keptContext } from './support';
 
 interface Proxy {
   /** The status of a list of Pods, by its form and page. */
@@ -63,6 +68,22 @@ describe("a warning of the server's", () => {
   it('is printed once', async () => {
     const { stderr } = await (await startProxy()).run('get pods');
     expect(stderr.match(/.*is old.*/g)).toEqual(['warning: the API server says: v1 Pod is old']);
+  });
+
+  it('reaches an assistant once, although its tool runs two commands', async () => {
+    const { kubeconfig } = await startProxy();
+    const call = new ToolCall({
+      plan: { isDemo: false } as McpPlan,
+      context: keptContext({ clock: systemClock }).context,
+      runApp: (argv, context) => runApp(argv, context, '0'),
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      findRoots: () => Promise.resolve([]),
+    });
+    const argv = ['get', 'pods', `--kubeconfig=${kubeconfig}`];
+    await call.run(argv);
+    await call.run(argv);
+    expect(JSON.stringify(call.footer()).match(/is old/g)).toHaveLength(1);
   });
 
   it('reaches the panel once', async () => {
