@@ -62,6 +62,8 @@ export interface MeasuredUsage {
   readonly resources: readonly ResourceUsage[];
   /** Keys outside of the storage root, which are in no resource. */
   readonly otherKeys: number;
+  /** The count of `otherKeys` failed. */
+  readonly isUncounted?: boolean;
   readonly databases: readonly DatabaseUsage[];
   /** Endpoints that did not say how large their database is. */
   readonly silent: readonly string[];
@@ -184,6 +186,8 @@ export interface ClusterMember {
 
 export interface Cluster {
   readonly alarms: readonly Alarm[];
+  /** A member did not answer when it was asked for its alarms. */
+  readonly lacksAlarms?: boolean;
   readonly databases: readonly DatabaseUsage[];
   /** Empty if unknown, as for a snapshot. */
   readonly members: readonly ClusterMember[];
@@ -198,7 +202,7 @@ export interface EtcdUsage extends MeasuredUsage, Cluster, Breakdown {
   readonly isNarrowed: boolean;
   /** False for an etcd that no API server uses. */
   readonly hasKubernetes: boolean;
-  /** The user may not read the keys outside of the root. */
+  /** The keys outside of the root were refused, or their read failed. */
   readonly isOutsideUnread: boolean;
   readonly history: HistoryBasis;
   /** The revision of the last compaction; 0 for none, or if the history is unknown. */

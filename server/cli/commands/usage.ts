@@ -3,7 +3,7 @@ import { cellText } from '#common/text/escape';
 import { bytesText, thousands } from '#common/text/numbers';
 import type { EtcdUsage } from '#protocol/etcdUsage';
 import { etcdReport, outsideText, readCostText } from '#diagnosis/usage/etcdReport';
-import { describeReadGaps } from '#diagnosis/usage/etcdVerdict';
+import { describeFailedReads, describeReadGaps } from '#diagnosis/usage/etcdVerdict';
 import type { Source } from '#engine/sources/source';
 import type { UsagePlan } from '../args/usage';
 import { confirmFullRead } from '../confirmFullRead';
@@ -44,7 +44,7 @@ async function measure(source: Source, plan: UsagePlan, context: Context): Promi
 /** Prints what the CSV leaves out: alarms, gaps, and keys outside of the root. */
 function noteLeftOut(usage: EtcdUsage, context: Context): void {
   for (const { alarm } of usage.alarms) warn(context, `etcd has the alarm ${alarm}`);
-  for (const gap of describeReadGaps(usage)) warn(context, gap);
+  for (const gap of [...describeReadGaps(usage), ...describeFailedReads(usage)]) warn(context, gap);
   const outside = outsideText(usage);
   if (outside !== '') note(context, `CSV leaves out ${outside}; -o json has them`);
 }

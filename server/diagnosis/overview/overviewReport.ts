@@ -13,7 +13,7 @@ import { periodText } from '#diagnosis/metrics/period';
 import { metricsReport } from '#diagnosis/metrics/report';
 import type { MetricsReport } from '#diagnosis/metrics/reportModel';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
-import { judgeEtcd } from '#diagnosis/usage/etcdVerdict';
+import { describeFailedReads, judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import { judgeServer } from '#diagnosis/usage/serverVerdict';
 import { accountBars, etcdGauge, MAX_BARS, resourceBars, serverGauge } from './overviewBars';
@@ -57,7 +57,8 @@ function etcdOverview({ name, etcdUsage: usage }: EtcdReading, load?: OverviewPa
   const report = etcdReport(usage, { top: MAX_BARS });
   const notes = report.databases.slice(0, 1).map(({ text }) => text);
   const part = { ...usagePart(status, sentences, report), gauge: etcdGauge(usage), notes };
-  const overview = { about: [name], health, blindSpots: [...blindSpots, ...doubts] };
+  const gaps = [...blindSpots, ...describeFailedReads(usage), ...doubts];
+  const overview = { about: [name], health, blindSpots: gaps };
   if (load) return { ...overview, parts: [part, load] };
   const noLoad =
     'etcd cannot show who loads the API server: that needs a kubeconfig context or an audit log.';

@@ -58,7 +58,6 @@ export function etcdReport(usage: EtcdUsage, options: EtcdReportOptions): UsageR
     tables: chooseTables(usage, verdict, top).filter(({ rows }, i) => i === 0 || rows.length > 0),
     notes: [
       totalText(usage),
-      ...usage.silent.map((endpoint) => `Database of ${endpoint}: no answer.`),
       ...(remedies.some(({ commands = [] }) => commands.length > 0) ? [commandsNote()] : []),
       ...verdict.notes,
       ...(usage.isExact ? [] : [doubts.join(' ') || SAMPLE_LIMIT]),

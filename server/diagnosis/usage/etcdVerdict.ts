@@ -70,7 +70,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const isPart = usage.isNarrowed || usage.cut !== undefined;
   const doubts = findDoubts(usage, isPart ? undefined : all.historyBytes + outsideBytes);
   const hasRoom = databases.length > 0 && databases.every((each) => hasKnownLimit(each));
-  const isWhole = usage.silent.length === 0 && !usage.isDamaged && !usage.cut;
+  const isWhole = usage.silent.length === 0 && !usage.lacksAlarms && !usage.isDamaged && !usage.cut;
   const isSure = hasRoom && doubts.length === 0 && isWhole;
   const [lead, ...rest] = describeFindings(described, found, usage);
   const evidence = described.length === 0 ? sentences.slice(1) : [];
@@ -84,10 +84,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
     blindSpots,
     sentences: lead ? [...sentences, ...blindSpots] : sentences,
     remedies,
-    notes: [
-      ...historyNotes(usage),
-      ...(usage.isOutsideUnread ? ['The keys outside of the root could not be read.'] : []),
-    ],
+    notes: [...new Set([...historyNotes(usage), ...describeFailedReads(usage)])],
     doubts,
   };
 }
@@ -97,6 +94,16 @@ export function describeReadGaps({ cut, isMixed }: EtcdUsage): string[] {
   const gaps = isMixed ? [asSentence(MIXED_REVISIONS)] : [];
   if (cut) gaps.push(`There are ${describeCut(cut)}. Name a resource to measure it.`);
   return gaps;
+}
+
+/** What the report lacks because a read failed. Every format must show these. */
+export function describeFailedReads(usage: EtcdUsage): string[] {
+  const { history } = usage;
+  const texts = usage.silent.map((endpoint) => `Database of ${endpoint}: no answer.`);
+  if (usage.lacksAlarms) texts.push('Alarms may be missing: a member did not answer.');
+  if (usage.isOutsideUnread) texts.push('The keys outside of the root could not be read.');
+  if (history.kind === 'unknown' && history.reason !== 'kine') texts.push(...historyNotes(usage));
+  return texts;
 }
 
 /** A cause is only a note unless etcd lacks room. Then the first card names the trouble and the cause. */

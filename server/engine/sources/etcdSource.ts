@@ -20,7 +20,7 @@ import { isStoreError } from '#engine/store/errors';
 import { createStore } from '#engine/store/list';
 import { isUnfiltered } from '#engine/store/predicate';
 import { readKeys } from '#engine/store/readPages';
-import { isRetryable } from '#engine/store/watchErrors';
+import { isTransient } from '#engine/store/watchErrors';
 import {
   definitionNames,
   MAX_DEFINITIONS,
@@ -80,8 +80,7 @@ export function etcdSource(
       const mayReplay = recentLists.limitReplay(options.mayReplay);
       yield* watchEtcd(config, list, { ...options, mayReplay }, isSnapshot);
     },
-    isTransient: (error) =>
-      isStoreError(error) && isEtcdError(error.cause) && isRetryable(error.cause, false),
+    isTransient: (error) => isStoreError(error) && isTransient(error.cause),
     readObject: (object, signal) => readObject(storage(signal), object),
     describeServer: async (signal) => {
       const { describeStoredServer } = await import('./describe/describeStoredServer');

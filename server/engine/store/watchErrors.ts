@@ -2,7 +2,7 @@
  * Classifies the errors of a watch. Upstream: `interpretWatchError`; etcd's client resumes by
  * itself.
  */
-import type { EtcdError } from '#engine/etcd/errors';
+import { isEtcdError, type EtcdError } from '#engine/etcd/errors';
 import { StoreError } from './errors';
 import { watchExpired } from './errorTexts';
 import { wrapEtcdError } from './readErrors';
@@ -29,6 +29,10 @@ export function isRetryable(error: EtcdError, established: boolean): boolean {
   if (code !== 'other' || grpcCode === undefined) return false;
   return TRANSIENT_CODES.has(grpcCode) || (established && grpcCode === FAILED_PRECONDITION);
 }
+
+/** Whether a read failed by chance. A refusal, a limit or damage would be the same next time. */
+export const isTransient = (error: unknown): error is EtcdError =>
+  isEtcdError(error) && isRetryable(error, false);
 
 /** The error a watch ends with. */
 export function watchError(error: EtcdError): StoreError {

@@ -28,6 +28,7 @@ import {
   type RangeVisitor,
   type ReadBudget,
 } from './readSizes';
+import { isTransient } from '#engine/store/watchErrors';
 import { CountingReader, PinnedReader } from './readers';
 
 export interface UsageOptions {
@@ -84,7 +85,8 @@ export async function measureUsage(options: UsageOptions): Promise<MeasuredUsage
     isMixed: etcd.isMixed,
     total,
     resources,
-    otherKeys: Math.max(0, keys - total.keys - (cut?.keys ?? 0)),
+    otherKeys: Math.max(0, (keys ?? 0) - total.keys - (cut?.keys ?? 0)),
+    isUncounted: keys === undefined,
     databases,
     silent,
     cost: counting.cost,
@@ -119,15 +121,15 @@ function selectPart(
 
 const keysBelow = (start: Uint8Array) => ({ start, end: prefixEnd(start), namespaced: false });
 
-/** Counts every key of the etcd; 0 where the user may not read them all. */
-async function allKeys(etcd: PinnedReader, signal: AbortSignal): Promise<number> {
+/** Counts every key of the etcd; 0 where the user may not read them all, and undefined if the read fails. */
+async function allKeys(etcd: PinnedReader, signal: AbortSignal): Promise<number | undefined> {
   const first = Uint8Array.of(0);
   try {
     const range = { key: first, rangeEnd: first, countOnly: true };
     return Number((await etcd.range(range, { signal })).count);
   } catch (error) {
     if (signal.aborted || !isEtcdError(error)) throw error;
-    return 0;
+    return isTransient(error) ? undefined : 0;
   }
 }
 

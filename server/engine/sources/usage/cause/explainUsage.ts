@@ -52,7 +52,8 @@ export async function explainUsage(
   const within = selection.searchPrefix(root) ?? granted;
   const measured = await measureUsage({ ...request, etcd, root, visit, narrow, within });
   const ranges = isNarrowed || measured.otherKeys > 0 ? selection.outside(root) : [];
-  const isOutsideUnread = !(await readOutside(ranges, { ...request, counting, visit, measured }));
+  const isOutsideRead = await readOutside(ranges, { ...request, counting, visit, measured });
+  const isOutsideUnread = !isOutsideRead || (measured.isUncounted === true && !isNarrowed);
   request.onProgress('history', 0, measured.cost.bytes + counting.cost.bytes);
   const databases = isNarrowed || isOutsideUnread || measured.cut ? [] : measured.databases;
   const { mostRewritten, compacted, basis } = await history.finish(databases);
@@ -160,6 +161,7 @@ async function readCluster(
   const members = isKine ? [] : await etcd.members({ signal, serializable: true }).catch(skip);
   return {
     alarms: parseAlarms(statuses.flatMap(({ errors }) => errors)),
+    lacksAlarms: statuses.length < databases.length,
     databases,
     members: members.map((member) => describeMember(member, statuses)),
     isKine,
