@@ -1,5 +1,6 @@
 /** Reads what the user gave `explain` or `audit` about the cluster: flags, files and a source. */
 import { cellText } from '#common/text/escape';
+import { isDenied } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { rootBytes } from '#engine/kube/resources/resources';
 import { ScrapeError } from '#engine/scrape/errors';
@@ -125,8 +126,29 @@ export class ClusterInputs {
     const members = await this.readMemberVersions(source.etcd.reader);
     const rangeStream = await checkRangeStream(source.etcd.reader, source.root, signal);
     const hasAnswered = members.some(({ version }) => version !== '');
-    const stored: ServerDescription = hasAnswered ? await source.describeServer(signal) : {};
+    if (hasAnswered && rangeStream.answer === undefined)
+      this.warnUnknown('support for RangeStream is', rangeStream.because);
+    if (!hasAnswered && rangeStream.answer !== undefined && this.options.readsObjects)
+      this.warnUnknown('the versions of etcd and Kubernetes are', 'no member sent its status');
+    const stored = hasAnswered ? await this.readStoredServer(source) : {};
     return [{ ...stored, ...describeMembers(members), rangeStream, origin }];
+  }
+
+  private async readStoredServer(source: Source): Promise<ServerDescription> {
+    const { signal } = this.context;
+    try {
+      return await source.describeServer(signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      const { describeError } = await import('./describeError');
+      this.warnUnknown("the API server's version and flags are", describeError(error).text);
+      return {};
+    }
+  }
+
+  /** The reason names the endpoint, which an anonymous report must not. */
+  private warnUnknown(subject: string, why: string): void {
+    warn(this.context, `${subject} unknown${this.options.nameFile ? '' : `: ${why}`}`);
   }
 
   private async readMemberVersions(etcd: EtcdReader): Promise<MemberVersion[]> {
@@ -142,8 +164,11 @@ export class ClusterInputs {
         failures.push(error);
       }
     }
+    const hasNone = failures.length === members.length;
     // Reading objects fails with the same error.
-    if (this.options.readsObjects && failures.length === members.length) return members;
+    if (hasNone && this.options.readsObjects) return members;
+    if (hasNone && !failures.some(isDenied))
+      this.context.lateErrors?.push(failure('etcd did not answer, so this is based on defaults'));
     const { describeError } = await import('./describeError');
     for (const error of failures) warn(this.context, describeError(error).text);
     return members;

@@ -14,8 +14,9 @@ import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 /** Listing more keys for a fair sample would cost etcd more than a hint is worth. */
 const SAMPLE = { objects: 1000, exactUpTo: 1000, listedKeys: 10_000 };
 const MAX_WAIT_MS = 5000;
+const NO_LABELS = 'the stored labels could not be read, so the selector was not checked for typos';
 
-/** Empty if there is nothing to say, or if the labels cannot be read in time. Never rejects. */
+/** Empty if there is nothing to say. Never rejects. */
 export async function whyNothingFound(
   source: Source,
   target: ListTarget,
@@ -29,7 +30,8 @@ export async function whyNothingFound(
     signal: AbortSignal.any([signal, AbortSignal.timeout(MAX_WAIT_MS)]),
     onExamined: () => undefined,
   }).catch(() => undefined);
-  if (index === undefined || index.coverage.objects === 0) return [];
+  if (index === undefined) return signal.aborted ? [] : [NO_LABELS];
+  if (index.coverage.objects === 0) return [];
   const { requirements, alternatives } = checkSelectorText('label', verbatimText(labelSelector, 0));
   const span = { start: 0, end: labelSelector.length };
   const selector: SelectorInfo = {

@@ -88,5 +88,5 @@ function filledText(status: CacheStatus, ms: number, cannot: Source['cannot']): 
   if (supportsProgress) return what;
   if (cannot.watchCache !== undefined)
     return `${what}; lists without a resource version bypass it, because ${cannot.watchCache}`;
-  return `${what}; lists without a resource version go to etcd, because this etcd version does not report watch progress reliably`;
+  return `${what}; lists without a resource version go to etcd, because the etcd version is unknown, or does not report watch progress reliably`;
 }

@@ -17,6 +17,7 @@ import { logNotes, logWarnings, type NameLog } from '#diagnosis/audit/log/logWar
 import type { ReadLogs } from '#diagnosis/audit/log/readLogs';
 import { COUNTED_ROWS, hasCountedRows, listRequests } from '#diagnosis/audit/requests/listRequests';
 import type { Evidence } from '#explain/facts/evidence';
+import { TargetError } from '#engine/lists/targets/errors';
 import type { AuditPlan } from '../args/audit';
 import { auditCsv, auditJson } from '../audit/auditData';
 import { auditText } from '../audit/auditText';
@@ -246,9 +247,12 @@ function factSources(plan: AuditPlan, inputs: ClusterInputs, context: Context): 
     const options = { signal, notice: () => undefined };
     try {
       return (await measureSource(request, await inputs.source(), known, options))?.stored;
-    } catch {
+    } catch (error) {
       // The row then shows its worst case, marked as such.
       signal.throwIfAborted();
+      const { describeError } = await import('../describeError');
+      const why = plan.anonymize ? '' : `: ${describeError(error).text}`;
+      if (!(error instanceof TargetError)) warn(context, `a selector could not be sampled${why}`);
       return undefined;
     }
   };

@@ -1,4 +1,5 @@
 /** Notes and warnings about a list, as data. `notices/noticeText.ts` has their wording. */
+import type { EtcdError } from '#engine/etcd/errors';
 import type { Unsearched } from '#engine/kube/search/textSearch';
 import { continuesAtLatest } from '#engine/store/continueToken';
 import type { ListOptions } from '#engine/store/interfaces';
@@ -35,6 +36,8 @@ export type ListNotice =
   | { readonly kind: 'keyNotListed'; readonly key: Uint8Array }
   /** The prefix is itself a key, and the user may read no more than that. */
   | { readonly kind: 'onlyKeyGranted' }
+  /** The list is complete, but the read for a hint failed. */
+  | { readonly kind: 'notChecked'; readonly hint: 'root' | 'key'; readonly error: EtcdError }
   | StorageNote
   | MisplacedNote
   | UnconvertedNote

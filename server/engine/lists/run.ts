@@ -1,5 +1,5 @@
 /** Runs a list for the command line, the panel or a query file. */
-import { isDenied } from '#engine/etcd/errors';
+import { isDenied, isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { decodeIfValid, mayHaveLostBytes } from '#engine/store/continueToken';
 import type { ListItem, RangeMeasure, RequestRecord } from '#engine/store/interfaces';
@@ -8,6 +8,7 @@ import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
 import { wantedForm, type StoredValue } from './targets/target';
 import { startFitsScope } from './targets/tokenOnEtcd';
 import { findCostlyWalk } from './costlyWalk';
+import { isTransient } from '#engine/store/watchErrors';
 import { NotFoundError } from './errors';
 import { fieldNamespace } from './namespaceField';
 import { readingNotices, type ListNotice } from './notices';
@@ -113,7 +114,7 @@ export async function runList(
   if (unsearched !== undefined && Object.values(unsearched).some((count) => count > 0)) {
     handlers.notice({ kind: 'unsearched', ...unsearched });
   }
-  return explainEmptyResult(list, outcome, options);
+  return explainEmptyResult(list, outcome, handlers, options);
 }
 
 /** Reports a token of another list, or one that lost its key. The page stays Kubernetes' answer. */
@@ -200,8 +201,15 @@ async function noteUnlistedKey(
   // A role may grant only the keys below it. The list is complete either way.
   const reply = await etcd
     ?.range({ key, keysOnly: true, revision: last.resourceVersion }, { signal })
-    .catch(() => undefined);
+    .catch(noteFailedCheck('key', notice));
   if (reply?.kvs.length) notice({ kind: 'keyNotListed', key });
+}
+
+function noteFailedCheck(hint: 'root' | 'key', notice: ListHandlers['notice']) {
+  return (error: unknown): undefined => {
+    if (isTransient(error) || isEtcdError(error, 'compacted'))
+      notice({ kind: 'notChecked', hint, error });
+  };
 }
 
 /** A role may grant a key without the keys that start with it. */
@@ -231,6 +239,7 @@ async function preferKey(
 async function explainEmptyResult(
   { request, target }: PreparedList,
   outcome: PagesOutcome<StoredValue>,
+  { notice }: ListHandlers,
   { etcd, signal }: RunOptions,
 ): Promise<ListOutcome> {
   const { error, rows, totals } = outcome;
@@ -238,7 +247,9 @@ async function explainEmptyResult(
   const isEmpty = target.kind === 'objects' && totals.total?.fetched === 0;
   const emptyRoot =
     isEmpty && etcd !== undefined
-      ? await findEmptyRoot({ etcd, root: target.root, signal }).catch(() => undefined)
+      ? await findEmptyRoot({ etcd, root: target.root, signal }).catch(
+          noteFailedCheck('root', notice),
+        )
       : undefined;
   const found = emptyRoot === undefined ? outcome : { ...outcome, emptyRoot };
   if (request.name === undefined) return found;

@@ -3,6 +3,7 @@ import { utf8Lossy } from '#common/bytes';
 import { cellText } from '#common/text/escape';
 import { namespaceFieldText } from '#common/text/laterPages';
 import { counted, thousands } from '#common/text/numbers';
+import { etcdErrorParts } from '#engine/etcd/describe';
 import { keyText } from '#engine/kube/print/keyText';
 import type { Unsearched } from '#engine/kube/search/textSearch';
 import type { CostlyWalk } from '#engine/lists/costlyWalk';
@@ -48,6 +49,8 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return 'this prefix is itself a key, and has no keys below it';
     case 'keyNotListed':
       return `${keyText(notice.key)} is a key too, but only the keys below it are listed: to read it, add --prefix, or put it in double quotes in the panel`;
+    case 'notChecked':
+      return `could not check whether ${CHECKS[notice.hint]}: ${etcdErrorParts(notice.error)[0]}`;
     case 'onlyKeyGranted':
       return 'only this key was read: etcd refused the keys below it';
     case 'encrypted': {
@@ -94,6 +97,8 @@ function costlyWalkText(
   if (canStream) sentences.push(`For one stream, ${dropLimit}.`);
   return sentences.join(' ');
 }
+
+const CHECKS = { root: 'the storage root is empty', key: 'the prefix is a key too' } as const;
 
 const EFFECTS = { skipsKeys: 'may skip keys', repeatsKeys: 'repeats keys' } as const;
 

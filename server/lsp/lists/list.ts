@@ -341,7 +341,7 @@ export function servedNotes(
   const isConsistent = resourceVersion === '' && continueToken === '';
   const why =
     isConsistent && !supportsProgress
-      ? ': this etcd version does not report watch progress reliably'
+      ? ': the etcd version is unknown, or does not report watch progress reliably'
       : '';
   return [
     `${servedBy === 'mixed' ? 'A part of this list' : 'This list'} was passed on to etcd, as an API server would do${why}.`,

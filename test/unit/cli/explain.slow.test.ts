@@ -262,10 +262,10 @@ describe('explain', () => {
     }
   });
 
-  it('warns and still explains when etcd does not answer', async () => {
+  it('still explains when etcd does not answer, and then fails', async () => {
     const words = ['pods', `--endpoints=${await deadEndpoint()}`, '--dial-timeout=200ms'];
     const { code, printed, said } = await explainIt(words);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(said).toContain('warning:');
     expect(printed).toContain('not all members answered');
   });

@@ -2,6 +2,7 @@
 import { qualifiedName } from '#common/groupResource';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { Resource } from '#engine/kube/resources/resources';
+import { isTransient } from '#engine/store/watchErrors';
 import type { CustomDefinition } from './customDefinition';
 import {
   definitionNamesFrom,
@@ -60,6 +61,8 @@ export function storedCatalog(from: StorageRead): Catalog {
       return discoveredTarget(kind, from.root);
     },
     findEmptyRoot: () => findEmptyRoot(from),
-    isReadFailure: (error) => isEtcdError(error) && error.code !== 'cancelled',
+    // After a fault, a guess could list another resource than the next run does.
+    isReadFailure: (error) =>
+      isEtcdError(error) && error.code !== 'cancelled' && !isTransient(error),
   };
 }

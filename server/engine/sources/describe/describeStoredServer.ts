@@ -10,10 +10,11 @@ import { toPrintable } from '#engine/kube/print/printable';
 import { rootBytes } from '#engine/kube/resources/resources';
 import type { StorageRead } from '#engine/lists/targets/definitions';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import { isTransient } from '#engine/store/watchErrors';
 import { ImportError } from '../import/importedConnection';
 import { describeManifest } from './describeManifest';
 
-/** Reads one key. Empty if there is no such Pod, or it cannot be read. */
+/** Reads one key. Empty if there is no such Pod, or it is refused or unreadable. Throws `EtcdError`. */
 export async function describeStoredServer(from: StorageRead): Promise<ServerDescription> {
   const { etcd, root, encryption, signal } = from;
   const start = concatBytes(rootBytes(root), utf8('pods/kube-system/kube-apiserver-'));
@@ -29,7 +30,7 @@ export async function describeStoredServer(from: StorageRead): Promise<ServerDes
     const isUnreadable = [DecodeError, TransformError, ImportError].some(
       (kind) => error instanceof kind,
     );
-    if (isUnreadable || isEtcdError(error)) return {};
+    if (isUnreadable || (isEtcdError(error) && !isTransient(error))) return {};
     throw error;
   }
 }
