@@ -4,6 +4,7 @@ import { isDenied } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { rootBytes } from '#engine/kube/resources/resources';
 import { ScrapeError } from '#engine/scrape/errors';
+import { METRICS_UNREAD } from '#engine/notices/serverWarnings';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import type { Evidence } from '#explain/facts/evidence';
@@ -120,7 +121,13 @@ export class ClusterInputs {
     const origin = this.sourceOrigin;
     const { signal } = this.context;
     if (source.etcd === undefined || origin.kind === 'snapshot') {
-      return [{ ...(await source.describeServer(signal)), origin }];
+      const { describeError } = await import('./describeError');
+      const onNoMetrics = (error: unknown): void => {
+        // The error names the context, which an anonymous report must not.
+        const why = this.options.nameFile ? '' : `: ${describeError(error).text}`;
+        warn(this.context, METRICS_UNREAD + why);
+      };
+      return [{ ...(await source.describeServer(signal, onNoMetrics)), origin }];
     }
     const { describeMembers } = await import('#engine/sources/describe/describeMembers');
     const members = await this.readMemberVersions(source.etcd.reader);

@@ -92,9 +92,12 @@ export class ServerReceipt {
   private async summarize(total: ServedTotal, workedOut: WorkedOut): Promise<string> {
     const { source, list } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
-    const server = (await source.serverVersion?.(this.context.signal)) ?? {};
-    const { summary } = whoServes(list, server, total, workedOut.etcd, { why: workedOut.why });
-    return `${summary} ${whyNoPagesText(workedOut)}`.trim();
+    const server = await source.serverVersion?.(this.context.signal);
+    const { summary } = whoServes(list, server ?? {}, total, workedOut.etcd, {
+      why: workedOut.why,
+    });
+    const noVersion = server === undefined ? "The server's version could not be read." : '';
+    return [noVersion, summary, whyNoPagesText(workedOut)].filter(Boolean).join(' ');
   }
 
   private print(lines: readonly string[]): void {

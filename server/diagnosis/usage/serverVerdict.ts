@@ -7,6 +7,7 @@ import {
   shareOfLimit,
 } from '#common/databaseLimit';
 import { cellText } from '#common/text/escape';
+import { describeFailedGroups } from '#common/text/failedGroups';
 import { perSecondText, shareText } from '#common/text/figures';
 import { bytesText, counted, roughBytes, thousands } from '#common/text/numbers';
 import { upperFirst } from '#common/text/sentences';
@@ -322,9 +323,12 @@ export function serverNotes(usage: ServerUsage, now: number): string[] {
   if (usage.isFromEtcd) return rounded;
   if (!hasMetrics) {
     const refused = ` That failed for ${counted(uncounted.length, 'resource')}.`;
-    return [
+    const notes = [
       `Counted just now, with a list of one object for each resource.${uncounted.length === 0 ? '' : refused}`,
     ];
+    if (usage.failedGroups?.length)
+      notes.push(`${upperFirst(describeFailedGroups(usage.failedGroups))}.`);
+    return notes;
   }
   const files = databases.map(({ name, sizeBytes }) => `${cellText(name)} ${bytesText(sizeBytes)}`);
   return [

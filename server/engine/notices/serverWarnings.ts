@@ -6,3 +6,5 @@ export function showWarningsOnce(show: (text: string) => void): (warning: string
     shown.add(warning);
   };
 }
+
+export const METRICS_UNREAD = "the server's metrics could not be read, so they are not used";

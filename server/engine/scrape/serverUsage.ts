@@ -35,6 +35,8 @@ export interface ServerUsage {
   readonly rows: readonly ReportedResource[];
   /** False for a few lines of a scrape, or if the account can count only some resources. */
   readonly hasAllResources: boolean;
+  /** The API groups whose resources are missing, since their discovery failed. Untrusted text. */
+  readonly failedGroups?: readonly string[];
   /** Lines that could not be read: of the resources' counts or sizes, or only of other figures. */
   readonly skipped?: 'resources' | 'others' | undefined;
   /** False if the account may not read the metrics. */

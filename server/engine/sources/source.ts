@@ -61,11 +61,14 @@ export interface Source
   readObject(object: ListedObject, signal: AbortSignal): Promise<ReadObject>;
   /**
    * Reads an API server's `/version` and, if the user may, `/metrics`. In stored data, it reads the
-   * API server's Pod, if there is one.
+   * API server's Pod, if there is one. `onNoMetrics` gets a failure other than a refusal.
    */
-  describeServer(signal: AbortSignal): Promise<ServerDescription>;
-  /** API servers only: reads `/version` once, and never `/metrics`. Empty if that fails. */
-  serverVersion?(signal: AbortSignal): Promise<ServerDescription>;
+  describeServer(
+    signal: AbortSignal,
+    onNoMetrics?: (error: unknown) => void,
+  ): Promise<ServerDescription>;
+  /** API servers only: reads `/version` once, and never `/metrics`. Undefined if that fails. */
+  serverVersion?(signal: AbortSignal): Promise<ServerDescription | undefined>;
   /** API servers only: counts, sizes and the match rate of a list. With `etcd`, sample its keys. */
   sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
   measureUsage(options: UsageRequest): Promise<EtcdUsage>;

@@ -7,6 +7,7 @@ import { shareText } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
+import { METRICS_UNREAD } from '#engine/notices/serverWarnings';
 import type { AuditPageReport, AuditParams, AuditRequestsParams } from '#protocol/auditPage';
 import { sameSource, type SourceId } from '#protocol/sources';
 import type { FactSources } from '#diagnosis/audit/askFacts';
@@ -50,9 +51,10 @@ export async function readAudit(
   const { range, source, anonymize } = params;
   const connection = source === null ? undefined : requireOpen(parts.holder, source);
   const given = settingsEvidence(parts.settings.current);
+  const warnings: string[] = [];
   // Without a connection, nothing of the open cluster is used: the log may be from another one.
   const sources: FactSources = connection
-    ? clusterSources(connection, given, parts, work)
+    ? clusterSources(connection, given, parts, work, () => warnings.push(METRICS_UNREAD))
     : { facts: (ofLog) => Promise.resolve(gatherFacts([...given, ofLog])) };
   const shown: { version?: string } = {};
   const keepVersion: FactSources['facts'] = (ofLog, toCount) => {
@@ -64,11 +66,15 @@ export async function readAudit(
   if (isEmpty(audit.report)) {
     throw badRequest(range ? 'This time range has no request.' : noRequests(audit));
   }
-  return pageReport(audit, {
-    ...shown,
-    isNarrowed: range !== null,
-    cluster: connection ? clusterName(connection.name, anonymize) : null,
-  });
+  const report = { ...audit.report, warnings: [...audit.report.warnings, ...warnings] };
+  return pageReport(
+    { ...audit, report },
+    {
+      ...shown,
+      isNarrowed: range !== null,
+      cluster: connection ? clusterName(connection.name, anonymize) : null,
+    },
+  );
 }
 
 const noRequests = ({ report: { warnings } }: AuditOfLogs): string =>
@@ -156,13 +162,17 @@ function clusterSources(
   given: readonly Evidence[],
   { holder }: Services,
   work: Work,
+  onNoMetrics: () => void,
 ): FactSources {
   const { source, root } = connection;
   const facts: FactSources['facts'] = (ofLog, toCount) =>
     onConnection(connection, work.signal, async (signal) => {
       work.progress(`Counting the objects of ${plainText(connection.name)}…`);
       const status = connection.status(holder.rangeStreamGate);
-      const described = connectionEvidence(status, await source.describeServer(signal));
+      const described = connectionEvidence(
+        status,
+        await source.describeServer(signal, onNoMetrics),
+      );
       const evidence = [...given, ofLog, described];
       const known = gatherFacts(evidence, root);
       const { etcd } = source;

@@ -89,6 +89,10 @@ export function registerList(router: Router, deps: ListDeps): void {
         cancelSignal,
         () => connection.turns?.list(run, stop) ?? run(),
       );
+    } catch (error) {
+      // A notice may explain the error, as when discovery failed for the resource's group.
+      await events.drain();
+      throw error;
     } finally {
       events.dispose();
       running.delete(params.listId);

@@ -54,8 +54,10 @@ it('reads no more for a script, or if the list has rows', async () => {
   expect(readStoredIndex).not.toHaveBeenCalled();
 });
 
-it('succeeds without a note if the labels cannot be read', async () => {
+it('succeeds, and says so, if the labels cannot be read', async () => {
   vi.mocked(readStoredIndex).mockRejectedValueOnce(new Error('etcd is gone'));
-  expect(await get(true, '-l', 'deployment=klin')).toEqual([]);
+  expect(await get(true, '-l', 'deployment=klin')).toEqual([
+    expect.stringContaining('the stored labels could not be read'),
+  ]);
   expect(readStoredIndex).toHaveBeenCalledOnce();
 });

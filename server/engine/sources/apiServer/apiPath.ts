@@ -21,6 +21,23 @@ export function parseReply(reply: string, path: string): JsonValue {
   }
 }
 
+const WEB_PAGE = /^\s*<(?:!doctype|html)/i;
+
+/** A proxy may send its login page with status 200, which would pass for metrics without figures. */
+export function refusingWebPages(get: GetPath): GetPath {
+  return async function* (path, options) {
+    let isFirst = true;
+    for await (const piece of get(path, options)) {
+      if (isFirst && WEB_PAGE.test(piece)) {
+        const asked = cellText(path.replace(/\?.*/s, ''));
+        throw new ClusterError(`the reply to ${asked} is a web page, such as a proxy's login page`);
+      }
+      isFirst = false;
+      yield piece;
+    }
+  };
+}
+
 /** Such as `/apis/apps/v1`. */
 export const versionPath = (group: string, version: string): string =>
   `${group === '' ? '/api' : `/apis/${encodeURIComponent(group)}`}/${encodeURIComponent(version)}`;

@@ -1,8 +1,9 @@
 /** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
 import { definitionName } from '#engine/lists/targets/matchDefinitions';
+import { refusingWebPages } from './apiPath';
 import { MeasuredStore } from './apiServerStore';
 import { ContextClient, type ClientOptions } from './client/contextClient';
-import { AllNamespacesError, ClusterError, StatusError } from './client/errors';
+import { AllNamespacesError, ClusterError, isRefusal, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { onOneServer, startCounting, type UnknownCost } from './serverCost';
 import type { Clock } from '#common/clock';
@@ -120,13 +121,14 @@ export class ApiServerSource implements Source {
 
   /** Only for a list or a watch that the user asked for. */
   private userGetter(signal: AbortSignal, onWarning?: OpenOptions['onWarning']): GetPath {
-    return (path, options) => {
+    const get: GetPath = (path, options) => {
       const either = options?.signal ? AbortSignal.any([signal, options.signal]) : signal;
       return this.observeReply(
         this.client.get(path, { ...options, signal: either, onWarning }),
         either,
       );
     };
+    return refusingWebPages(get);
   }
 
   private async *observeReply(
@@ -147,18 +149,24 @@ export class ApiServerSource implements Source {
     return readScrape('/metrics', this.getter(signal)('/metrics'), { clock: this.clock, signal });
   }
 
-  async describeServer(signal: AbortSignal): Promise<ServerDescription> {
+  async describeServer(
+    signal: AbortSignal,
+    onNoMetrics?: (error: unknown) => void,
+  ): Promise<ServerDescription> {
     const version = (this.version = await readServerVersion(this.getter(signal)));
-    const scraped = await this.scrape(signal).then(describeScrape, () => ({}));
-    signal.throwIfAborted();
+    const scraped = await this.scrape(signal).then(describeScrape, (error: unknown) => {
+      signal.throwIfAborted();
+      if (!isRefusal(error)) onNoMetrics?.(error);
+      return {};
+    });
     return { ...scraped, ...version };
   }
 
-  async serverVersion(signal: AbortSignal): Promise<ServerDescription> {
+  async serverVersion(signal: AbortSignal): Promise<ServerDescription | undefined> {
     const until = AbortSignal.any([signal, AbortSignal.timeout(VERSION_TIMEOUT_MS)]);
     const get: GetPath = (path) => this.client.get(path, { signal: until, noRetries: true });
     this.version ??= await readServerVersion(get).catch(() => undefined);
-    return this.version ?? {};
+    return this.version;
   }
 
   async sampleServed(request: SampleRequest, signal: AbortSignal): Promise<ServedSample> {

@@ -9,7 +9,7 @@ import type {
   ServerHealth,
   SlowRequest,
 } from '#engine/scrape/serverHealth';
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, isRefusal, StatusError } from './client/errors';
 import type { GetOptions, GetPath } from './client/kubectl';
 import { pause } from './timers';
 
@@ -164,9 +164,11 @@ export class HealthMonitor {
     const startedAt = clock.monotonic();
     let sentAt: number | undefined;
     let firstByteAt: number | undefined;
-    const onSend = (): void => {
+    const onSend = (refusal?: StatusError): void => {
+      // A server that answers with 429 is not silent, however long that goes on.
+      if (isThrottled(refusal)) sentAt = undefined;
       sentAt ??= clock.monotonic();
-      options.onSend?.();
+      options.onSend?.(refusal);
     };
     const waitedMs = (): number =>
       sentAt === undefined ? 0 : (firstByteAt ?? clock.monotonic()) - sentAt;
@@ -220,6 +222,3 @@ export class HealthMonitor {
 /** Flow control has answered, so the server is up. */
 const isThrottled = (error: unknown): boolean =>
   error instanceof StatusError && error.status === 429;
-
-const isRefusal = (error: unknown): boolean =>
-  error instanceof StatusError && (error.status === 403 || error.status === 404);

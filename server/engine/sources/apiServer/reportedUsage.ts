@@ -14,7 +14,7 @@ import {
 } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { getJson, versionPath } from './apiPath';
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, isRefusal, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { readPageEnd } from './pageEnd';
 import { Discovery } from './discovery';
@@ -47,29 +47,32 @@ export async function reportedUsage(reading: Reading): Promise<ServerUsage> {
     usage.rows.flatMap((row) => (row.keys === undefined ? row.resource : [])),
   );
   if (unknown.size === 0) return usage;
-  const listed = await countResources(get, (name) => unknown.has(name));
+  const { counts } = await countResources(get, (name) => unknown.has(name));
   signal.throwIfAborted();
   const rows = usage.rows.map((row) => {
-    const keys = listed.get(row.resource);
+    const keys = counts.get(row.resource);
     return keys === undefined ? row : { ...row, keys, isListed: true };
   });
   return { ...usage, rows: rankResources(rows) };
 }
 
-/** For an account that may not read the metrics. Throws `refusal` if it may list nothing either. */
+/** For an account that may not read the metrics. Throws if it counts nothing. */
 async function listedUsage({ get, clock, signal }: Reading, refusal: Error): Promise<ServerUsage> {
-  const listed = await countResources(get, isStored);
+  const { counts, failures, failedGroups } = await countResources(get, isStored);
   signal.throwIfAborted();
-  const rows = [...listed].map(([resource, keys]): ReportedResource => ({
+  const rows = [...counts].map(([resource, keys]): ReportedResource => ({
     resource,
     keys,
     bytes: undefined,
     isListed: keys !== undefined,
   }));
-  if (rows.every(({ keys }) => keys === undefined)) throw refusal;
+  // Without the core group, Pods and Secrets would be missing.
+  if (failedGroups.includes('') || rows.every(({ keys }) => keys === undefined))
+    throw failures.find((error) => !isRefusal(error)) ?? refusal;
   return {
     rows: rankResources(rows),
-    hasAllResources: true,
+    hasAllResources: failedGroups.length === 0,
+    failedGroups,
     hasMetrics: false,
     databases: [],
     writes: [],
@@ -87,25 +90,42 @@ function isStored(name: string, { group }: CustomDefinition): boolean {
   return group.includes('.') || findResource(name) !== undefined;
 }
 
-/** Undefined for a resource that could not be counted. Stops asking a server that does not answer. */
+interface Counted {
+  /** Undefined for a resource that could not be counted. */
+  readonly counts: ReadonlyMap<string, number | undefined>;
+  readonly failures: readonly ClusterError[];
+  readonly failedGroups: readonly string[];
+}
+
+/** Stops asking a server that does not answer. */
 async function countResources(
   get: GetPath,
   wants: (name: string, definition: CustomDefinition) => boolean,
-): Promise<Map<string, number | undefined>> {
+): Promise<Counted> {
   const counts = new Map<string, number | undefined>();
-  try {
-    const served = await new Discovery(get).listableResources();
-    const wanted = served.filter((each) => wants(definitionName(each), each));
-    for (const definition of wanted) counts.set(definitionName(definition), undefined);
-    const waiting = wanted.values();
-    const work = async (): Promise<void> => {
-      for (const each of waiting) counts.set(definitionName(each), await countObjects(get, each));
-    };
-    await Promise.allSettled(Array.from({ length: MAX_PARALLEL_LISTS }, work));
-  } catch (error) {
+  const failures: ClusterError[] = [];
+  const keep = (error: unknown): undefined => {
     if (!(error instanceof ClusterError)) throw error;
-  }
-  return counts;
+    failures.push(error);
+  };
+  const discovery = new Discovery(get);
+  const served = (await discovery.listableResources().catch(keep)) ?? [];
+  failures.push(...discovery.failedGroups.values());
+  const wanted = served.filter((each) => wants(definitionName(each), each));
+  for (const definition of wanted) counts.set(definitionName(definition), undefined);
+  const waiting = wanted.values();
+  const work = async (): Promise<void> => {
+    for (const each of waiting) {
+      try {
+        counts.set(definitionName(each), await countObjects(get, each));
+      } catch (error) {
+        keep(error);
+        if (['timeout', 'unreachable'].includes((error as ClusterError).kind)) return;
+      }
+    }
+  };
+  await Promise.allSettled(Array.from({ length: MAX_PARALLEL_LISTS }, work));
+  return { counts, failures, failedGroups: [...discovery.failedGroups.keys()].sort() };
 }
 
 async function countObjects(
@@ -114,16 +134,10 @@ async function countObjects(
 ): Promise<number | undefined> {
   const path = `${versionPath(group, versions[0]?.name ?? 'v1')}/${encodeURIComponent(plural)}`;
   const options = { accept: TABLE };
-  try {
-    const reply = await getJson((each) => get(each, options), `${path}?limit=1&includeObject=None`);
-    if (!/(?:List|^Table)$/.test(textAt(reply, 'kind'))) return undefined;
-    const returned = listAt(reply, 'rows').length + listAt(reply, 'items').length;
-    const { token, remaining } = readPageEnd(reply);
-    if (token === '') return returned;
-    return remaining === null ? undefined : returned + Number(remaining);
-  } catch (error) {
-    if (error instanceof ClusterError && !['timeout', 'unreachable'].includes(error.kind))
-      return undefined;
-    throw error;
-  }
+  const reply = await getJson((each) => get(each, options), `${path}?limit=1&includeObject=None`);
+  if (!/(?:List|^Table)$/.test(textAt(reply, 'kind'))) return undefined;
+  const returned = listAt(reply, 'rows').length + listAt(reply, 'items').length;
+  const { token, remaining } = readPageEnd(reply);
+  if (token === '') return returned;
+  return remaining === null ? undefined : returned + Number(remaining);
 }

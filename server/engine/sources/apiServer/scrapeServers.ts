@@ -191,14 +191,18 @@ class ScrapeRun {
   }
 
   private async retrying<T>(work: () => Promise<T>): Promise<T> {
+    let previous: ClusterError | undefined;
     for (let tries = 1; ; tries++) {
       try {
         return await work();
       } catch (error) {
+        // The earlier tries have used up the time, so their error is the cause.
+        if (previous !== undefined && this.deadline.aborted) throw previous;
         if (tries === RETRY.tries || !isServerFault(error) || error.kind === 'timeout') throw error;
         await Promise.race([this.firstCheck, pause(Infinity, this.deadline)]);
         // An address that has never answered is more likely wrong than sick.
         if (!this.monitor.hasAnswered) throw error;
+        previous = error;
         await pause(RETRY.ms, this.deadline);
       }
     }
@@ -207,13 +211,17 @@ class ScrapeRun {
   private async read(connection: number, signal = this.deadline): Promise<Reading> {
     const { clock, read } = this.options;
     const sentAt = clock.monotonic();
+    const refusals: ClusterError[] = [];
+    const onSend = (refusal?: ClusterError): void => void (refusal && refusals.push(refusal));
     try {
       signal.throwIfAborted();
-      const scrape = await read(this.monitor.get('/metrics', { connection, signal }));
+      const scrape = await read(this.monitor.get('/metrics', { connection, signal, onSend }));
       const at = clock.monotonic();
       return { scrape, connection, at, tookMs: at - sentAt };
     } catch (error) {
       if (!signal.aborted || this.options.signal.aborted) throw error;
+      const refusal = refusals.at(-1);
+      if (refusal !== undefined) throw refusal;
       const waited = Math.round((clock.monotonic() - sentAt) / 1000);
       throw new ClusterError(`the API server did not send /metrics in ${waited} s`, {
         kind: 'timeout',

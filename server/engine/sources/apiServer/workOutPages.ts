@@ -31,7 +31,7 @@ const KEPT_COUNTS = 100;
 
 export interface CountingServer {
   readonly get: GetPath;
-  readonly version: (signal: AbortSignal) => Promise<ServerDescription>;
+  readonly version: (signal: AbortSignal) => Promise<ServerDescription | undefined>;
   /** By request path, which pins a revision. The next page begins where the last one was counted. */
   readonly keyCounts: Map<string, number>;
   readonly clock: Clock;
@@ -149,7 +149,7 @@ class KeyCounter {
 
   /** A server that hides its version passes. */
   async requireRelease(): Promise<void> {
-    const { version = '' } = await this.server.version(this.signal);
+    const { version = '' } = (await this.server.version(this.signal)) ?? {};
     this.signal.throwIfAborted();
     if (isTooOldForPages(version)) throw new NoPages('oldRelease');
   }

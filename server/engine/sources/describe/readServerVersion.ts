@@ -1,7 +1,7 @@
 /** Asks an API server for its version. */
 import { textAt } from '#engine/lists/targets/jsonFields';
 import { getJson } from '../apiServer/apiPath';
-import { StatusError } from '../apiServer/client/errors';
+import { isRefusal } from '../apiServer/client/errors';
 import type { GetPath } from '../apiServer/client/kubectl';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 
@@ -15,7 +15,7 @@ export async function readServerVersion(get: GetPath): Promise<ServerDescription
       ...(emulated !== '' && { emulatedVersion: `${textAt(reply, 'emulationMajor')}.${emulated}` }),
     };
   } catch (error) {
-    if (error instanceof StatusError && [403, 404].includes(error.status)) return {};
+    if (isRefusal(error)) return {};
     throw error;
   }
 }

@@ -250,7 +250,7 @@ describe('a context', () => {
 
   it.each([
     ['echo "error: You must be logged in" >&2; exit 1', {}, /in context prod: error: You must be/],
-    ['echo "<html>"; exit', {}, /^The reply to \/version is not JSON\.$/],
+    ['echo "<html>"; exit', {}, /^The reply to \/version is a web page, such as/],
     ['exec yes', { byteBudgetMiB: 1 }, /more than 1 MiB.*etcdList\.byteBudgetMiB/],
     ['exec sleep 600', { deadlineSeconds: 1 }, /stood still for 1 s.*etcdList\.deadlineSeconds/],
   ])('says why kubectl failed: %s', async (script, settings, why) => {

@@ -50,6 +50,10 @@ export class StatusError extends ClusterError implements StatusFields {
   }
 }
 
+/** The server works, but does not show this path to this user. */
+export const isRefusal = (error: unknown): boolean =>
+  error instanceof StatusError && (error.status === 403 || error.status === 404);
+
 /** A 403 for a namespaced resource in all namespaces. */
 export class AllNamespacesError extends StatusError {
   constructor(

@@ -115,7 +115,7 @@ export class HttpTransport {
     let hasRenewed = false;
     for (let retries = 0; ; retries++) {
       const login = await this.login.current(call);
-      request.onSend?.();
+      request.onSend?.(call.refusals.at(-1));
       const response = await this.send(request, login, signal);
       this.hasAnswered = true;
       this.answeredAt = this.options.clock.now();

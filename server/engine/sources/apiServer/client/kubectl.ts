@@ -19,8 +19,8 @@ export interface GetOptions {
   readonly noRetries?: boolean;
   /** Read the body of a reply with this status too. With kubectl, the `StatusError` has it. */
   readonly alsoStatus?: number;
-  /** Called when the login is done and the wait for the server begins. kubectl does not show that. */
-  readonly onSend?: () => void;
+  /** Called when the login is done and the wait for the server begins. kubectl does not show that. Gets the server's refusal of the try before. */
+  readonly onSend?: (refusal?: StatusError) => void;
   /** Called when the reply begins, with its size unpacked if that is known. kubectl shows neither. */
   readonly onReply?: (size: number | undefined) => void;
   /** Called with each warning of the server, made safe to print. Replaces the client's `onWarning`. */

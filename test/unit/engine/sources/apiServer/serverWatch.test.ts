@@ -83,7 +83,8 @@ it('reads more than the byte budget in all', async () => {
 
 it.each([
   ['403 Forbidden', 403, ''],
-  ['is not JSON', 200, '<html>\n'],
+  ['is a web page', 200, '<html>\n'],
+  ['is not JSON', 200, 'welcome\n'],
   ['is not a watch', 200, '{}\n'],
   ['is not a Kubernetes object', 200, line('ADDED', {})],
   ['larger than the byte budget', 200, 'x'.repeat(2000)],
