@@ -14,6 +14,7 @@ const listing: Case = {
     { request: /count/, says: /the count is unknown/ },
     { request: /hint/, harmless: 'it is only a hint' },
   ],
+  failsWith: /discovery failed/,
   allClear: /all is well/,
 };
 
@@ -33,6 +34,7 @@ describe('the judge of a run', () => {
   it.each([
     ['the same output', run(0, ROWS, '2 in all', 'list! list count')],
     ['an error with its cause', run(1, 'pod/a\n', 'error: 503', 'list!')],
+    ['an error that the case knows', run(2, '', 'discovery failed', 'list!')],
     ['a named gap', run(0, ROWS, 'the count is unknown', 'list count! hint!')],
     ['a retry that is reported', run(0, ROWS, '2 in all\ngot 503', 'list! list count')],
   ])('passes %s', (_, each) => {

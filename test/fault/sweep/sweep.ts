@@ -74,6 +74,8 @@ export interface Case {
   rows?(answer: string): string[];
   /** The first gap that matches a request's label counts. */
   readonly gaps?: readonly Gap[];
+  /** Words that explain a failure as well as its cause does. */
+  readonly failsWith?: RegExp;
   /** Words that a run with a gap has not earned. */
   readonly allClear?: RegExp;
   /** The case stops the command, so its exit code says nothing. */
@@ -150,6 +152,7 @@ export function judge(each: Case, fault: Fault, healthy: Run, run: Run): string 
 
   const namesCause = fault.cause.test(news);
   if (each.keepsRunning) return namesCause ? undefined : 'it does not report the cause';
+  if (run.code !== 0 && each.failsWith?.test(news)) return undefined;
   if (run.code === WRONG_USAGE) return 'it blames the arguments';
   if (run.code !== 0 && namesCause) return undefined;
   if (run.code !== 0 && run.code !== healthy.code) return 'its error does not name the cause';
