@@ -211,8 +211,8 @@ class ScrapeRun {
   private async read(connection: number, signal = this.deadline): Promise<Reading> {
     const { clock, read } = this.options;
     const sentAt = clock.monotonic();
-    const refusals: ClusterError[] = [];
-    const onSend = (refusal?: ClusterError): void => void (refusal && refusals.push(refusal));
+    const refusals: (ClusterError | undefined)[] = [];
+    const onSend = (refusal?: ClusterError): void => void refusals.push(refusal);
     try {
       signal.throwIfAborted();
       const scrape = await read(this.monitor.get('/metrics', { connection, signal, onSend }));
