@@ -116,6 +116,7 @@ function withoutDefinition(
   // The word may be the singular or a short name of a definition that was not read.
   const certain =
     names !== undefined &&
+    !connection?.failedGroups.some((group) => mayMatch(word, `.${group}`)) &&
     [...names].every((name) => definitions.has(name) || !mayMatch(word, name));
   return { kind: 'unknown', nearest: () => nearestResources(word, known), certain };
 }

@@ -64,7 +64,9 @@ export async function readDefinitionNames(
   connection: OpenConnection,
   signal: AbortSignal,
 ): Promise<number> {
-  const names = await connection.source.definitionNames(signal);
+  const failed: string[] = [];
+  const names = await connection.source.definitionNames(signal, (group) => failed.push(group));
+  connection.failedGroups = failed;
   connection.definitionNames = names.length < MAX_DEFINITIONS ? new Set(names) : undefined;
   connection.definitionNamesReadAt = connection.clock.monotonic();
   return names.length;

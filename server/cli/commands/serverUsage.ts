@@ -3,6 +3,7 @@ import { cellText } from '#common/text/escape';
 import { isEmptyUsage, serverUsage, type ServerUsage } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
 import { serverReport } from '#diagnosis/usage/serverReport';
+import { describeLostGroups } from '#diagnosis/usage/serverVerdict';
 import type { ServerUsagePlan } from '../args/usage';
 import { warn, type Context } from '../context';
 import { failure } from '../exit';
@@ -23,6 +24,7 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
   const usage = await (scrapeFile === undefined
     ? askServer(plan, context)
     : readFile(scrapeFile, context));
+  if (plan.output === 'csv') for (const gap of describeLostGroups(usage)) warn(context, gap);
   const now = context.clock.now();
   const formats = {
     table: () => printUsage(serverReport(usage, { top, now }), plan.verbose),

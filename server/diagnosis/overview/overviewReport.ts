@@ -15,7 +15,7 @@ import type { MetricsReport } from '#diagnosis/metrics/reportModel';
 import { etcdReport } from '#diagnosis/usage/etcdReport';
 import { describeFailedReads, judgeEtcd } from '#diagnosis/usage/etcdVerdict';
 import { serverReport } from '#diagnosis/usage/serverReport';
-import { judgeServer } from '#diagnosis/usage/serverVerdict';
+import { describeLostGroups, judgeServer } from '#diagnosis/usage/serverVerdict';
 import { accountBars, etcdGauge, MAX_BARS, resourceBars, serverGauge } from './overviewBars';
 
 /** What one question adds to an overview. */
@@ -163,5 +163,5 @@ function usageAnswer(
     ...usagePart(shown, stored.concat(newerServer ?? []), report),
     gauge: serverGauge(serverUsage),
   };
-  return { part, health, blindSpots };
+  return { part, health, blindSpots: [...blindSpots, ...describeLostGroups(serverUsage)] };
 }

@@ -311,6 +311,10 @@ function writesSentence(usage: ServerUsage): string {
   return upperFirst(`${apart}most writes went to ${nameOf(first)}: ${thousands(writes)}${rate}.`);
 }
 
+/** Every format must show this, since the resources of these groups have no row. */
+export const describeLostGroups = ({ failedGroups = [] }: ServerUsage): string[] =>
+  failedGroups.length === 0 ? [] : [`${upperFirst(describeFailedGroups(failedGroups))}.`];
+
 /** Where the figures come from, how old they are, and what they lack. */
 export function serverNotes(usage: ServerUsage, now: number): string[] {
   const { rows, hasMetrics, databases } = usage;
@@ -323,12 +327,10 @@ export function serverNotes(usage: ServerUsage, now: number): string[] {
   if (usage.isFromEtcd) return rounded;
   if (!hasMetrics) {
     const refused = ` That failed for ${counted(uncounted.length, 'resource')}.`;
-    const notes = [
+    return [
       `Counted just now, with a list of one object for each resource.${uncounted.length === 0 ? '' : refused}`,
+      ...describeLostGroups(usage),
     ];
-    if (usage.failedGroups?.length)
-      notes.push(`${upperFirst(describeFailedGroups(usage.failedGroups))}.`);
-    return notes;
   }
   const files = databases.map(({ name, sizeBytes }) => `${cellText(name)} ${bytesText(sizeBytes)}`);
   return [

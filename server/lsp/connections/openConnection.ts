@@ -71,6 +71,8 @@ export abstract class OpenConnection {
   discoveredResources: ReadonlyMap<string, DiscoveredResource> = new Map();
   /** Names of the stored definitions; undefined before they were asked for, or when too many. */
   definitionNames: ReadonlySet<string> | undefined;
+  /** The API groups that those names lack, since their discovery failed. */
+  failedGroups: readonly string[] = [];
   /** When they were read, in monotonic milliseconds. */
   definitionNamesReadAt = -Infinity;
   /** When completion's last read of labels from etcd ended, on that clock. Infinity while one runs. */

@@ -1,0 +1,46 @@
+/** A group whose discovery fails must not pass for one without resources. */
+import { describe, expect, it } from 'vitest';
+import { runCommand } from '../../cli/inProcess';
+import { useServer } from '../../lsp/client';
+import { object, pod, startFakeCluster } from '../../support/fakeCluster';
+import { query } from '../client/support';
+
+const server = useServer();
+
+/** The account may not read the metrics. */
+async function startCluster(isGroupDown: boolean): Promise<string> {
+  const objects = [pod('web', {}), object('example.com/v1 Widget', 'gear', {})];
+  const { kubeconfig } = await startFakeCluster(objects, {}, ({ pathname }) => {
+    if (pathname === '/metrics') return [403, { kind: 'Status', code: 403 }];
+    const fails = isGroupDown && pathname === '/apis/example.com/v1';
+    return fails ? [503, { kind: 'Status', code: 503 }] : undefined;
+  });
+  return kubeconfig;
+}
+
+it.each(['usage', 'usage -o csv', 'usage -o json', 'overview -o json --interval=1s'])(
+  '%s names the group once',
+  async (line) => {
+    const argv = [...line.split(' '), `--kubeconfig=${await startCluster(true)}`];
+    const { code, stdout, stderr } = await runCommand(argv);
+    expect(code).toBe(0);
+    expect((stdout + stderr).match(/resources\s+of\s+example\.com\s+are\s+missing/g)).toHaveLength(
+      1,
+    );
+  },
+);
+
+describe('the panel', () => {
+  it.each([
+    ['warning', 'widgets', true],
+    ['error', 'nonesuch.example.org', true],
+    ['error', 'nonesuch.example.org', false],
+  ])('has the severity %s for %s (group down: %s)', async (severity, resource, isGroupDown) => {
+    const kubeconfig = await startCluster(isGroupDown);
+    const client = await server.start();
+    await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+    await client.request('etcdList/resources', null);
+    const { problems } = await client.request('etcdList/check', { ...query, resource });
+    expect(problems).toMatchObject([{ severity }]);
+  });
+});
