@@ -63,6 +63,13 @@ describe('the judge of a run', () => {
     expect(judge(watch, fault, healthy, run(0, '', 'broke: 503', 'list!'))).toBeUndefined();
     expect(judge(watch, fault, healthy, run(0, '', 'broke', 'list!'))).toBeDefined();
   });
+
+  it('fails a watch that recovers, but has lost a row', () => {
+    const watch: Case = { ...listing, keepsRunning: true };
+    const recovered = (rows: string) => run(0, rows, 'broke: 503', 'list! list');
+    expect(judge(watch, fault, healthy, recovered(ROWS))).toBeUndefined();
+    expect(judge(watch, fault, healthy, recovered('pod/a\n'))).toBe('it went on without some rows');
+  });
 });
 
 it('fails one request, or all from that one on', () => {

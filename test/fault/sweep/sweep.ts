@@ -151,7 +151,11 @@ export function judge(each: Case, fault: Fault, healthy: Run, run: Run): string 
     return 'it repeats a row';
 
   const namesCause = fault.cause.test(news);
-  if (each.keepsRunning) return namesCause ? undefined : 'it does not report the cause';
+  if (each.keepsRunning) {
+    const hasRecovered = run.code === healthy.code && lostRequests(run).length === 0;
+    if (hasRecovered && rows.length < wanted.length) return 'it went on without some rows';
+    return namesCause ? undefined : 'it does not report the cause';
+  }
   if (run.code !== 0 && each.failsWith?.test(news)) return undefined;
   if (run.code === WRONG_USAGE) return 'it blames the arguments';
   if (run.code !== 0 && namesCause) return undefined;
