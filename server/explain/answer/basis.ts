@@ -30,6 +30,9 @@ function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateB
   const own = asked.namespace === '' ? all : stored.get(`${name}/${asked.namespace}`);
   const count = own ?? all;
   if (count === undefined) return { known: {}, text: '' };
+  // Metrics lag, so objects may have been created since they counted none.
+  if (count.keys === 0 && ['context', 'scrape'].includes(count.origin.kind))
+    return { known: {}, text: '' };
   const known = knownFromCounts(stored, name, asked.namespace);
   const sized = known.bytesPerKey ? ` of about ${bytesText(known.bytesPerKey.likely)}` : '';
   const average = own ? '' : ', and an average namespace';

@@ -347,6 +347,15 @@ describe('through a context', () => {
     expect(flat).toContain('pods –');
   });
 
+  it('fails if the metrics end in the middle of a line', async () => {
+    const metrics = textOf([count('secrets', 3), count('pods', 1200)]).slice(0, -3);
+    expect(await ask({ ...lists, '/metrics': metrics })).toMatchObject({
+      code: 1,
+      printed: '',
+      said: expect.stringContaining('/metrics ends in the middle of a line') as unknown,
+    });
+  });
+
   it('fails if the account may read nothing', async () => {
     expect(await ask({})).toMatchObject({
       code: 1,

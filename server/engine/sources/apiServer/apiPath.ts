@@ -23,18 +23,22 @@ export function parseReply(reply: string, path: string): JsonValue {
 
 const WEB_PAGE = /^\s*<(?:!doctype|html)/i;
 
-/** A proxy may send its login page with status 200, which would pass for metrics without figures. */
-export function refusingWebPages(get: GetPath): GetPath {
+/** With status 200, a proxy may send its login page, or part of the metrics. Both would pass for metrics. */
+export function refusingFalseReplies(get: GetPath): GetPath {
   return async function* (path, options) {
     let isFirst = true;
+    let isLineOpen = false;
     for await (const piece of get(path, options)) {
       if (isFirst && WEB_PAGE.test(piece)) {
         const asked = cellText(path.replace(/\?.*/s, ''));
         throw new ClusterError(`the reply to ${asked} is a web page, such as a proxy's login page`);
       }
       isFirst = false;
+      if (piece !== '') isLineOpen = !piece.endsWith('\n');
       yield piece;
     }
+    if (path === '/metrics' && isLineOpen)
+      throw new ClusterError('the reply to /metrics ends in the middle of a line: it was cut off');
   };
 }
 

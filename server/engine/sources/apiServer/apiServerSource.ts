@@ -1,6 +1,6 @@
 /** Lists through an API server. Besides the errors of every source, it throws `ClusterError`. */
 import { definitionName } from '#engine/lists/targets/matchDefinitions';
-import { refusingWebPages } from './apiPath';
+import { refusingFalseReplies } from './apiPath';
 import { MeasuredStore } from './apiServerStore';
 import { ContextClient, type ClientOptions } from './client/contextClient';
 import { AllNamespacesError, ClusterError, isRefusal, StatusError } from './client/errors';
@@ -128,7 +128,7 @@ export class ApiServerSource implements Source {
         either,
       );
     };
-    return refusingWebPages(get);
+    return refusingFalseReplies(get);
   }
 
   private async *observeReply(

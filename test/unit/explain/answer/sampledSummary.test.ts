@@ -21,6 +21,18 @@ function explained(query: string, matched: number, isFair = true, objects = 500)
   };
 }
 
+it.each([
+  ['context', 0, undefined],
+  ['scrape', 0, undefined],
+  ['context', 30, 30],
+  ['etcd', 0, 0],
+  ['flag', 0, 0],
+] as const)('trusts a count of 0 only if it cannot lag: %s, %i', (kind, keys, known) => {
+  const asked = explainRequestOfQuery(request('list pods -A')!);
+  const stored = new Map([['pods', { keys, bytes: undefined, origin: { kind } }]]);
+  expect(findBasis(asked, { ...facts, stored }, undefined).known.keys).toBe(known);
+});
+
 it('gives an upper bound for a sample without a match', () => {
   const { answer, costs, cheaper, table } = explained('list pods -l app=web', 0);
   expect(answer).toMatch(/scans 9,000 Pods and sends fewer than \d+\./);
