@@ -23,8 +23,9 @@ export interface ServerOutage {
   /** How long it took until a request was answered again. Undefined if none was. */
   readonly ms?: number;
   readonly failedRequests: number;
-  /** The path and error of the first failed request. No error: the server stayed silent. */
+  /** The first path that failed. It is that of the samples only if no other failed. */
   readonly path: string;
+  /** The first error. None: the server stayed silent. */
   readonly error: string | undefined;
   /** The requests in the last samples before the outage. Undefined without samples. */
   readonly before: readonly InFlight[] | undefined;

@@ -66,6 +66,12 @@ export class HealthMonitor {
     return this.answeredAt > -Infinity;
   }
 
+  /** Only samples have failed since the last answer, so the server may be up. */
+  private get isInDoubt(): boolean {
+    const last = this.outages.at(-1);
+    return last?.path === DUMP_PATH && last.ms === undefined;
+  }
+
   /** Sends the first check of readiness. Resolves after the login, which may wait for a person. */
   async start(signal: AbortSignal): Promise<{ firstCheck: Promise<void> }> {
     let onSend = (): void => undefined;
@@ -77,11 +83,11 @@ export class HealthMonitor {
 
   health(): ServerHealth {
     const lengthOf = ({ ms = Number.MAX_VALUE }: ServerOutage): number => ms;
-    // A single lost sample does not count as an outage.
+    // Lost samples alone, or a single lost check, do not count as an outage.
     const [outage] = this.outages
       .filter(
         ({ path, failedRequests, ms }) =>
-          path === '/metrics' || failedRequests > 1 || ms === undefined,
+          path === '/metrics' || (failedRequests > 1 && path !== DUMP_PATH) || ms === undefined,
       )
       .sort((a, b) => lengthOf(b) - lengthOf(a));
     const { readiness, slowest, counter } = this;
@@ -99,7 +105,8 @@ export class HealthMonitor {
     let checkedAt = clock.monotonic();
     do {
       await this.takeSample({ connection, signal });
-      if (!until.aborted && clock.monotonic() - checkedAt >= READINESS_EVERY_MS) {
+      const isDue = this.isInDoubt || clock.monotonic() - checkedAt >= READINESS_EVERY_MS;
+      if (!until.aborted && isDue) {
         await this.checkReadiness(connection, signal);
         checkedAt = clock.monotonic();
       }
@@ -108,7 +115,8 @@ export class HealthMonitor {
   }
 
   async checkReadiness(connection: number, signal: AbortSignal): Promise<void> {
-    if (this.hidesReadiness) return;
+    // A refusal, too, shows that the server is up.
+    if (this.hidesReadiness && !this.isInDoubt) return;
     await this.readReadiness({ connection, signal }).catch((error: unknown) => {
       if (!signal.aborted && !(error instanceof ClusterError)) throw error;
     });
@@ -211,7 +219,8 @@ export class HealthMonitor {
   private noteFailure(path: string, error: string | undefined, at: number): void {
     const last = this.outages.at(-1);
     if (last !== undefined && last.ms === undefined) {
-      this.outages.splice(-1, 1, { ...last, failedRequests: last.failedRequests + 1 });
+      const failed = { ...last, ...(this.isInDoubt && { path }) };
+      this.outages.splice(-1, 1, { ...failed, failedRequests: last.failedRequests + 1 });
       return;
     }
     const before = this.counter.samples > 0 ? this.counter.recent : undefined;

@@ -186,6 +186,22 @@ it('ignores one lost sample', async () => {
   expect(status).toBe('healthy');
 });
 
+it.each(['refused', 'timeout'] as const)(
+  'reports no outage if only the samples fail (%s)',
+  async (end) => {
+    const { findings, blindSpots } = await watch({
+      reply: (path) => (path.startsWith('/debug') ? end : 0),
+    });
+    expect(findings).toEqual([]);
+    expect(blindSpots.join(' ')).toContain('gave no answer');
+  },
+);
+
+it('reports an outage that lies between two regular checks of readiness', async () => {
+  const { headline } = await watch({ reply: (_, at) => (at > 0.1 && at < 4.9 ? 'refused' : 0) });
+  expect(headline).toContain('did not answer for');
+});
+
 it('reports no outage if flow control rejects the samples', async () => {
   const { findings } = await watch({
     reply: (path) => (path.startsWith('/debug') ? 'throttled' : 0),
