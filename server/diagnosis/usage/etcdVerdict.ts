@@ -48,9 +48,12 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const described = causes.map((cause) => describeCause(cause, usage));
   const found = findTrouble(usage, isSnapshot);
   const trouble = found?.clause ?? '';
+  const lacksStatus = usage.silent.length > 0 || usage.lacksAlarms === true;
+  const gap = lacksStatus ? NO_STATUS : usage.isOutsideUnread ? NO_OUTSIDE : '';
+  const opening = trouble === '' && causes.length === 0 ? gap : trouble;
   const [first = '', ...others] =
-    described.length > 0 ? described.map(({ clause }) => clause) : noCause(usage, trouble);
-  const sentences = [trouble === '' ? first : `${trouble}, and ${first}`, ...others].map(
+    described.length > 0 ? described.map(({ clause }) => clause) : noCause(usage, opening);
+  const sentences = [opening === '' ? first : `${opening}, and ${first}`, ...others].map(
     asSentence,
   );
   const blindSpots = [
@@ -70,7 +73,7 @@ export function judgeEtcd(usage: EtcdUsage): EtcdVerdict {
   const isPart = usage.isNarrowed || usage.cut !== undefined;
   const doubts = findDoubts(usage, isPart ? undefined : all.historyBytes + outsideBytes);
   const hasRoom = databases.length > 0 && databases.every((each) => hasKnownLimit(each));
-  const isWhole = usage.silent.length === 0 && !usage.lacksAlarms && !usage.isDamaged && !usage.cut;
+  const isWhole = !lacksStatus && !usage.isDamaged && !usage.cut;
   const isSure = hasRoom && doubts.length === 0 && isWhole;
   const [lead, ...rest] = describeFindings(described, found, usage);
   const evidence = described.length === 0 ? sentences.slice(1) : [];
@@ -101,7 +104,7 @@ export function describeFailedReads(usage: EtcdUsage): string[] {
   const { history } = usage;
   const texts = usage.silent.map((endpoint) => `Database of ${endpoint}: no answer.`);
   if (usage.lacksAlarms) texts.push('Alarms may be missing: a member did not answer.');
-  if (usage.isOutsideUnread) texts.push('The keys outside of the root could not be read.');
+  if (usage.isOutsideUnread) texts.push(asSentence(NO_OUTSIDE));
   if (history.kind === 'unknown' && history.reason !== 'kine') texts.push(...historyNotes(usage));
   return texts;
 }
@@ -136,10 +139,10 @@ function describeFindings(
 const fitsDespiteAlarm = (usage: EtcdUsage): boolean =>
   hasAlarm(usage.alarms, 'NOSPACE') && ['enough', 'partial'].includes(judgeRoom(usage));
 
-function noCause(usage: EtcdUsage, trouble: string): string[] {
+function noCause(usage: EtcdUsage, opening: string): string[] {
   const { groups, isNarrowed, isSnapshot, history } = usage;
   const [largest] = groups;
-  const nothing = trouble === '' ? 'nothing stands out' : 'no single cause stands out';
+  const nothing = opening === '' ? 'nothing stands out' : 'no single cause stands out';
   if (usage.isDamaged)
     return ['what is left of the damaged snapshot does not show what fills etcd'];
   if (usage.cut) return ['the keys that were read do not show what fills etcd'];
@@ -163,6 +166,8 @@ function searchedText({ all, history }: EtcdUsage, lacksDeleted: boolean): strin
   return lacksDeleted || history.kind === 'unknown' ? ' among the current objects' : '';
 }
 
+const NO_STATUS = "a member's size or alarms could not be read";
+const NO_OUTSIDE = 'the keys outside of the root could not be read';
 const DAMAGED = 'Objects may be missing or old, since the snapshot is damaged.';
 const NO_DELETED = 'deleted objects show only in a report on the whole etcd, or on a snapshot';
 const DELETING =

@@ -36,7 +36,7 @@ const AUDIT_LOG = lines(
 /** A compaction rightly changes an answer about the past, which must then say so in these words. */
 function aboutThePast(each: Case, says: RegExp): Case[] {
   const others = FAULTS.map(({ name }) => name).filter((name) => name !== 'compaction');
-  const rest = { ...each, rows: () => [] };
+  const rest = { ...each, rows: () => [], allClear: undefined };
   const gaps = [{ request: /./, says }];
   return [
     { faults: others, ...each },
@@ -79,6 +79,7 @@ const USAGE: Gap[] = [
     says: /keys outside of the root could not be read/,
   },
 ];
+const REPORT = { shows: /pods/, gaps: USAGE, allClear: /Nothing stands out\./ };
 const HISTORY_LOST = /since revision LATEST|history is unknown|compacted/;
 const NO_SAMPLE: Gap = { request: /pods/, says: /a selector could not be sampled/ };
 const NO_HINT: Gap = { request: /./, says: /could not check whether/ };
@@ -154,10 +155,10 @@ const cases: Case[] = [
     gaps: [{ request: /./, says: /compacted during the read/ }],
   },
   ...aboutThePast({ ...command('usage'), shows: /pods/, gaps: USAGE }, HISTORY_LOST),
-  { ...command('usage pods -n shop'), shows: /pods/, gaps: USAGE, faults: ONE_FAULT },
+  { ...command('usage pods -n shop'), ...REPORT, faults: ONE_FAULT },
   { ...command('usage -o csv'), shows: /pods/, gaps: USAGE, faults: ONE_FAULT },
   ...aboutThePast(
-    orCompacted({ ...command('overview'), shows: /pods/, gaps: USAGE, faults: ONE_FAULT }),
+    orCompacted({ ...command('overview'), ...REPORT, faults: ONE_FAULT }),
     HISTORY_LOST,
   ),
   ...['history configmaps -A', 'history configmaps settings -n shop -o json'].flatMap((line) =>

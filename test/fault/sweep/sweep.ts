@@ -77,7 +77,7 @@ export interface Case {
   /** Words that explain a failure as well as its cause does. */
   readonly failsWith?: RegExp;
   /** Words that a run with a gap has not earned. */
-  readonly allClear?: RegExp;
+  readonly allClear?: RegExp | undefined;
   /** The case stops the command, so its exit code says nothing. */
   readonly keepsRunning?: true;
   /** By default, all faults of the source. */
