@@ -112,7 +112,8 @@ describe.each(['directly', 'through kubectl'] as const)('Secrets that are read %
     const { source, sent } = serve(way);
     const request = { ...RARE, labelSelector: 'use=rar' };
     const target = await source.findTarget(request, quietly);
-    expect(await whyNothingFound(source, target, request, signal)).toHaveLength(isDirect ? 1 : 0);
+    const hints = await whyNothingFound(source, target, request, signal);
+    expect(hints).toEqual([expect.stringContaining(isDirect ? 'rare' : 'typo')]);
     expect(sent.whole).toBe(0);
   });
 
