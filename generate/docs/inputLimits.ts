@@ -4,6 +4,8 @@ import { MAX_ROUNDS } from '../../server/cli/args/compare';
 import { MAX_PODS } from '../../server/cli/args/demo';
 import { MAX_TEXT_BYTES } from '../../server/cli/readText';
 import { MAX_KEPT_LISTS } from '../../server/cli/serve/clientLog';
+import { MIN_BUSY_BYTES } from '../../server/common/silence';
+import { MAX_RETRIES } from '../../server/engine/sources/apiServer/client/httpTransport';
 import { MAX_FILE_BYTES } from '../../server/common/smallFile';
 import { FREE_BYTES, MAX_RATIO } from '../../server/common/unpackLimit';
 import { API_SERVER_PING_MS, ETCD_PING_MS } from '../../server/engine/store/watchHangs';
@@ -76,6 +78,11 @@ const OF_INPUTS: readonly Row[] = [
 ];
 
 const OF_COMMANDS: readonly Row[] = [
+  [
+    'slowest reply of etcd or an API server',
+    `${count(MIN_BUSY_BYTES)} bytes within the timeout; a watch may stay quiet`,
+  ],
+  ["retries after an API server's `Retry-After`", `${MAX_RETRIES}, within the timeout`],
   [
     'silence of an etcd member',
     `${seconds(defaultKeepalive.intervalMs + defaultKeepalive.timeoutMs)}, then the next endpoint`,

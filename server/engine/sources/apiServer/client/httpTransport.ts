@@ -17,7 +17,7 @@ import { shortOutput } from './runProgram';
 import { SharedLogin, type SharedLoginOptions } from './sharedLogin';
 
 /** As in client-go, for replies with `Retry-After`. */
-const MAX_RETRIES = 10;
+export const MAX_RETRIES = 10;
 const MAX_MESSAGE_LENGTH = 1000;
 /** A laptop's sleep or a new VPN ends an idle connection without a word. */
 const MAX_IDLE_MS = 1000;
