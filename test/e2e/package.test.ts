@@ -128,7 +128,9 @@ describe.skipIf(noUnzip)('the package', () => {
 
   it('has a readme without relative links and pictures, which VS Code cannot show there', () => {
     const page = readFileSync(join(dir, 'extension/readme.md'), 'utf8');
-    expect(page).toMatch(/^# .+\n\n.+\n\n## .+\n\nPress \*\*F1\*\*/);
+    expect(page).toMatch(
+      /^# .+\n\n.+\n\n\*\*A kubeconfig is enough.+\n\n## .+\n\nPress \*\*F1\*\*/,
+    );
     expect(page.match(/\]\((?!https:)[^)]*\)/g)).toBeNull();
   });
 
