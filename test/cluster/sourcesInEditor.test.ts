@@ -16,7 +16,7 @@ const DIFFERENCES: readonly (readonly [why: string, text: RegExp])[] = [
   ['only etcd is searched by reading definitions', /^reading .*definitions? of .*/i],
   ['only etcd is read in place of a watch cache', /^with resourceVersion=.*/i],
   ['only an API server converts built-in objects', /^showing the stored version .*/i],
-  ['only an API server sends warnings', /^the API server says: .*/i],
+  ['only an API server sends warnings', /^Warning: the API server says: .*/],
   ['an API server has no history', / If it was deleted, .*/],
   ['only a snapshot names its revisions', /(?<=is compacted \(410 Gone\)).*/],
   ['an API server hides the stored version', /^.* stored as .*/],
