@@ -25,7 +25,9 @@ export async function inVirtualTime<T>(
     const limit = new Promise<undefined>((resolve) => setTimeout(resolve, limitMs, undefined));
     const result = Promise.race([work(), limit]);
     void Promise.allSettled([result]).then(() => (state.hasEnded = true));
-    for (await nextTurn(); !state.hasEnded; await nextTurn()) {
+    for (;;) {
+      await nextTurn();
+      if (state.hasEnded) break;
       if (hasWork() || isBusy?.() === true) continue;
       if (isImporting()) await vi.dynamicImportSettled();
       else vi.advanceTimersToNextTimer();
