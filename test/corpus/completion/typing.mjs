@@ -16,7 +16,7 @@ const OUTCOMES = {
   word: 'changes the line with a word of the file',
 };
 const FAULTS = ['swallowed', 'changed', 'word'];
-/** Programs write longer files, and each key would parse one anew. */
+/** Programs write longer files, and each key would parse one again. */
 const MAX_FILE_LENGTH = 20_000;
 
 const text = (value) => ({ type: 'string', default: value });

@@ -115,7 +115,7 @@ export interface ContextServer {
   /** For the files of the tests. */
   readonly folder: string;
   readonly kubeconfig: string;
-  /** Starts the cluster anew. Returns a function that closes its connections. */
+  /** Starts a new cluster. Returns a function that closes its connections. */
   serve(requests: Requests, hidesMetrics?: boolean): () => void;
 }
 
