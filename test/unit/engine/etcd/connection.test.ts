@@ -150,6 +150,28 @@ describe('an address that is not etcd', () => {
   });
 });
 
+describe('after the first endpoint was unavailable', () => {
+  const timedOut = new Refusal(status.DEADLINE_EXCEEDED, 'context deadline exceeded');
+
+  it.each([
+    ['stays at a second endpoint that refused the call', etcdRefusals.denied, ['range']],
+    ['tries the first endpoint again if the second timed out', timedOut, ['range', 'range']],
+  ])('%s', async (_title, refusal, callsToFirst) => {
+    const first = await startFakeEtcd({ range: () => Promise.reject(etcdRefusals.noLeader) });
+    const second = await startFakeEtcd({ range: () => Promise.reject(refusal) });
+    const endpoints = [first.endpoint, second.endpoint];
+    const reader = connect({ endpoints, connectTimeoutMs: 60_000 });
+    closers.push(() => {
+      reader.close();
+      first.stop();
+      second.stop();
+    });
+    await expect(reader.range({ key })).rejects.toMatchObject({ endpoint: second.endpoint });
+    await expect(reader.range({ key })).rejects.toMatchObject({ endpoint: second.endpoint });
+    expect(first.methods()).toEqual(callsToFirst);
+  });
+});
+
 describe('the RangeStream probe', () => {
   async function probe(handlers: Handlers, config: Partial<ConnectionConfig> = {}) {
     const server = await startFakeEtcd(handlers);

@@ -192,6 +192,12 @@ describe('describeEtcdError', () => {
   });
 });
 
+it('says that nothing listens only if the endpoint itself is unavailable', () => {
+  const details = 'connect ECONNREFUSED 10.0.0.2:5432';
+  expect(translate(status.UNAVAILABLE, details).fault).toBe('noListener');
+  expect(translate(status.UNKNOWN, details).fault).toBeUndefined();
+});
+
 it('leaves out the flag that Node.js suggests for an unknown CA', () => {
   const message =
     'unable to verify the first certificate; if the root CA is installed locally, try running Node.js with --use-system-ca';

@@ -1,10 +1,11 @@
 import { truncateSync, writeFileSync } from 'node:fs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { latin1, utf8 } from '#common/bytes';
 import { systemClock, type Clock } from '#common/clock';
 import { connect } from '#engine/etcd/connect';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader, RangeRequest } from '#engine/etcd/interfaces';
+import { BoltFile } from '#engine/sources/snapshot/boltFile';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import {
   boltFile,
@@ -235,6 +236,14 @@ describe('damage', () => {
     const reader = await openBuckets({ key: puts(2), alarm: [[Buffer.of(8), Buffer.alloc(0)]] });
     expect(reader.health.damage?.why).toContain('an alarm is damaged');
     expect((await reader.range(ALL)).count).toBe(2n);
+  });
+
+  it('fails with an error of the disk, and does not report it as damage of the file', async () => {
+    const countPages = vi.spyOn(BoltFile.prototype, 'countPages').mockImplementation(() => {
+      throw Object.assign(new Error('EIO: i/o error, read'), { syscall: 'read' });
+    });
+    onTestFinished(() => countPages.mockRestore());
+    await expect(openBuckets({ key: puts(2), lease: [] })).rejects.toThrow('EIO');
   });
 
   it('names the revision of a transaction that lacks a write', async () => {

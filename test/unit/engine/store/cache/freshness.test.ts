@@ -48,6 +48,11 @@ describe('waiting for a revision', () => {
     expect([waits, requests()]).toEqual([[], 0]);
   });
 
+  it('schedules no work for a new revision while no list waits', () => {
+    setUp().freshness.reach(7n);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
   it('requests progress at once and every 100 ms until the revision arrives', async () => {
     const { freshness, waits, requests } = setUp();
     const outcome = outcomeOf(freshness.wait(8n, true, undefined));
