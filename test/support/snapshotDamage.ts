@@ -16,6 +16,9 @@ import { saveSnapshot } from './saveSnapshot';
 export const PAGE = 4096;
 export const ALL_KEYS = { key: utf8('/app/'), rangeEnd: prefixEnd(utf8('/app/')) };
 const LONG_BYTES = 9000;
+const LAST_COMPACTION = 910;
+/** The revision of each recorded snapshot, and that of a compaction just before it. */
+const STEPS = [[800], [830], [860, 600], [890], [920, LAST_COMPACTION], [950]];
 
 /** The writes of a revision. A deletion has no value, and removes the key of the revision before. */
 function writesAt(revision: number): [key: string, value?: string][] {
@@ -42,7 +45,7 @@ export async function recordSnapshots(
   file: string,
 ): Promise<Buffer[]> {
   const snapshots: Buffer[] = [];
-  for (const [revision, compacted] of [[800], [830], [860, 600], [890], [920, 910], [950]]) {
+  for (const [revision, compacted] of STEPS) {
     await writeUpTo(writer, revision!);
     if (compacted !== undefined) await writer.compact(BigInt(compacted));
     await saveSnapshot(url, file);
@@ -66,6 +69,8 @@ export interface Damaged {
   readonly mayAlterValue: boolean;
   /** For a torn copy: the file as it was when the copy began. */
   readonly before?: Buffer;
+  /** For a torn copy: etcd compacted to `LAST_COMPACTION` during the copy. */
+  readonly spansLastCompaction?: boolean;
 }
 
 function damage(
@@ -88,9 +93,11 @@ function damage(
   if (kind !== 'torn') {
     return { kind, bytes, mayAlterValue: mayAlterValue && !(hasHash && kind === 'zeroed') };
   }
-  const later = snapshots[index + 1 + (places[1]! % (snapshots.length - 1 - index))]!;
-  const torn = Buffer.concat([bytes.subarray(0, a), withoutHash(later).subarray(a)]);
-  return { kind, bytes: torn, mayAlterValue, before: bytes };
+  const later = index + 1 + (places[1]! % (snapshots.length - 1 - index));
+  const torn = Buffer.concat([bytes.subarray(0, a), withoutHash(snapshots[later]!).subarray(a)]);
+  const stepsBetween = STEPS.slice(index + 1, later + 1);
+  const spansLastCompaction = stepsBetween.some(([, compacted]) => compacted === LAST_COMPACTION);
+  return { kind, bytes: torn, mayAlterValue, before: bytes, spansLastCompaction };
 }
 
 export const damagedCopies = (snapshots: readonly Buffer[]): fc.Arbitrary<() => Damaged> =>
@@ -127,11 +134,14 @@ function checkWrite({ key, value, modRevision }: KeyValue, mayAlterValue: boolea
   return true;
 }
 
+/** Whether a write may be missing although the reader does not report it as lost. */
+type MayLack = (key: string, revision: number) => boolean;
+
 /** Fails if the reader hides a loss. Returns whether a long value was altered. */
 export async function checkContent(
   reader: SnapshotReader,
   mayAlterValue = false,
-  mayLoseMore = false,
+  mayLack?: MayLack,
 ): Promise<boolean> {
   const { revision: latest, compactedRevision = 0n } = await reader.status('');
   const lost = reader.health.damage?.lost ?? [];
@@ -139,12 +149,11 @@ export async function checkContent(
   for (const revision of [latest, (latest + compactedRevision) / 2n]) {
     const { kvs } = await reader.range({ ...ALL_KEYS, revision });
     for (const kv of kvs) isAltered = checkWrite(kv, mayAlterValue) || isAltered;
-    if (mayLoseMore) continue;
     const found = new Map(kvs.map((kv) => [latin1(kv.key), Number(kv.modRevision)]));
     const truth = stateAt(Number(revision));
-    if (lost.length === 0) expect(found.size).toBe(truth.size);
+    if (lost.length === 0 && mayLack === undefined) expect(found.size).toBe(truth.size);
     const missing = [...truth].filter(([key, at]) => found.get(key) !== at && !isLost(at, lost));
-    expect(missing).toEqual([]);
+    expect(missing.filter(([key, at]) => !mayLack?.(key, at))).toEqual([]);
   }
   await reader.visitRevisions(ALL_KEYS, (stored) => {
     if (!stored.isDeletion) isAltered = checkWrite(stored.read(), mayAlterValue) || isAltered;
@@ -164,8 +173,19 @@ function hasOtherRoot(file: string, { bytes, before }: Damaged): boolean {
   return !pageOf(bytes).equals(pageOf(before));
 }
 
+/** The losses of a torn copy that its warning may leave out. The command reference names both. */
+function unreportedLosses(file: string, damaged: Damaged, compacted: bigint): MayLack | undefined {
+  // Beside lost pages, a branch in the root's place cannot show what lay outside it.
+  if (hasOtherRoot(file, damaged)) return () => true;
+  if (damaged.spansLastCompaction !== true) return undefined;
+  // A compaction can write a page back to its old place, with the same first key and fewer writes.
+  // Up to the file's own compaction, the gaps that this leaves look like those of a whole file.
+  const kept = stateAt(LAST_COMPACTION);
+  return (key, revision) => revision <= compacted && kept.get(key) !== revision;
+}
+
 export async function judge(file: string, damaged: Damaged): Promise<Outcome> {
-  const { bytes, mayAlterValue } = damaged;
+  const { bytes, mayAlterValue, before = bytes } = damaged;
   const refusal = (error: unknown): SnapshotFileError => {
     if (error instanceof SnapshotFileError) return error;
     throw error;
@@ -182,12 +202,12 @@ export async function judge(file: string, damaged: Damaged): Promise<Outcome> {
     if (plain instanceof SnapshotFileError) expect([plain.canSkip, isWarned]).toEqual([true, true]);
     else expect(plain.health.damage !== undefined).toBe(isWarned);
     // If an old leaf takes the root's place, a file before etcd 3.6 looks as if the rest was deleted.
+    // So does a copy that began before a newly started etcd had stored its version.
     const { revision, compactedRevision } = await reader.status('');
-    const mayLookWhole = revision === compactedRevision && !bytes.includes('storageVersion');
+    const mayLookWhole = revision === compactedRevision && !before.includes('storageVersion');
     if (!isWarned && mayLookWhole) return 'silently partial';
-    // Beside lost pages, a branch in the root's place cannot show what lay outside it.
-    const mayLoseMore = isWarned && hasOtherRoot(file, damaged);
-    const isAltered = await checkContent(reader, mayAlterValue, mayLoseMore);
+    const mayLack = isWarned ? unreportedLosses(file, damaged, compactedRevision ?? 0n) : undefined;
+    const isAltered = await checkContent(reader, mayAlterValue, mayLack);
     if (isWarned) return 'warned';
     expect(revision).toBeGreaterThanOrEqual(800n);
     return isAltered ? 'silently altered' : 'whole';
