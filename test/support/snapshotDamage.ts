@@ -134,8 +134,8 @@ function checkWrite({ key, value, modRevision }: KeyValue, mayAlterValue: boolea
   return true;
 }
 
-/** Whether a write may be missing although the reader does not report it as lost. */
-type MayLack = (key: string, revision: number) => boolean;
+/** The writes that may be missing although the reader does not report them as lost. */
+type MayLack = 'anything' | ((key: string, revision: number) => boolean);
 
 /** Fails if the reader hides a loss. Returns whether a long value was altered. */
 export async function checkContent(
@@ -149,9 +149,10 @@ export async function checkContent(
   for (const revision of [latest, (latest + compactedRevision) / 2n]) {
     const { kvs } = await reader.range({ ...ALL_KEYS, revision });
     for (const kv of kvs) isAltered = checkWrite(kv, mayAlterValue) || isAltered;
+    if (mayLack === 'anything') continue;
     const found = new Map(kvs.map((kv) => [latin1(kv.key), Number(kv.modRevision)]));
     const truth = stateAt(Number(revision));
-    if (lost.length === 0 && mayLack === undefined) expect(found.size).toBe(truth.size);
+    if (lost.length === 0) expect([...found.keys()].filter((key) => !truth.has(key))).toEqual([]);
     const missing = [...truth].filter(([key, at]) => found.get(key) !== at && !isLost(at, lost));
     expect(missing.filter(([key, at]) => !mayLack?.(key, at))).toEqual([]);
   }
@@ -176,7 +177,7 @@ function hasOtherRoot(file: string, { bytes, before }: Damaged): boolean {
 /** The losses of a torn copy that its warning may leave out. The command reference names both. */
 function unreportedLosses(file: string, damaged: Damaged, compacted: bigint): MayLack | undefined {
   // Beside lost pages, a branch in the root's place cannot show what lay outside it.
-  if (hasOtherRoot(file, damaged)) return () => true;
+  if (hasOtherRoot(file, damaged)) return 'anything';
   if (damaged.spansLastCompaction !== true) return undefined;
   // A compaction can write a page back to its old place, with the same first key and fewer writes.
   // Up to the file's own compaction, the gaps that this leaves look like those of a whole file.
@@ -202,7 +203,7 @@ export async function judge(file: string, damaged: Damaged): Promise<Outcome> {
     if (plain instanceof SnapshotFileError) expect([plain.canSkip, isWarned]).toEqual([true, true]);
     else expect(plain.health.damage !== undefined).toBe(isWarned);
     // If an old leaf takes the root's place, a file before etcd 3.6 looks as if the rest was deleted.
-    // So does a copy that began before a newly started etcd had stored its version.
+    // This also applies to a newer etcd that had not yet stored its version when the copy began.
     const { revision, compactedRevision } = await reader.status('');
     const mayLookWhole = revision === compactedRevision && !before.includes('storageVersion');
     if (!isWarned && mayLookWhole) return 'silently partial';

@@ -154,7 +154,7 @@ describe('after the first endpoint was unavailable', () => {
   const timedOut = new Refusal(status.DEADLINE_EXCEEDED, 'context deadline exceeded');
 
   it.each([
-    ['stays at a second endpoint that refused the call', etcdRefusals.denied, ['range']],
+    ['keeps using the second endpoint if it refused the call', etcdRefusals.denied, ['range']],
     ['tries the first endpoint again if the second timed out', timedOut, ['range', 'range']],
   ])('%s', async (_title, refusal, callsToFirst) => {
     const first = await startFakeEtcd({ range: () => Promise.reject(etcdRefusals.noLeader) });

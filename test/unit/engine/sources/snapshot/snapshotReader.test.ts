@@ -238,7 +238,7 @@ describe('damage', () => {
     expect((await reader.range(ALL)).count).toBe(2n);
   });
 
-  it('fails with an error of the disk, and does not report it as damage of the file', async () => {
+  it('reports a disk error as a failure, not as file damage', async () => {
     const countPages = vi.spyOn(BoltFile.prototype, 'countPages').mockImplementation(() => {
       throw Object.assign(new Error('EIO: i/o error, read'), { syscall: 'read' });
     });
