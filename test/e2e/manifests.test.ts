@@ -50,10 +50,11 @@ spec:
 const BUDGET =
   'apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: { name: shop }\nspec:\n  selector:\n    ';
 
+/** No line ends with the start of an earlier word, which the editor could offer after Escape. */
 const TYPED = `apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: till-api
+  name: till-web
 spec:
   selector:
     matchLabels:
