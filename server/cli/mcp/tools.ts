@@ -212,7 +212,7 @@ export const TOOLS = {
   }),
 
   run_list: tool({
-    description: `Use it to measure what one page of a list really costs, or to see which objects a selector matches. Returns the receipt and names, never the content of an object. Cost: the list itself, up to ${mebibytes(MAX_LIST_BYTES)} from etcd; prefer explain.`,
+    description: `Use it to measure what one page of a list really costs, or to see which objects a selector matches. Returns the receipt and names, never the content of an object. Cost: the list itself, up to ${mebibytes(MAX_LIST_BYTES)} from etcd. On a context, also a sample and the metrics. Prefer explain.`,
     readsCluster: true,
     input: {
       resource: RESOURCE,
