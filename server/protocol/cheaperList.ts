@@ -17,7 +17,12 @@ interface Paging {
 
 /** Whether a client reads many small pages, and a page of `ADVISED_LIMIT` is known to be safe. */
 export function needsLargerPages({ pages, limit, bytesPerObject }: Paging): boolean {
-  if (pages < MIN_PAGES || limit <= 0 || limit > MAX_SMALL_LIMIT) return false;
+  return pages >= MIN_PAGES && mayRaiseLimit(limit, bytesPerObject);
+}
+
+/** Whether a limit is small, and a page of `ADVISED_LIMIT` is known to be safe. */
+export function mayRaiseLimit(limit: number, bytesPerObject: number | undefined): boolean {
+  if (limit <= 0 || limit > MAX_SMALL_LIMIT) return false;
   return bytesPerObject !== undefined && bytesPerObject * ADVISED_LIMIT < MAX_REPLY_BYTES;
 }
 

@@ -5,7 +5,12 @@ import type { Figure } from '#common/text/estimatedFigure';
 import { bytesText, counted } from '#common/text/numbers';
 import { indexedFields } from '#engine/store/cache/fieldIndex';
 import { isAtLeast } from '#engine/store/cache/versions/version';
-import { ADVISED_LIMIT, mayNameNamespace, needsLargerPages } from '#protocol/cheaperList';
+import {
+  ADVISED_LIMIT,
+  mayNameNamespace,
+  mayRaiseLimit,
+  needsLargerPages,
+} from '#protocol/cheaperList';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { estimateCost } from './estimateCost';
@@ -23,9 +28,10 @@ interface Baseline {
 
 type FindWay = (from: Baseline) => CheaperWay | undefined;
 
-/** A saving of fewer objects or bytes is not worth a change. */
+/** A saving of fewer objects, bytes or requests is not worth a change. */
 const MIN_SAVED_OBJECTS = 50;
 const MIN_SAVED_BYTES = 10_000;
+const MIN_SAVED_ETCD_REQUESTS = 3;
 const SMALL_LIST_BYTES = 100_000;
 
 /** Finds cheaper requests, the best first. A kubectl command first gets those that have a flag. */
@@ -64,7 +70,7 @@ function waysBySaving({ plan, cost }: Baseline): FindWay[] {
       resourceVersion0,
     ];
   const lessWork = readsEtcd(plan)
-    ? [resourceVersion0, inNamedNamespace, largerPages, ...fewerRows, inPages]
+    ? [resourceVersion0, inNamedNamespace, largerPages, ...fewerRows, largerEtcdPages, inPages]
     : [largerPages, inNamedNamespace, ...fewerRows, resourceVersion0];
   return [watchFromVersion, ...lessWork, ...formats];
 }
@@ -191,15 +197,19 @@ function resourceVersion0(from: Baseline): CheaperWay | undefined {
   return (whole.cost.sent.objects?.low ?? 0) > maxRead(from.cost) ? undefined : whole;
 }
 
+function bytesPerMatch({ list, isFiltered }: CostedPlan, known: KnownObjects): number | undefined {
+  // The mean of all Secrets says little about those of a selector, such as Helm's large ones.
+  const isSized = list.resource.name !== 'secrets' || !isFiltered || known.jsonBytes;
+  return isSized ? sizesOf(list.resource, known).json?.high : undefined;
+}
+
 function largerPages({ plan, known }: Baseline): CheaperWay | undefined {
-  const { facts, list, limit } = plan;
+  const { facts, limit } = plan;
   // A URL names one page, but its client usually reads on. A limit of 1 only asks if any exists.
   const isOnePage = plan.kind === 'list' && limit > 1;
   const asked = isOnePage ? { ...plan.asked, toEnd: true } : plan.asked;
   const before = estimateCost(asked, facts, known);
-  // The mean of all Secrets says little about those of a selector, such as Helm's large ones.
-  const isSized = list.resource.name !== 'secrets' || !plan.isFiltered || known.jsonBytes;
-  const bytesPerObject = isSized ? sizesOf(list.resource, known).json?.high : undefined;
+  const bytesPerObject = bytesPerMatch(plan, known);
   if (!needsLargerPages({ pages: before.requests?.low ?? 0, limit, bytesPerObject }))
     return undefined;
   const cost = estimateCost({ ...asked, limit: BigInt(ADVISED_LIMIT) }, facts, known);
@@ -211,6 +221,26 @@ function largerPages({ plan, known }: Baseline): CheaperWay | undefined {
     changes: isOnePage
       ? 'Helps only a client that reads all pages. Each reply gets larger.'
       : 'Returns the same objects, but each reply gets larger.',
+    format: 'json',
+    cost,
+  };
+}
+
+/** Suggests a larger limit if the client reads few pages, but a selector makes etcd's pages double many times. */
+function largerEtcdPages(from: Baseline): CheaperWay | undefined {
+  const { plan, known, cost: before } = from;
+  if (!plan.isFiltered || plan.limit === 1 || largerPages(from)) return undefined;
+  if (!mayRaiseLimit(plan.limit, bytesPerMatch(plan, known))) return undefined;
+  const cost = estimateCost({ ...plan.asked, limit: BigInt(ADVISED_LIMIT) }, plan.facts, known);
+  const requests = saved(before.etcd.requests, cost.etcd.requests) ?? 0;
+  if (before.isWorstCase || requests < MIN_SAVED_ETCD_REQUESTS) return undefined;
+  const mayReadMore = (cost.etcd.keys?.high ?? Infinity) > (before.etcd.keys?.low ?? 0);
+  if (mayReadMore || (cost.seats?.likely ?? 0) > (before.seats?.likely ?? 0)) return undefined;
+  return {
+    name: 'largerPages',
+    title: `In larger pages, with limit=${ADVISED_LIMIT}`,
+    saves: `about ${counted(requests, 'request')} to etcd`,
+    changes: 'etcd still reads the objects that do not match, and each reply can get larger.',
     format: 'json',
     cost,
   };

@@ -90,6 +90,44 @@ describe('cheaper ways', () => {
     expect(first('pods?limit=1')?.name).toBe('indexedField');
   });
 
+  describe('for a selector that makes the pages of etcd double', () => {
+    const at = (...positions: number[]) => ({ matches: { kind: 'known', at: positions } as const });
+    const RARE = { keys: 900, resourceKeys: 3000, bytesPerKey: exactly(600), ...at(40, 850) };
+    const failed = (limit: number) =>
+      `namespaces/a/events?fieldSelector=reason%3DFailed&limit=${limit}`;
+    const savings = (request: ReturnType<typeof asked>, known = {}, version = '1.34') =>
+      cheaperWays(request, server(version), { ...RARE, ...known }).flatMap(({ name, saves }) =>
+        name === 'largerPages' ? saves : [],
+      );
+
+    it('offer a larger limit, for one page and for all', () => {
+      for (const more of [{}, WALK])
+        expect(savings(asked(failed(4), more))).toEqual(['about 6 requests to etcd']);
+    });
+
+    it('offer it only once to a client that also reads many pages', () => {
+      expect(savings(asked(failed(4), WALK), { matches: share(0.2) })).toHaveLength(1);
+    });
+
+    it.each([
+      ['it would read more keys', asked(failed(2)), at(40, 200)],
+      ['it saves only two requests', asked(failed(100)), {}],
+      ['the client only asks if any object matches', asked(failed(1)), at()],
+      ['the matches are unknown', asked(failed(4), WALK), { keys: 400, matches: undefined }],
+      ['the objects are large', asked(failed(4)), { bytesPerKey: exactly(40_000) }],
+      ['the list has no selector', asked('namespaces/a/events?limit=150', WALK), {}],
+    ])('offer no larger limit if %s', (_, request, known) => {
+      expect(savings(request, known)).toEqual([]);
+    });
+
+    it('offer no larger limit if it takes more seats', () => {
+      expect(savings(asked(failed(4)), {}, '1.30')).toHaveLength(1);
+      expect(
+        savings(asked(failed(4)), { keys: 300, resourceKeys: 300, ...at(40) }, '1.30'),
+      ).toEqual([]);
+    });
+  });
+
   it('begin with what kubectl has a flag for', () => {
     const request = asked('pods?limit=20', { ...WALK, isKubectl: true });
     const [pages, node, namespace, version] = cheaperWays(request, server('1.31'), PODS);
