@@ -37,7 +37,10 @@ export function accountBars({ sample, progress }: Watching): Bars | undefined {
 }
 
 export function resourceBars({ tables }: UsageReport): Bars {
-  const shown = tables[0]?.rows.slice(0, MAX_BARS) ?? [];
+  const all = tables[0]?.rows ?? [];
+  // A resource of unknown size, usually Events, may be the largest.
+  const unsized = all.find((row) => rowBytes(row) === 0);
+  const shown = all.filter((row, i) => i < MAX_BARS || row === unsized);
   const largest = Math.max(1, ...shown.map(rowBytes));
   const isCount = shown.some(({ item }) => item?.bar.isCount === true);
   const hasHistory = shown.some(({ item }) => (item?.bar.history ?? 0) > 0);

@@ -70,6 +70,19 @@ describe.each(['1.31.4', '1.34.3'])('anonymizing the drill on %s', (release) => 
   });
 });
 
+it('shows Events below the largest resources, since the server does not tell their size', () => {
+  const storage = new ScrapeReader('a', STORAGE_ROLES);
+  for (const resource of ['events', 'pods', 'nodes', 'secrets', 'services', 'configmaps']) {
+    const labels = `{group="",resource="${resource}"}`;
+    const bytes = resource === 'events' ? -1 : 900;
+    storage.push(`apiserver_resource_objects${labels} 100\n`);
+    storage.push(`apiserver_resource_size_estimate_bytes${labels} ${bytes}\n`);
+  }
+  const { parts } = overviewReport({ name: 'a', serverUsage: serverUsage(storage.end()) });
+  const rows = parts.find(({ question }) => question === 'usage')?.bars?.rows;
+  expect(rows?.slice(4)).toMatchObject([{ name: 'events', figure: { text: 'unknown' } }]);
+});
+
 it('anonymizes errors, failed checks, and fields that it does not know', () => {
   const stalled = [{ user: 'acme', verb: 'get', resource: 'pods.acme.io', count: 5, ageMs: 9000 }];
   const health: ServerHealth = {
