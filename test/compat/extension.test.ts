@@ -38,6 +38,7 @@ import * as contract from './contract';
 import laterHistory from './samples/history-1.1.0.json';
 import panelStates from './samples/panelStates.json';
 import savedSettings from './samples/settings.json';
+import kubeconfigStorage from './samples/storage-1.2.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 
@@ -304,6 +305,34 @@ describe('data stored by a released version', () => {
   });
 });
 
+// The sample is from VS Code's storage, with its folders replaced.
+describe('data that 1.2.0 stored after a list on an opened kubeconfig', () => {
+  const { globalState, workspaceState } = kubeconfigStorage;
+
+  it('has the history and the last query', () => {
+    const memory = remembered(workspaceState);
+    expect(new History(memory).entries()).toEqual(workspaceState['etcdList.history']);
+    expect(readLastQuery(memory)).toEqual(workspaceState['etcdList.query']);
+  });
+
+  it('has the contexts of both kubeconfigs, the current one and the last used one', async () => {
+    const { stamp, current } = globalState['etcdList.foundContexts'];
+    const parts = {
+      memory: remembered(workspaceState),
+      everywhere: remembered(globalState),
+      settings: { read: () => checkSettings(() => undefined).settings, toolsKubeconfig: vi.fn() },
+      isTrusted: () => true,
+      kubeconfig: { stamp: () => Promise.resolve(stamp), watch: () => undefined },
+    };
+    const connections = new Connections(parts as unknown as ConnectionsSetup);
+    await connections.contexts.find();
+    expect(connections.sources()).toMatchObject([
+      { source: workspaceState['etcdList.lastSource'] },
+      { source: { kind: 'context', id: current }, isCurrent: true },
+    ]);
+  });
+});
+
 describe("the state of the panel's tab", () => {
   const open = (state: unknown) =>
     initialState(readSaved({ getState: () => state, setState: vi.fn(), postMessage: vi.fn() }));
@@ -375,6 +404,26 @@ describe("the state of the panel's tab", () => {
     const { run } = open({ ...panelStates['1.0.0 on a context'], run: { entry } });
     expect(sentenceOf(run!)).toBe('5 Pods in 1 request to the API server · 7.2 kB · 156 ms');
     expect(chartContent(run!)?.drawing.pages.map(({ keys }) => keys)).toEqual([5, 10, 20, 15]);
+  });
+
+  // The sample is from VS Code's storage, after lists on the default and on an opened kubeconfig.
+  it("of 1.2.0 restores each run's kubeconfig and pages, but has no count of scanned objects", () => {
+    const state = panelStates['1.2.0 on a context'];
+    const { run, pinned } = open(state);
+    expect(run?.source).toEqual(state.run.entry.source);
+    expect(pinned?.run.source).toEqual(state.pinned.entry.source);
+    expect(chartContent(run!, pinned)?.drawing).toMatchObject({
+      pages: [3, 6, 12, 24].map((keys) => ({ keys })),
+      pinned: [5, 10, 20, 25].map((keys) => ({ keys })),
+    });
+    expect(figureTexts(pinned!)).toEqual(['1 request', 'reads unknown', '13.1 kB']);
+  });
+
+  it('of 1.3.0 restores the number of objects that the watch cache scans, as the history does', () => {
+    const { pinned, ...state } = panelStates['1.2.0 on a context'];
+    const entry = { ...pinned.entry, etcdCost: { ...pinned.entry.etcdCost, scanned: 60 } };
+    expect(open({ ...state, pinned: { entry } }).pinned?.scanned).toBe(60);
+    expect(new History(remembered({ 'etcdList.history': [entry] })).entries()).toEqual([entry]);
   });
 
   it('of 1.0.0 restores the new figures of a request and of the total', () => {
