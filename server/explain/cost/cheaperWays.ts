@@ -229,7 +229,8 @@ function largerPages({ plan, known }: Baseline): CheaperWay | undefined {
 /** Suggests a larger limit if the client reads few pages, but a selector makes etcd's pages double many times. */
 function largerEtcdPages(from: Baseline): CheaperWay | undefined {
   const { plan, known, cost: before } = from;
-  if (!plan.isFiltered || plan.limit === 1 || largerPages(from)) return undefined;
+  const asksIfAnyExists = plan.kind === 'list' && plan.limit === 1;
+  if (!plan.isFiltered || asksIfAnyExists || largerPages(from)) return undefined;
   if (!mayRaiseLimit(plan.limit, bytesPerMatch(plan, known))) return undefined;
   const cost = estimateCost({ ...plan.asked, limit: BigInt(ADVISED_LIMIT) }, plan.facts, known);
   const requests = saved(before.etcd.requests, cost.etcd.requests) ?? 0;

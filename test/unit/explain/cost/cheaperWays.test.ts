@@ -103,6 +103,7 @@ describe('cheaper ways', () => {
     it('offer a larger limit, for one page and for all', () => {
       for (const more of [{}, WALK])
         expect(savings(asked(failed(4), more))).toEqual(['about 6 requests to etcd']);
+      expect(savings(asked(failed(1), WALK), at())).toEqual(['about 8 requests to etcd']);
     });
 
     it('offer it only once to a client that also reads many pages', () => {
