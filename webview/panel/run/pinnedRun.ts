@@ -125,6 +125,15 @@ export function otherRowsText(pinned: PinnedFigures, now: PinnedFigures): string
   return `The pinned run returned ${counted(pinned.returned, 'object')}, and this one ${thousands(now.returned)}.`;
 }
 
+/** Compares the requests to etcd of two runs on a context, whose table counts those to the API server. */
+export function etcdRequestsText(pinned: PinnedFigures, now: PinnedFigures): string {
+  const [before, after] = [pinned, now].map(({ run, pages }) =>
+    wholeEtcdCost(run)?.isFromEtcd ? pages.length : 0,
+  );
+  if (!before || !after || before === after) return '';
+  return `The API server now needs ${counted(after, 'request')} to etcd instead of ${thousands(before)} (worked out).`;
+}
+
 /** Sentences about why the two runs are not alike. */
 export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const sentences = [];

@@ -4,6 +4,7 @@ import {
   canPin,
   cautions,
   differenceTexts,
+  etcdRequestsText,
   figuresOf,
   figureTexts,
   isPinned,
@@ -15,7 +16,7 @@ export function Pinned({ state: { pinned, run }, controller: { store } }: ViewPr
   if (!pinned) return null;
   const now = run && !run.failure && !isPinned(run, pinned) ? figuresOf(run) : undefined;
   const ended = canPin(run) ? now : undefined;
-  const otherRows = ended && otherRowsText(pinned, ended);
+  const lead = ended && `${otherRowsText(pinned, ended)} ${etcdRequestsText(pinned, ended)}`.trim();
   const unpin = (): void => {
     store.dispatch({ type: 'pin', isOn: false });
     focusById('more-button');
@@ -34,7 +35,7 @@ export function Pinned({ state: { pinned, run }, controller: { store } }: ViewPr
   );
   return (
     <div class="pinned-runs">
-      {otherRows && <p>{otherRows}</p>}
+      {lead && <p>{lead}</p>}
       <table aria-label="Pinned run">
         {row(
           'Pinned',

@@ -8,6 +8,7 @@ import { chartContent } from '../../../../webview/panel/chart/chartContent';
 import {
   cautions,
   differenceTexts,
+  etcdRequestsText,
   figuresOf,
   figureTexts,
 } from '../../../../webview/panel/run/pinnedRun';
@@ -86,6 +87,16 @@ describe('the difference on a context without counters', () => {
     ['a run that was stored without its scan', UNKNOWN, fromEtcd, costing({})],
   ])('of %s is "%s"', (_, text, pinned, now) => {
     expect(differenceTexts(figuresOf(pinned), figuresOf(now))[1]).toBe(text);
+  });
+
+  it("in etcd's requests is named only if etcd served both runs, and their pages are known", () => {
+    const onePage = costing({ ...walk, lists: [workedOut(700, 700, [700])] });
+    const text = (pinned: Run, now: Run) => etcdRequestsText(figuresOf(pinned), figuresOf(now));
+    expect(text(fromEtcd, onePage)).toBe(
+      'The API server now needs 1 request to etcd instead of 3 (worked out).',
+    );
+    for (const other of [onePage, cached, costing(walk), onEtcd()])
+      expect([text(other, onePage), text(onePage, other)]).toEqual(['', '']);
   });
 
   it('names no keys for a run that the cache may have served', () => {
