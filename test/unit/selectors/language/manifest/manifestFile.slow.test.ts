@@ -109,7 +109,7 @@ describe('ManifestFile', () => {
             text = text.slice(0, start) + put + text.slice(end);
             file.update(text);
           }
-          expect(file.analyze()).toEqual(analyseYaml(text));
+          expect(file.analyze()).toEqual(new ManifestFile(text).analyze());
         },
       ),
       runs(30, 100),
