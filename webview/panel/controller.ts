@@ -229,13 +229,19 @@ export class Controller {
     return false;
   }
 
-  /** A failed count is shown as a failed list. */
+  /** A failed count is shown as a failed list, unless another connection is open by then. */
   private async checkThenList(start: Start): Promise<void> {
     this.endCounting();
     const { store, runs } = this;
     const { connectionNumber } = store.state;
     const isNewest = (): boolean => runs === this.runs;
     const isWanted = (): boolean => isNewest() && connectionNumber === store.state.connectionNumber;
+    const giveUp = (): void => {
+      if (!isNewest()) return;
+      this.endCounting();
+      if (connectionNumber !== store.state.connectionNumber)
+        store.dispatch({ type: 'trouble', failure: connectionChanged });
+    };
     try {
       const ended = await checkThenList(start.query, {
         check: () => this.check(start, isNewest),
@@ -245,13 +251,12 @@ export class Controller {
         list: (clearance) => this.list(start, clearance),
       });
       if (ended.end === 'invalid') this.refuse(start, ended.check);
-      else if (ended.end !== 'listed' && isNewest()) {
-        this.endCounting();
-        if (connectionNumber !== store.state.connectionNumber)
-          store.dispatch({ type: 'trouble', failure: connectionChanged });
-      }
+      else if (ended.end !== 'listed') giveUp();
     } catch (error) {
-      if (!isNewest()) return;
+      if (!isWanted()) {
+        giveUp();
+        return;
+      }
       const listId = this.begin(start);
       store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
     }

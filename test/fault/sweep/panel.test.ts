@@ -86,6 +86,12 @@ it.each<[string, ClusterName, Step[], string]>([
   ['after a switch from a context', 'admin', [run, step('open tenant', LONG)], ''],
   ['while closing', 'admin', [run, step('disconnect', 0), step('copy', 0)], ''],
   ['if a switch overtakes the list', 'admin', [step('run', 1), step('open backup', 0)], ''],
+  [
+    'if a switch ends the count',
+    'etcd',
+    [step('run without a limit', 3), step('open backup', 50)],
+    '',
+  ],
 ])("shows and copies only the run's source %s", async (_, first, steps, tools) => {
   expect(await play(await startClusters(), first, steps)).toEqual({ faults: [], tools });
 });
