@@ -19,6 +19,7 @@ interface Group {
 const EVENTS = '/api/v1/namespaces/default/events';
 const LABEL = 'audit-test=yes';
 const COUNT = 60;
+const ROUNDS = 3;
 
 describe.skipIf(under === undefined)('the audit log of the API server', () => {
   if (under === undefined) return;
@@ -54,12 +55,18 @@ describe.skipIf(under === undefined)('the audit log of the API server', () => {
       ['poller/2.0', '/apis/rbac.authorization.k8s.io/v1/clusterroles?resourceVersion=0', 30],
       ['getter/3.0', '/api/v1/namespaces/press/serviceaccounts/operator', 7],
     ] as const;
-    const before = await etcdReads();
-    for (const [agent, path, times] of habits) {
-      for (let i = 0; i < times; i++) await api.send('GET', path, { 'user-agent': agent });
+    // The server counts its objects every minute or two, and 1.34 sends etcd a get for that.
+    // Such reads only add to the counters, so the cheapest round shows what the clients cost.
+    const cost = { listed: Infinity, got: Infinity };
+    for (let round = 0; round < ROUNDS; round++) {
+      const before = await etcdReads();
+      for (const [agent, path, times] of habits) {
+        for (let i = 0; i < times; i++) await api.send('GET', path, { 'user-agent': agent });
+      }
+      const after = await etcdReads();
+      cost.listed = Math.min(cost.listed, after.listed - before.listed);
+      cost.got = Math.min(cost.got, after.got - before.got);
     }
-    const after = await etcdReads();
-    const cost = { listed: after.listed - before.listed, got: after.got - before.got };
     // Other tests may have left events that come or go until the log is read.
     const { items } = JSON.parse((await api.get('/api/v1/events')).text) as { items: unknown[] };
     const groups = await waitFor(
@@ -74,7 +81,9 @@ describe.skipIf(under === undefined)('the audit log of the API server', () => {
         args.push('--keys', `events=${items.length}`);
         const { stdout } = await etcdList(cluster, args);
         const all = (JSON.parse(stdout) as { groups: Group[] }).groups;
-        const own = all.filter(({ agent }) => habits.some(([name]) => name === agent));
+        const own = all.filter(({ agent, requests }) =>
+          habits.some(([name, , times]) => name === agent && requests === ROUNDS * times),
+        );
         return own.length === habits.length ? own : undefined;
       },
       { timeoutMs: 20_000, what: 'all requests in the log' },
@@ -83,12 +92,16 @@ describe.skipIf(under === undefined)('the audit log of the API server', () => {
     const rank = ({ agent }: Group): number => habits.findIndex(([name]) => name === agent);
     groups.sort((a, b) => rank(a) - rank(b));
     const get =
-      cluster.minor >= 38 ? { way: 'watchCache', etcdKeys: 0 } : { way: 'etcdKey', etcdKeys: 7 };
+      cluster.minor >= 38 ? { way: 'watchCache', etcdKeys: 0 } : { way: 'etcdKey', etcdKeys: 21 };
     expect(groups).toMatchObject([
-      { agent: 'reporter/1.0', verb: 'list', resource: 'events', requests: 12 },
-      { agent: 'poller/2.0', verb: 'list', requests: 30, way: 'watchCache', etcdKeys: 0 },
+      { agent: 'reporter/1.0', verb: 'list', resource: 'events', requests: 36 },
+      { agent: 'poller/2.0', verb: 'list', requests: 90, way: 'watchCache', etcdKeys: 0 },
       { agent: 'getter/3.0', verb: 'get', resource: 'serviceaccounts', ...get },
     ]);
-    expect(groups.map(({ etcdKeys }) => etcdKeys)).toEqual([cost.listed, 0, cost.got]);
+    expect(groups.map(({ etcdKeys }) => etcdKeys)).toEqual([
+      ROUNDS * cost.listed,
+      0,
+      ROUNDS * cost.got,
+    ]);
   });
 });
