@@ -214,10 +214,11 @@ function largerPages({ plan, known }: Baseline): CheaperWay | undefined {
     return undefined;
   const cost = estimateCost({ ...asked, limit: BigInt(ADVISED_LIMIT) }, facts, known);
   const requests = saved(before.requests, cost.requests);
+  const howMany = requests === undefined ? 'requests' : `about ${counted(requests, 'request')}`;
   return {
     name: 'largerPages',
     title: `In larger pages, with limit=${ADVISED_LIMIT}`,
-    saves: requests === undefined ? 'requests' : `about ${counted(requests, 'request')}`,
+    saves: `${howMany} to the API server`,
     changes: isOnePage
       ? 'Helps only a client that reads all pages. Each reply gets larger.'
       : 'Returns the same objects, but each reply gets larger.',

@@ -86,7 +86,7 @@ describe('cheaper ways', () => {
     const first = (uri: string) => cheaperWays(asked(uri), server('1.34'), PODS)[0];
     for (const uri of ['pods?limit=40', 'events?limit=10'])
       expect(first(uri)?.changes).toContain('Helps only a client that reads all pages.');
-    expect(first('pods?limit=40')?.saves).toBe('about 46 requests');
+    expect(first('pods?limit=40')?.saves).toBe('about 46 requests to the API server');
     expect(first('pods?limit=1')?.name).toBe('indexedField');
   });
 
