@@ -17,6 +17,8 @@ interface ServerWork {
   readonly keys?: number | undefined;
   /** Objects that a watch cache scanned, if it served the whole run. */
   readonly scanned?: number | undefined;
+  /** The requests to etcd, if the API server's counters show them. */
+  readonly etcdRequests?: number | undefined;
   readonly isWorkedOut?: boolean;
 }
 
@@ -54,8 +56,9 @@ function serverWork(run: Run): ServerWork {
   if (total?.servedBy === 'watchcache') return { keys: 0, scanned: total.fetched };
   if (!served) return total?.servedBy === 'mixed' ? {} : { keys: countsOf(run).fetched };
   const { etcd, watchCache, otherLists } = (isServed(total) ? total.counts : undefined) ?? {};
-  if (otherLists === 0 && etcd) return { keys: etcd.fetched };
-  if (otherLists === 0 && watchCache) return { keys: 0, scanned: watchCache.evaluated };
+  if (otherLists === 0 && etcd) return { keys: etcd.fetched, etcdRequests: etcd.requests };
+  if (otherLists === 0 && watchCache)
+    return { keys: 0, scanned: watchCache.evaluated, etcdRequests: 0 };
   const { scanned, isFromEtcd, lists } = wholeEtcdCost(run) ?? {};
   if (scanned !== undefined) return { scanned, isWorkedOut: true };
   const work = isFromEtcd ? joinEtcdPages(lists) : undefined;
@@ -125,12 +128,15 @@ export function otherRowsText(pinned: PinnedFigures, now: PinnedFigures): string
   return `The pinned run returned ${counted(pinned.returned, 'object')}, and this one ${thousands(now.returned)}.`;
 }
 
+const isSameSource = (a: Run, b: Run): boolean =>
+  a.source && b.source ? sameSource(a.source, b.source) : a.connection === b.connection;
+
 /** Compares the requests to etcd of two runs on a context, whose table counts those to the API server. */
 export function etcdRequestsText(pinned: PinnedFigures, now: PinnedFigures): string {
-  const [before, after] = [pinned, now].map(({ run, pages }) =>
-    wholeEtcdCost(run)?.isFromEtcd ? pages.length : 0,
+  const [before, after] = [pinned, now].map(({ run, pages, etcdRequests = pages.length }) =>
+    wholeEtcdCost(run)?.isFromEtcd && etcdRequests === pages.length ? pages.length : 0,
   );
-  if (!before || !after || before === after) return '';
+  if (!before || !after || before === after || !isSameSource(pinned.run, now.run)) return '';
   return `The API server now needs ${counted(after, 'request')} to etcd instead of ${thousands(before)} (worked out).`;
 }
 
@@ -138,11 +144,7 @@ export function etcdRequestsText(pinned: PinnedFigures, now: PinnedFigures): str
 export function cautions(pinned: PinnedFigures, now: PinnedFigures): string[] {
   const sentences = [];
   const [before, after] = [pinned.run, now.run];
-  const isSameSource =
-    before.source && after.source
-      ? sameSource(before.source, after.source)
-      : before.connection === after.connection;
-  if (!isSameSource)
+  if (!isSameSource(before, after))
     sentences.push(
       `The runs are from different connections: ${before.connection} and ${after.connection}.`,
     );

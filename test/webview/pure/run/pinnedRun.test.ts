@@ -99,6 +99,19 @@ describe('the difference on a context without counters', () => {
       expect([text(other, onePage), text(onePage, other)]).toEqual(['', '']);
   });
 
+  it("in etcd's requests is not named across connections, or against the server's counters", () => {
+    const onePage = costing({ ...walk, lists: [workedOut(700, 700, [700])] });
+    const text = (over: Partial<Run>) =>
+      etcdRequestsText(figuresOf(fromEtcd), figuresOf({ ...onePage, ...over }));
+    const counting = (counts: object) => ({
+      total: servedDone({ counts: { ...counts, otherLists: 0 } }).total,
+    });
+    expect(text(counting({ etcd: { requests: 1, fetched: 700 } }))).toContain('needs 1 request');
+    expect(text(counting({ etcd: { requests: 3, fetched: 700 } }))).toBe('');
+    expect(text(counting({ watchCache: { evaluated: 700 } }))).toBe('');
+    expect(text({ connection: 'staging' })).toBe('');
+  });
+
   it('names no keys for a run that the cache may have served', () => {
     expect(figureTexts(figuresOf(costing({})))[1]).toBe('reads unknown');
   });
