@@ -44,7 +44,7 @@ export class ClusterProblems {
     const ask = (isConfirmed: boolean) =>
       this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed });
     let result = await ask(false);
-    if ('toRead' in result) {
+    if ('toRead' in result && this.connectionNumber === connectionNumber) {
       const question = `Read all namespaces? They have ${thousands(result.toRead)} objects.`;
       if ((await confirmed(question, 'Read')) && this.connectionNumber === connectionNumber)
         result = await ask(true);

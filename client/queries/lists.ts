@@ -8,7 +8,7 @@ import { isServed } from '#protocol/served';
 import { cancelledFailure, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
-export interface QueryListOptions {
+export interface QueryListOptions extends Pick<ListParams, 'connectionNumber'> {
   readonly query: ListQuery;
   /** Follow all tokens to the end. */
   readonly follow: boolean;
@@ -41,7 +41,7 @@ export class Lists {
    * is in the result. Rejects with `FailureError` when nothing could be begun.
    */
   async run(
-    { query, follow, isHere }: QueryListOptions,
+    { query, isHere, ...params }: QueryListOptions,
     hear: ListListener,
     token: CancellationToken,
   ): Promise<QueryDone> {
@@ -52,7 +52,7 @@ export class Lists {
       measure: () => server.request('etcdList/measure', query, token),
       confirm: (text) => this.confirm(text, query.resource),
       isWanted: isHere,
-      list: (clearance) => this.list({ listId, query, follow, ...clearance }, hear, token),
+      list: (clearance) => this.list({ listId, query, ...params, ...clearance }, hear, token),
     });
     if (ended.end === 'listed') {
       const { done } = ended;

@@ -39,17 +39,20 @@ export class Sheet {
   /** A sentence about the queries that were not run; empty for none. */
   private rest = '';
   private failure: { readonly index: number; readonly sentence: string } | undefined;
+  /** All queries run on this connection, or fail: tokens and confirmations do not carry over. */
+  private readonly connection: SheetConnection;
 
-  constructor(private readonly parts: SheetParts) {}
+  constructor(private readonly parts: SheetParts) {
+    this.connection = { ...parts.connection() };
+  }
 
   /** Never rejects: a failure goes into the results and is marked on its query. */
   async step(
     index: number,
     outcomeOf: (index: number) => ContinuedOutcome | undefined,
   ): Promise<ContinuedOutcome | 'failed'> {
-    const { file, token, connection } = this.parts;
+    const { file, token } = this.parts;
     if (token.isCancellationRequested) return 'failed';
-    const { number } = connection();
     const shown = this.results.reduce((sum, { rows }) => sum + rows.length, 0);
     const collected = new Collected(this.headline(index), MAX_ROWS - shown);
     this.results.push(collected);
@@ -59,32 +62,33 @@ export class Sheet {
       const next = continued(one, outcomeOf);
       if (next.kind === 'query') {
         const { follow } = one.request;
-        const done = await this.run({ query: next.query, follow }, number, collected);
+        const done = await this.run({ query: next.query, follow }, collected);
         const { total, failure } = done;
-        return this.noted(index, { ...this.ended(number), total, ...(failure && { failure }) });
+        return this.noted(index, { ...this.ended(), total, ...(failure && { failure }) });
       }
       collected.end(next.sentence);
       return 'nothingLeft';
     } catch (error) {
       const failure = failureOfRequest(error);
       collected.end(failure.sentence);
-      return this.noted(index, { ...this.ended(number), failure });
+      return this.noted(index, { ...this.ended(), failure });
     } finally {
       this.write();
     }
   }
 
-  /** Runs only on that connection: tokens and confirmations do not carry over. */
   private async run(
     options: Pick<QueryListOptions, 'query' | 'follow'>,
-    number: SheetConnection['number'],
     collected: Collected,
   ): Promise<ListDone> {
     const { lists, token, report, connection } = this.parts;
+    const { number } = this.connection;
+    // The server may have opened another source since the last status that it sent.
+    const origin = number !== null && { connectionNumber: number };
     collected.start(options.query);
     this.write();
     const done = await lists.run(
-      { ...options, isHere: () => connection().number === number },
+      { ...options, ...origin, isHere: () => connection().number === number },
       (body) => {
         collected.take(body);
         if (this.write()) report(collected.progress);
@@ -101,8 +105,8 @@ export class Sheet {
     return done;
   }
 
-  private ended(connection: LastRun['connection']): Pick<LastRun, 'at' | 'connection'> {
-    return { at: this.parts.now(), connection };
+  private ended(): Pick<LastRun, 'at' | 'connection'> {
+    return { at: this.parts.now(), connection: this.connection.number };
   }
 
   /** Records the run, unless the user cancelled it before it started. */
@@ -125,7 +129,7 @@ export class Sheet {
     const text = request
       ? `${queryText(request.query)}${request.follow ? ' (all pages)' : ''}`
       : '';
-    return joined([headOf(this.parts.file, index), text, this.parts.connection().name]);
+    return joined([headOf(this.parts.file, index), text, this.connection.name]);
   }
 
   /** The error of the failed query and the queries skipped after it, if any. */

@@ -48,8 +48,11 @@ async function agreed(
   fillsCache: boolean,
   steps: ListSteps<unknown>,
 ): Promise<boolean | undefined> {
-  const measure = await steps.measure();
-  if (!steps.isWanted()) return false;
+  const measure = await steps.measure().catch((error: unknown) => {
+    // A switch of connection ends the count, which is no failure of the list.
+    if (steps.isWanted()) throw error;
+  });
+  if (!measure || !steps.isWanted()) return false;
   const weight = weightOf(measure);
   // No need to ask: the server refuses a resource that is too large for the cache.
   if (fillsCache && weight === 'tooHeavy') return true;

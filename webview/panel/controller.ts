@@ -229,19 +229,13 @@ export class Controller {
     return false;
   }
 
-  /** A failed count is shown as a failed list, unless another connection is open by then. */
+  /** A failed count is shown as a failed list. */
   private async checkThenList(start: Start): Promise<void> {
     this.endCounting();
     const { store, runs } = this;
     const { connectionNumber } = store.state;
     const isNewest = (): boolean => runs === this.runs;
     const isWanted = (): boolean => isNewest() && connectionNumber === store.state.connectionNumber;
-    const giveUp = (): void => {
-      if (!isNewest()) return;
-      this.endCounting();
-      if (connectionNumber !== store.state.connectionNumber)
-        store.dispatch({ type: 'trouble', failure: connectionChanged });
-    };
     try {
       const ended = await checkThenList(start.query, {
         check: () => this.check(start, isNewest),
@@ -251,12 +245,13 @@ export class Controller {
         list: (clearance) => this.list(start, clearance),
       });
       if (ended.end === 'invalid') this.refuse(start, ended.check);
-      else if (ended.end !== 'listed') giveUp();
-    } catch (error) {
-      if (!isWanted()) {
-        giveUp();
-        return;
+      else if (ended.end !== 'listed' && isNewest()) {
+        this.endCounting();
+        if (connectionNumber !== store.state.connectionNumber)
+          store.dispatch({ type: 'trouble', failure: connectionChanged });
       }
+    } catch (error) {
+      if (!isNewest()) return;
       const listId = this.begin(start);
       store.dispatch({ type: 'refused', listId, failure: failureOfError(error) });
     }
@@ -389,6 +384,7 @@ export class Controller {
     if (!rest && run.served) rest = await this.measure(run.query).catch(() => undefined);
     if (runs !== this.runs) return;
     this.store.dispatch({ type: 'counting', on: false });
+    if (!this.requireConnection() || reportOtherConnection(this.store)) return;
     if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
       const text = readsRest(run.query, rest, !run.served);
       if (!(await this.attempt(() => this.confirm(run.query, text)))) return;

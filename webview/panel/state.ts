@@ -363,13 +363,15 @@ function afterStatus(state: PanelState, status: ConnectionStatus): PanelState {
         resources: state.resources.map((resource) => ({ ...resource, stored: false })),
         resourcesSoFar: null,
       };
+  // The notice that a switch cancelled a list can appear before the new connection is open.
+  const isAboutSwitch = isConnected && state.trouble?.code === 'cancelled';
   return {
     // Only a server that runs has a connection.
     ...(isConnected && state.server === 'gone' ? afterRecovery(state) : state),
     ...stored,
     ...withConnection(state, { status }),
     intended: same ? state.intended : afterChoice(state.intended, status),
-    trouble: same ? state.trouble : null,
+    trouble: same || isAboutSwitch ? state.trouble : null,
   };
 }
 

@@ -14,6 +14,7 @@ import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { emptyRootSentence } from '#engine/notices/requestFailures';
 import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { unreadableReason } from '#engine/notices/storeFailures';
+import { CONNECTION_CHANGED } from '#protocol/checkThenList';
 import type { Failure } from '#protocol/errors';
 import type { ListDone, ListParams, ListTotal, Taken, UnreadableEntry } from '#protocol/model';
 import { isServed } from '#protocol/served';
@@ -64,9 +65,8 @@ export function registerList(router: Router, deps: ListDeps): void {
   router.handle('etcdList/list', async (params, { signal }) => {
     const connection = deps.holder.required();
     const { connectionNumber } = deps.holder;
-    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber) {
-      throw badRequest('These rows are from an earlier connection. Run the list again.');
-    }
+    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber)
+      throw badRequest(CONNECTION_CHANGED);
     if (running.has(params.listId)) {
       throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
     }

@@ -446,6 +446,18 @@ describe('paging', () => {
     expect(store.state.counting).toBe(false);
   });
 
+  it.each<ConnectionStatus>([{ state: 'connecting', name: 'staging' }, data.connected('staging')])(
+    'does not ask about the rest if another source is $state after the count',
+    async (status) => {
+      const { controller, store, host } = await listedOnContext();
+      const fetching = controller.fetchAllPages();
+      store.dispatch({ type: 'status', status });
+      await fetching;
+      expect(host.called('confirmUnlimited')).toEqual([]);
+      expect(store.state.trouble?.code).toBe('notConnected');
+    },
+  );
+
   it('treats a repeated refusal as a new one', async () => {
     const { controller, store } = await reloadedAfterRunFromToken();
     await controller.outputs.saveQuery();
@@ -562,6 +574,20 @@ it('does not list on a connection that was opened during the confirmation', asyn
   expect(host.called('list')).toEqual([]);
   expect(store.state.counting).toBe(false);
   expect(store.state.trouble?.sentence).toMatch(/^The connection changed/);
+});
+
+it('says that a switch ended the count, until the user leaves the new connection', async () => {
+  const { controller, store, host } = await started();
+  host.handlers.measure = async () => {
+    await host.tell('status', { state: 'connecting', name: 'staging' });
+    throw new Error('The connection was closed.');
+  };
+  await controller.run(false, { limit: '' });
+  await host.tell('status', data.connected('staging'));
+  expect(store.state.run).toBeNull();
+  expect(store.state.trouble?.sentence).toMatch(/^The connection changed/);
+  await host.tell('status', { state: 'disconnected' });
+  expect(store.state.trouble).toBeNull();
 });
 
 it('keeps a newer status when the response to connect arrives late', async () => {

@@ -84,6 +84,14 @@ it.each([
   expect(requests).toEqual(namespaces.map((namespace) => ({ namespace, isConfirmed: false })));
 });
 
+it('asks nothing if the connection changes while it counts', async () => {
+  const { problems, requests, status } = setup({ isLarge: true });
+  vi.spyOn(status, 'connectionNumber', 'get').mockImplementation(() => 1 + requests.length);
+  await problems.check();
+  expect(requests).toHaveLength(1);
+  expect(vscode.showWarningMessage).not.toHaveBeenCalled();
+});
+
 it('ends with a warning if the snapshot is damaged', async () => {
   const { problems, status } = setup();
   Object.assign(status, { damage: 'It is damaged.' });

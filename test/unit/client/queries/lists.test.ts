@@ -109,6 +109,20 @@ describe('a list of a query file', () => {
     expect(server.lists).toEqual([]);
   });
 
+  it.each([
+    [false, 'The connection changed'],
+    [true, 'The count failed'],
+  ])('says why its count ended, when its connection is open: %s', async (staysOpen, sentence) => {
+    const server = new ListingServer(() => done(), [], true);
+    let isHere = true;
+    server.answers['etcdList/measure'] = () => {
+      isHere = staysOpen;
+      return Promise.reject(new Error('The count failed.'));
+    };
+    await expect(setup(server).run(false, () => isHere)).rejects.toThrow(sentence);
+    expect(server.lists).toEqual([]);
+  });
+
   it('does not run if the user declines', async () => {
     const server = new ListingServer(() => done(), [], true);
     server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });

@@ -307,6 +307,23 @@ describe('all queries of a file', () => {
     expect(runs.of(uri, request())?.connection).toBe(7);
   });
 
+  it('name their connection, so that the server runs them on no other', async () => {
+    const { runner, server } = setup();
+    await runner.all(fileOf(request(), request()));
+    expect(server.lists.map(({ connectionNumber }) => connectionNumber)).toEqual([7, 7]);
+  });
+
+  it('stop if the connection changes between two of them', async () => {
+    const { runner, server, connection, tell, pages } = setup(() => {
+      Object.assign(connection, { name: 'staging', number: 8 });
+      return done();
+    });
+    await runner.all(fileOf(request(), request(), request()));
+    expect(server.lists).toHaveLength(1);
+    expect(tell.mock.calls[0]?.[0]).toContain('Query 2: The connection changed');
+    expect(pages[0]?.at(-1)).not.toContain('staging');
+  });
+
   it('share one row limit, and throttle updates of the document', async () => {
     const { runner, pages, clock, server } = setup();
     server.answers['etcdList/check'] = () => ({ problems: [], unlimited: false });

@@ -82,7 +82,7 @@ describe('another etcd with the same cluster ID and version', () => {
       `Another etcd now answers at ${proxy.endpoint} (another kube-system Namespace). Run the list again.`,
     );
     const late = list(client, query, { connectionNumber: first.connectionNumber });
-    await expect(late).rejects.toThrow('These rows are from an earlier connection.');
+    await expect(late).rejects.toThrow('The connection changed before the list ran.');
     expect(rowsOf(client)).toHaveLength(1);
     expect((await list(client, { resource: '/k/' })).total.returned).toBe(5);
   });
