@@ -87,10 +87,13 @@ describe.skipIf(noBrowser)('the grid', () => {
   it('keeps the DOM rows in order at any scroll position', async () => {
     await show(data.rows(0, 500));
     const grid = panel.page.getByRole('grid');
+    // Find and read the rows in one step: `evaluateAll` takes two, and the grid reuses its rows.
     const indexes = () =>
-      panel.page
-        .locator('.grid-body .row')
-        .evaluateAll((rows) => rows.map((row) => Number(row.getAttribute('aria-rowindex'))));
+      grid.evaluate((element) =>
+        [...element.querySelectorAll('.grid-body .row')].map((row) =>
+          Number(row.getAttribute('aria-rowindex')),
+        ),
+      );
     await grid.focus();
     for (const top of [150, 400, 300, 9000, 8700, 100]) {
       await grid.evaluate((element, to) => {
