@@ -1,5 +1,6 @@
 /** The steps of every list in VS Code: check the query, measure and ask if it is large, then list. */
 import type { CheckResult, QueryProblem } from './check';
+import { failureIn } from './errors';
 import type { ListParams, ListQuery, Measure } from './model';
 import { fillsCacheText, readsAll, weightOf } from './unlimited';
 
@@ -49,8 +50,8 @@ async function agreed(
   steps: ListSteps<unknown>,
 ): Promise<boolean | undefined> {
   const measure = await steps.measure().catch((error: unknown) => {
-    // A switch of connection ends the count, which is no failure of the list.
-    if (steps.isWanted()) throw error;
+    // A count that a switch of connection ends has not failed. Do report a crashed language server.
+    if (steps.isWanted() || failureIn(error)?.isUnanswered) throw error;
   });
   if (!measure || !steps.isWanted()) return false;
   const weight = weightOf(measure);

@@ -590,6 +590,15 @@ it('says that a switch ended the count, until the user leaves the new connection
   expect(store.state.trouble).toBeNull();
 });
 
+it('stops saying that it is not connected once it is', async () => {
+  const { controller, store, host } = await started();
+  await host.tell('status', { state: 'connecting', name: 'staging' });
+  await controller.run();
+  expect(store.state.trouble?.code).toBe('notConnected');
+  await host.tell('status', data.connected('staging'));
+  expect(store.state.trouble).toBeNull();
+});
+
 it('keeps a newer status when the response to connect arrives late', async () => {
   const { controller, store, host } = await started();
   host.handlers.connect = () => {

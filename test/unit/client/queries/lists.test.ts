@@ -4,6 +4,7 @@ import { continued, continuedAlone, type ContinuedOutcome } from '#client/querie
 import { copyText } from '#client/queries/copies';
 import { Lists } from '#client/queries/lists';
 import { runnable } from '#client/queries/place';
+import { FailureError, serverEnded } from '#protocol/errors';
 import type { ListEvent } from '#protocol/model';
 import { connected, FakeServer, FakeSource, query, total } from '../support';
 import { done, fileOf, ListingServer, request, row } from './support';
@@ -110,14 +111,15 @@ describe('a list of a query file', () => {
   });
 
   it.each([
-    [false, 'The connection changed'],
-    [true, 'The count failed'],
-  ])('says why its count ended, when its connection is open: %s', async (staysOpen, sentence) => {
+    ['The connection changed', false, new Error('Closed.')],
+    ['The count failed', true, new Error('The count failed.')],
+    ['The language server ended', false, new FailureError(serverEnded)],
+  ])('says why its count ended: %s', async (sentence, staysOpen, error) => {
     const server = new ListingServer(() => done(), [], true);
     let isHere = true;
     server.answers['etcdList/measure'] = () => {
       isHere = staysOpen;
-      return Promise.reject(new Error('The count failed.'));
+      return Promise.reject(error);
     };
     await expect(setup(server).run(false, () => isHere)).rejects.toThrow(sentence);
     expect(server.lists).toEqual([]);
