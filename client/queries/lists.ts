@@ -57,7 +57,8 @@ export class Lists {
     if (ended.end === 'listed') {
       const { done } = ended;
       if (!isServed(done.total) || done.failure) return done;
-      return { ...done, workOut: () => server.request('etcdList/etcdCost', { listId }) };
+      const cost = { listId, hasChart: false };
+      return { ...done, workOut: () => server.request('etcdList/etcdCost', cost) };
     }
     if (ended.end === 'invalid') throw refused(ended.error.message);
     throw ended.end === 'declined'

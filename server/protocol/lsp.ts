@@ -3,6 +3,7 @@
  * request cancels the etcd call behind it. A failed request answers `ResponseError` whose `data` is a
  * `Failure`.
  */
+import * as v from 'valibot';
 import {
   AuditParams,
   AuditQueryParams,
@@ -107,7 +108,7 @@ export const requestParams = {
   'etcdList/completeSelector': SelectorPosition,
   'etcdList/measure': ListQuery,
   'etcdList/list': ListParams,
-  'etcdList/etcdCost': record({ listId: text(200) }),
+  'etcdList/etcdCost': record({ listId: text(200), hasChart: v.exactOptional(flag) }),
   'etcdList/watch': WatchParams,
   'etcdList/watchUpdate': WatchId,
   'etcdList/serve': ServeParams,

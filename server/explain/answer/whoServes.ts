@@ -30,7 +30,7 @@ export function whoServes(
   server: ServerDescription,
   run: Pick<ServedTotal, 'requests' | 'counts'>,
   work?: EtcdPages,
-  { why, hasChart }: { readonly why?: WhyNoPages | undefined; readonly hasChart?: true } = {},
+  { why, hasChart }: { readonly why?: WhyNoPages | undefined; readonly hasChart?: boolean } = {},
 ): Pick<EtcdCost, 'summary' | 'isFromEtcd' | 'scanned'> {
   const facts = gatherFacts([{ ...server, origin: { kind: 'context' } }]);
   const asked = { ...withTarget(explainRequestOf(request), target), toEnd: run.requests > 1 };

@@ -50,8 +50,8 @@ export class EtcdCosts {
     if (this.runs.size > KEPT_LISTS) this.runs.delete(oldest);
   }
 
-  /** The cost of the run up to the end of this list. */
-  async workOut(listId: string): Promise<EtcdCost> {
+  /** The cost of the run up to the end of this list. Without a chart, the summary states the figures. */
+  async workOut(listId: string, hasChart = true): Promise<EtcdCost> {
     const run = this.runs.get(listId);
     if (run === undefined) return INTERRUPTED;
     const working = run.workOut();
@@ -62,7 +62,7 @@ export class EtcdCosts {
     const { prepared, connection, total } = run;
     const who = whoServes(prepared, connection.serverDescription, total, etcd, {
       why: lists[0]?.why,
-      hasChart: true,
+      hasChart,
     });
     return { lists, ...who, isMetricsForbidden: connection.isMetricsForbidden };
   }

@@ -60,7 +60,7 @@ const PROGRESS_EVERY_MS = 500;
 export function registerList(router: Router, deps: ListDeps): void {
   const running = new Map<string, ListEventSender>();
   const costs = new EtcdCosts();
-  router.handle('etcdList/etcdCost', ({ listId }) => costs.workOut(listId));
+  router.handle('etcdList/etcdCost', ({ listId, hasChart }) => costs.workOut(listId, hasChart));
   deps.onTaken(({ listId, seq }) => running.get(listId)?.acknowledge(seq));
   router.handle('etcdList/list', async (params, { signal }) => {
     const connection = deps.holder.required();

@@ -6,12 +6,13 @@ import { bounded, History, historyKey } from '#client/panel/history';
 import { maxRequests } from '#protocol/keptRequests';
 import { Runs } from '#client/panel/runs';
 import { Collected } from '#client/queries/collected';
+import { Lists } from '#client/queries/lists';
 import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
 import type { HistoryEntry } from '#protocol/model';
 import type { ServedTotal } from '#protocol/served';
 import { FakeMemory, FakeServer, query, total as receipt } from '../support';
-import { done, row } from './support';
+import { done, ListingServer, row } from './support';
 
 const page = { n: 1, limit: 100, rows: 2, bytes: 4600, durationMs: 45 };
 const total: ServedTotal = {
@@ -61,6 +62,16 @@ it('writes what the list takes from etcd, and our own reads', () => {
   expect(resultsText([collected], at)).toContain(
     `${etcdCost.summary}\nNot counted: 1 one-row request of our own (4.6 kB).`,
   );
+});
+
+it('asks for the cost in words, since the results have no chart', async () => {
+  const server = new ListingServer(() => done({ total }), []);
+  server.answers['etcdList/etcdCost'] = () => etcdCost;
+  const lists = new Lists(server, () => Promise.resolve(true));
+  const options = { query, follow: false, isHere: () => true };
+  const listed = await lists.run(options, () => undefined, CancellationToken.None);
+  await listed.workOut?.();
+  expect(server.asked.at(-1)?.params).toMatchObject({ hasChart: false });
 });
 
 it("adds the worked-out pages to the run's entry in the history", async () => {

@@ -216,6 +216,13 @@ it.each([
   },
 );
 
+it("states etcd's requests and keys if no chart shows them", async () => {
+  const { client } = await connect(403);
+  await listOnAnySource(client, { resource: 'events', limit: '300' });
+  const cost = await client.request('etcdList/etcdCost', { listId: 'list', hasChart: false });
+  expect(cost.summary).toContain('There, it takes 1 request and 300 keys.');
+});
+
 it('works out no pages for a run whose earlier page did not succeed', async () => {
   const { client } = await connect(LISTS);
   const events = { resource: 'events', limit: '300' };
