@@ -9,6 +9,7 @@ export interface LastRun {
   readonly at: number;
   /** The number of the connection that the query ran on; null without one. */
   readonly connection: number | null;
+  readonly connectionName?: string;
   /** Absent when it failed before anything was read. */
   readonly total?: ListTotal;
   readonly failure?: Failure;
@@ -42,7 +43,10 @@ export class LastRuns {
   }
 }
 
-function keyOf(uri: string, { query, continueOf, follow }: FileRequest): string {
+function keyOf(
+  uri: string,
+  { query, continueOf, follow, context, kubeconfig }: FileRequest,
+): string {
   const texts = Object.entries(query).sort(([a], [b]) => (a < b ? -1 : 1));
-  return JSON.stringify([uri, continueOf, follow, texts]);
+  return JSON.stringify([uri, continueOf, follow, context, kubeconfig, texts]);
 }

@@ -10,15 +10,16 @@ import { isServed } from '#protocol/served';
 import type { LastRun } from './lastRuns';
 
 /**
- * Says in one line when a query last ran, and its cost or failure. `now` decides whether the day is
+ * Says in one line when and where a query last ran, and its cost or failure. `now` decides whether the day is
  * named; times are in milliseconds since 1970.
  */
-export function receiptText({ at, total, failure }: LastRun, now: number): string {
-  const when = timeText(at, now);
+export function receiptText(run: LastRun, now: number): string {
+  const { at, total, failure, connectionName = '' } = run;
+  const origin = joined([timeText(at, now), plainText(connectionName)]);
   const cost = total === undefined ? [] : [lastCostText(total)];
-  if (failure === undefined) return joined([...cost, when]);
-  if (failure.code === 'cancelled') return joined(['Stopped', ...cost, when]);
-  return joined([`Failed: ${plainText(failure.sentence)}`, when]);
+  if (failure === undefined) return joined([...cost, origin]);
+  if (failure.code === 'cancelled') return joined(['Stopped', ...cost, origin]);
+  return joined([`Failed: ${plainText(failure.sentence)}`, origin]);
 }
 
 function lastCostText(total: ListTotal): string {

@@ -72,6 +72,7 @@ function rowsLine(result: Result): string {
 function countText({ rowCount, total, isRunning, arriving, afterToken, damage }: Result): string {
   const rows = counted(rowCount, 'row');
   if (isRunning) return joined([rows, 'running', arrivingText(arriving)]);
+  if (total === undefined && rowCount === 0) return 'No result';
   if (total === undefined || total.error !== undefined) return rows;
   const remaining = total.continue === '' ? 0 : total.remainingItemCount;
   return rowCountText(rowCount, remaining, afterToken, damage !== undefined || hasSkipped(total));

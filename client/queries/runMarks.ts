@@ -1,4 +1,4 @@
-/** Why the last run of a query failed, marked at it until its file changes. */
+/** Why the last run of a query failed, marked at it until its file changes or runs again. */
 import { Diagnostic, DiagnosticSeverity, languages, Range, Uri, workspace } from 'vscode';
 import type { DiagnosticCollection } from 'vscode';
 import type { Failure } from '#protocol/errors';

@@ -44,17 +44,19 @@ export class QueryRunner {
 
   /** With `follow`, reads to the end even if the query asks for one page. */
   async inPanel(chosen: ChosenQuery, follow = false): Promise<void> {
-    const { runs, panel, now } = this.parts;
+    const { runs, marks, panel, now } = this.parts;
     const one = await this.connectFor(chosen);
     if (one === undefined) return;
     const { file, request } = one;
     const query = continuedAlone(one, this.lastOf(file));
     // The connection may change before the list ends.
-    const { number } = this.parts.connection();
+    const { number: connection, name: connectionName } = this.parts.connection();
+    marks.clear(file);
     panel.runQuery({
       query,
       follow: follow || request.follow,
-      onEnd: (ended) => runs.put(file.uri, request, { at: now(), connection: number, ...ended }),
+      onEnd: (ended) =>
+        runs.put(file.uri, request, { at: now(), connection, connectionName, ...ended }),
     });
   }
 

@@ -105,8 +105,9 @@ export class Sheet {
     return done;
   }
 
-  private ended(): Pick<LastRun, 'at' | 'connection'> {
-    return { at: this.parts.now(), connection: this.connection.number };
+  private ended(): LastRun {
+    const { number, name } = this.connection;
+    return { at: this.parts.now(), connection: number, connectionName: name };
   }
 
   /** Records the run, unless the user cancelled it before it started. */
@@ -129,7 +130,7 @@ export class Sheet {
     const text = request
       ? `${queryText(request.query)}${request.follow ? ' (all pages)' : ''}`
       : '';
-    return joined([headOf(this.parts.file, index), text, this.connection.name]);
+    return joined([headOf(this.parts.file, index), text, request?.context ?? this.connection.name]);
   }
 
   /** The error of the failed query and the queries skipped after it, if any. */

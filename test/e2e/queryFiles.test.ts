@@ -18,7 +18,8 @@ kubectl get nodes
 
 const files = { 'pods.etcdlist': queries };
 const settings = { 'etcdList.demoPods': 2000 };
-const receipt = /^Run \| Explain \| \d+ requests? · [\d,]+ keys → 3 · [\d.,]+ m?s · \d\d:\d\d$/;
+const receipt =
+  /^Run \| Explain \| \d+ requests? · [\d,]+ keys → 3 · [\d.,]+ m?s · \d\d:\d\d · \S+$/;
 
 /** The lenses of the active file, one string per query. */
 async function lensLines(code: Workbench): Promise<string[]> {

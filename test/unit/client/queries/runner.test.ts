@@ -134,6 +134,16 @@ describe('a query with --context', () => {
     expect(tell.mock.lastCall?.[0]).toContain('for the context "eks", which is not connected');
   });
 
+  it('is headed by its context when it is refused, and loses its mark when it runs alone', async () => {
+    const { runner, pages, marks } = setup();
+    const file = fileOf(request(), named);
+    await runner.all(file);
+    expect(pages[0]?.at(-1)).toContain('limit 100 · eks\n\nNo result\n');
+    marks.clear.mockClear();
+    await runner.inPanel({ file, index: 1 });
+    expect(marks.clear).toHaveBeenCalledWith(file);
+  });
+
   it('is refused if it names another kubeconfig', async () => {
     const file = fileOf({ ...named, kubeconfig: 'other.yaml' });
     await expect(setup().runner.inPanel({ file, index: 0 })).rejects.toThrow(/--kubeconfig/);
@@ -157,7 +167,11 @@ describe('a query in the panel', () => {
     await runner.inPanel({ file, index: 0 });
     expect(given[0]).toMatchObject({ query, follow: false });
     given[0]?.onEnd({ total: { ...total, continue: 'eyJ2' } });
-    expect(runs.of(uri, request())).toMatchObject({ at: 42, total: { continue: 'eyJ2' } });
+    expect(runs.of(uri, request())).toMatchObject({
+      at: 42,
+      connectionName: 'prod',
+      total: { continue: 'eyJ2' },
+    });
     await runner.inPanel({ file, index: 1 });
     expect(given[1]?.query.continueToken).toBe('eyJ2');
   });
@@ -207,7 +221,12 @@ describe('a query with results beside', () => {
     expect(page?.at(-1)).toMatch(
       /^### first · pods -l app=nginx limit 100 \(all pages\) · prod\n\nNAMESPACE.*\n\n2 rows · complete\n2 fetched/s,
     );
-    expect(runs.of(uri, request({ follow: true }))).toEqual({ at: 1042, connection: 7, total });
+    expect(runs.of(uri, request({ follow: true }))).toEqual({
+      at: 1042,
+      connection: 7,
+      connectionName: 'prod',
+      total,
+    });
     expect(progress.mock.calls[0]?.[0]).toBe('pods -l app=nginx limit 100');
     expect([marks.clear.mock.calls.length, marks.mark.mock.calls.length]).toEqual([1, 0]);
   });
@@ -372,7 +391,7 @@ describe('all queries of a file', () => {
     expect(server.lists).toHaveLength(1);
     expect(marks.mark.mock.calls).toMatchObject([[{ index: 1 }, { code: 'badRequest' }]]);
     expect(pages[0]?.at(-1)).toContain(
-      '### Query 2 · prod\n\n0 rows\nFix the errors in this query',
+      '### Query 2 · prod\n\nNo result\nFix the errors in this query',
     );
     expect(pages[0]?.at(-1)).toMatch(/\nThe query after it was not run: Query 3\.\n$/);
   });

@@ -29,6 +29,11 @@ describe('receiptText', () => {
     );
   });
 
+  it('names the connection, as plain text', () => {
+    const run = { at, connection: 7, connectionName: 'pr\nod', total };
+    expect(receiptText(run, later)).toMatch(/ · 11:42 · pr\\nod$/);
+  });
+
   it('adds the date for a run on another day', () => {
     const next = new Date(2026, 11, 1).getTime();
     expect(receiptText({ at, connection: 7, total }, next)).toMatch(
@@ -70,6 +75,8 @@ describe('LastRuns', () => {
     for (const other of [
       request({ follow: true }),
       request({ continueOf: 0 }),
+      request({ context: 'staging' }),
+      request({ kubeconfig: 'other.yaml' }),
       request({}, { limit: '5' }),
     ]) {
       expect(runs.of(uri, other)).toBeUndefined();
@@ -183,7 +190,9 @@ continue: eyJ2
     expect(failed.text()).toMatch(/\n0 rows\netcd does not answer\.\n2 fetched/);
     const left = collected();
     left.all.end('Nothing is left.');
-    expect(left.text()).toBe('### first · pods · demo\n\n0 rows\nNothing is left.\n');
+    expect(left.text()).toBe('### first · pods · demo\n\nNo result\nNothing is left.\n');
+    left.all.take({ kind: 'rows', rows: [row('a')] });
+    expect(left.text()).toContain('\n1 row\n');
   });
 
   it('shows only the first rows of a very long list', () => {
