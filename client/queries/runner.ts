@@ -49,14 +49,16 @@ export class QueryRunner {
     if (one === undefined) return;
     const { file, request } = one;
     const query = continuedAlone(one, this.lastOf(file));
-    // The connection may change before the list ends.
     const { number: connection, name: connectionName } = this.parts.connection();
     marks.clear(file);
     panel.runQuery({
       query,
       follow: follow || request.follow,
-      onEnd: (ended) =>
-        runs.put(file.uri, request, { at: now(), connection, connectionName, ...ended }),
+      onEnd: (ended) => {
+        // The user can switch to another connection, and run the query again in the panel.
+        if (this.parts.connection().number !== connection) return;
+        runs.put(file.uri, request, { at: now(), connection, connectionName, ...ended });
+      },
     });
   }
 

@@ -176,6 +176,15 @@ describe('a query in the panel', () => {
     expect(given[1]?.query.continueToken).toBe('eyJ2');
   });
 
+  it('keeps its figures if the panel runs it again on another connection', async () => {
+    const { runner, given, connection, runs } = setup();
+    await runner.inPanel({ file: fileOf(request()), index: 0 });
+    given[0]?.onEnd({ total });
+    connection.number = 8;
+    given[0]?.onEnd({ total: { ...total, returned: 99 } });
+    expect(runs.of(uri, request())?.total).toEqual(total);
+  });
+
   it('does not continue from a run on another connection', async () => {
     const { runner, given, connection } = setup();
     const file = fileOf(request(), request({ continueOf: 0 }));
