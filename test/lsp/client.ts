@@ -58,7 +58,10 @@ export interface ProcessClient extends Client {
  * Starts a language server in this process, which is much quicker than the built program. Tests of
  * the process itself, its end or its pipes use `startProcess`.
  */
-export async function startClient(options: StartOptions = {}): Promise<Client> {
+export async function startClient(
+  options: StartOptions = {},
+  startWorker = workerStarter(programs.worker),
+): Promise<Client> {
   const [toServer, toClient] = [new PassThrough(), new PassThrough()];
   startServer({
     connection: createConnection(
@@ -67,7 +70,7 @@ export async function startClient(options: StartOptions = {}): Promise<Client> {
       new StreamMessageWriter(toClient),
     ),
     startDemo: demoStarter(programs.demo),
-    startWorker: workerStarter(programs.worker),
+    startWorker,
     version: 'test',
   });
   const client = clientOver(toClient, toServer, async ({ rpc }) => {

@@ -16,6 +16,8 @@ export interface CommandOptions {
   readonly env?: Environment;
   readonly stdin?: string;
   readonly isTerminal?: boolean;
+  /** The folders that a tool may read. */
+  readonly roots?: string[];
 }
 
 export interface StartedCommand {
@@ -74,7 +76,7 @@ export async function callTool(
     runApp: (words, inner) => runApp(words, inner, 'test'),
     signal: context.signal,
     onProgress: () => undefined,
-    findRoots: () => Promise.resolve([]),
+    findRoots: () => Promise.resolve(options.roots ?? []),
   });
   const lines = (value: object): string => `${JSON.stringify(value, null, 1)}\n`;
   try {

@@ -77,12 +77,12 @@ export interface Reply {
   readonly isWatch?: boolean;
 }
 
-const json = (value: object, status = 200): Reply => ({
+export const json = (value: object, status = 200): Reply => ({
   status,
   type: 'application/json',
   body: JSON.stringify(value),
 });
-const plain = (body: string): Reply => ({ status: 200, type: 'text/plain', body });
+export const plain = (body: string): Reply => ({ status: 200, type: 'text/plain', body });
 
 export const refusal = (code: number, reason: string): Reply =>
   json({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason }, code);

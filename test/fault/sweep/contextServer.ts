@@ -1,7 +1,7 @@
 /** An API server whose replies can fail. Its connections are in memory, so no byte is ever on its way. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { Agent, createServer, type ServerResponse } from 'node:http';
+import { Agent, createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ function begin(response: ServerResponse, { status, type, body, isWatch }: Reply)
   response.writeHead(status, { 'content-type': type, ...length }).flushHeaders();
 }
 
-function send(response: ServerResponse, reply: Reply): void {
+export function send(response: ServerResponse, reply: Reply): void {
   begin(response, reply);
   if (!reply.isWatch) return void response.end(reply.body);
   response.write(reply.body);
@@ -117,6 +117,8 @@ export interface ContextServer {
   readonly kubeconfig: string;
   /** Starts a new cluster. Returns a function that closes its connections. */
   serve(requests: Requests, hidesMetrics?: boolean): () => void;
+  /** Like `serve`, for a test that has its own cluster. */
+  serveWith(listener: RequestListener): () => void;
 }
 
 /** Lasts for the tests of the file. Its port is bound only to keep other servers off it. */
@@ -144,18 +146,21 @@ export function useContextServer(): ContextServer {
     server.close();
     rmSync(folder, { recursive: true });
   });
+  const serveWith: ContextServer['serveWith'] = (listener) => {
+    server.removeAllListeners('request').on('request', listener);
+    return () => {
+      for (const socket of sockets.splice(0)) socket.destroy();
+    };
+  };
   const serve: ContextServer['serve'] = (requests, hidesMetrics = false) => {
     const cluster = new ContextCluster(hidesMetrics);
-    server.removeAllListeners('request').on('request', ({ url = '' }, response) => {
+    return serveWith(({ url = '' }, response) => {
       const name = requests.next(url);
       const healthy = (): Reply => cluster.reply(new URL(url, 'http://127.0.0.1'));
       const fault = FAULTS.find((each) => each.name === name);
       if (fault) fault.spoil(response, healthy);
       else send(response, healthy());
     });
-    return () => {
-      for (const socket of sockets.splice(0)) socket.destroy();
-    };
   };
-  return { folder, kubeconfig, serve };
+  return { folder, kubeconfig, serve, serveWith };
 }
