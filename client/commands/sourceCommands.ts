@@ -23,7 +23,7 @@ export class SourceCommands {
       [commands.connect]: () => this.connect(),
       [commands.connectTo]: async (row: unknown) => {
         const source = sourceIn(row);
-        await (source ? settled(connections.open(source)) : this.connect());
+        await (source ? connections.ensureOpen(source) : this.connect());
       },
       [commands.connectDemo]: () => settled(connections.open(DEMO.source)),
       [commands.addConnection]: () => settled(connections.add()),

@@ -30,7 +30,8 @@ export function connectionItem(node: ConnectionNode, isPinned: boolean, note = '
   item.iconPath = connectionIcon(node);
   const file = source.kubeconfig === undefined ? '' : 'file.';
   item.contextValue = `${source.kind}.${isPinned ? 'pinned.' : file}${state}`;
-  item.command = { command: commands.showOverview, title: 'Show overview', arguments: [node] };
+  // Without a command, a click expands or folds the row.
+  if (!isOpen) item.command = { command: commands.connectTo, title: 'Connect', arguments: [node] };
   return item;
 }
 

@@ -43,7 +43,7 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
     super(overviewTitle(setup.connections.nameOf(source)), tab);
   }
 
-  refresh(): Promise<void> {
+  refresh(mayCountAll = false): Promise<void> {
     const { lsp, connections } = this.setup;
     return this.run('Connecting…', async ({ token, progress, show }) => {
       const showAnswers = (overview: Overview): void =>
@@ -58,11 +58,11 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
         else if ('usage' in step) this.usage = { report: step.usage, readAt: Date.now() };
         else showAnswers(step.overview);
       };
+      const params = { seconds: DEFAULT_OVERVIEW_SECONDS, mayCountAll };
       const { metrics, usage, ...overview } = await followRun(
         lsp.overviewProgress,
         onStep,
-        (runId) =>
-          lsp.request('etcdList/overview', { runId, seconds: DEFAULT_OVERVIEW_SECONDS }, token),
+        (runId) => lsp.request('etcdList/overview', { runId, ...params }, token),
       );
       if (token.isCancellationRequested) return;
       this.measurement = metrics;
@@ -84,6 +84,8 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
         return measurement
           ? metrics.showMeasurement(source, measurement, this.reading?.readAt)
           : metrics.readContext(source);
+      case 'countAll':
+        return this.refresh(true);
       case 'openUsage':
         return usage.show(source, undefined, this.usage?.report, this.usage?.readAt);
       case 'openAuditLog':

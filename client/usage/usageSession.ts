@@ -63,6 +63,7 @@ export class UsageSession extends ReportSession<UsageReport> {
 
   protected async act(message: unknown): Promise<void> {
     if (fits(UsageAction, message)) {
+      if (message.kind === 'countAll') return this.measure(false, true);
       await (message.kind === 'list' ? this.list(message.list) : this.readAll());
     } else if (fits(UsageRowAction, message)) {
       await (message.kind === 'openObject'
@@ -75,9 +76,9 @@ export class UsageSession extends ReportSession<UsageReport> {
     }
   }
 
-  private measure(isExact: boolean): Promise<void> {
+  private measure(isExact: boolean, mayCountAll = false): Promise<void> {
     return this.run('Measuring…', async (page) => {
-      const usage = await this.read(isExact, page);
+      const usage = await this.read({ isExact, mayCountAll }, page);
       if (page.token.isCancellationRequested) return;
       this.forgetRows(isExact);
       page.show(usage);
@@ -93,7 +94,7 @@ export class UsageSession extends ReportSession<UsageReport> {
   }
 
   private async read(
-    isExact: boolean,
+    params: { readonly isExact: boolean; readonly mayCountAll: boolean },
     { token, progress }: ReportWork<UsageReport>,
   ): Promise<UsageReport> {
     const { lsp, connections } = this.setup;
@@ -103,7 +104,7 @@ export class UsageSession extends ReportSession<UsageReport> {
       progress(`Measuring ${plainText(resource)}${read} (${bytesText(readBytes)} read in all)…`);
     };
     return followRun(lsp.usageProgress, onStep, (runId) =>
-      lsp.request('etcdList/usage', { runId, isExact }, token),
+      lsp.request('etcdList/usage', { runId, ...params }, token),
     );
   }
 

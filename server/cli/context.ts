@@ -41,6 +41,8 @@ export interface Context {
   readonly confinement?: { readonly mayEnter: (folder: string) => boolean };
   /** Set for an assistant, whose commands must all read the same cluster. */
   readonly pinned?: PinnedKubeconfig | undefined;
+  /** Set if `explain` only checks the size of an assistant's list. */
+  readonly isSizeCheck?: boolean | undefined;
   /** Style of standard output. */
   readonly rowStyle: Style;
 }

@@ -21,7 +21,7 @@ export function registerOverview(
   const send = (progress: OverviewProgress): void => {
     sendProgress(progress).catch(() => undefined);
   };
-  router.handle('etcdList/overview', ({ runId, seconds }, call) => {
+  router.handle('etcdList/overview', ({ runId, seconds, mayCountAll = false }, call) => {
     const connection = holder.required();
     const { source, name, turns } = connection;
     return onConnection(connection, call.signal, async (signal) => {
@@ -30,6 +30,7 @@ export function registerOverview(
         readOverview(source, {
           name,
           seconds,
+          mayCountAll,
           // As on the command line: reading all of a file loads no etcd.
           isExact: connection.id.kind === 'snapshot',
           clock,

@@ -2,8 +2,9 @@
 import { asSentence } from '#common/text/sentences';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import { plainMessage } from '#engine/notices/failureText';
+import { isForbidden } from '#engine/sources/readOverview';
 import type { EtcdUsage } from '#protocol/etcdUsage';
-import type { UsageReport } from '#protocol/usage';
+import { NOT_COUNTED, type UsageReport } from '#protocol/usage';
 import { etcdReport, hasOtherRoots, readCostText } from '#diagnosis/usage/etcdReport';
 import { serverReport } from '#diagnosis/usage/serverReport';
 import type { ConnectionHolder } from './connections/connectionHolder';
@@ -11,13 +12,19 @@ import { onConnection } from './connections/onConnection';
 import type { Router } from './router';
 import type { Notify } from './services';
 
+const NO_USAGE = { findings: [], tables: [], notes: [], objects: [], databases: [] } as const;
+
 export function registerUsage(router: Router, holder: ConnectionHolder, notify: Notify): void {
-  router.handle('etcdList/usage', async ({ runId, isExact, scope, wholeBytes }, call) => {
+  router.handle('etcdList/usage', async (params, call) => {
+    const { runId, isExact, scope, wholeBytes, mayCountAll = false } = params;
     const onProgress = (resource: string, keys: number, readBytes: number): void =>
       notify('etcdList/usageProgress', { runId, resource, keys, readBytes });
     return onConnection(holder.required(), call.signal, async (signal, { source }) => {
       if (source.reportedUsage !== undefined && !isExact)
-        return serverUsagePage(await source.reportedUsage(signal));
+        return source.reportedUsage(signal, { mayCountAll }).then(serverUsagePage, (error) => {
+          if (mayCountAll || !isForbidden(error)) throw error;
+          return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
+        });
       const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
       return etcdUsagePage(usage, wholeBytes);
     });

@@ -4,7 +4,7 @@ import { plainText } from '#common/text/escape';
 import type { EtcdUsage } from './etcdUsage';
 import type { MetricsRead } from './metrics';
 import type { Advice, Cell, Finding, HealthCheck, Report, Status } from './report';
-import { MAX_NAME_LENGTH, oneOf, record, text, whole, type TypeOf } from './schema';
+import { flag, MAX_NAME_LENGTH, oneOf, record, text, whole, type TypeOf } from './schema';
 import type { UsageReport } from './usage';
 
 /** What an overview has read of an etcd or a snapshot. */
@@ -45,7 +45,7 @@ export interface OverviewPart extends Report {
   readonly bars?: Bars | undefined;
 }
 
-export interface Overview {
+export interface Overview extends Pick<UsageReport, 'offersCount'> {
   /** Such as `prod`, `Kubernetes v1.34.3`, `2 API servers` and `watched for 30.0 s`. */
   readonly about: readonly string[];
   readonly health: readonly HealthCheck[];
@@ -70,6 +70,7 @@ export const OverviewParams = record({
   runId: text(200),
   /** How long to watch the API servers of a context. */
   seconds: whole(1, 3600),
+  mayCountAll: v.exactOptional(flag),
 });
 
 /** The step that runs now, the answers so far, or the whole report behind the answer about usage. */
@@ -90,7 +91,7 @@ export interface OverviewPageReport extends Overview {
 }
 
 export const OverviewAction = v.union([
-  record({ kind: oneOf(['openMetrics', 'openUsage', 'openAuditLog']) }),
+  record({ kind: oneOf(['openMetrics', 'openUsage', 'openAuditLog', 'countAll']) }),
   record({
     kind: oneOf(['list']),
     resource: text(MAX_NAME_LENGTH),

@@ -8,11 +8,17 @@ import type { Report, Row, Table } from './report';
 const RowList = record({ resource: text(MAX_NAME_LENGTH), namespace: text(MAX_NAME_LENGTH) });
 export type RowList = TypeOf<typeof RowList>;
 
+export const COUNT_ALL = 'Count by listing every resource, including Secrets';
+export const NOT_COUNTED =
+  "This account may not read /metrics, so nothing is counted yet. Counting sends a list of one object for each resource, which the cluster's audit log may record.";
+
 export const UsageParams = record({
   /** Chosen by the caller; progress carries it. */
   runId: text(200),
   /** Read all values instead of samples. */
   isExact: flag,
+  /** The user has pressed the button `COUNT_ALL`. */
+  mayCountAll: v.exactOptional(flag),
   /** Measure only this resource or namespace; '' stands for all. */
   scope: v.exactOptional(RowList),
   /** With `scope`: the total bytes from which each object's share is computed. */
@@ -75,12 +81,17 @@ export interface UsageReport extends Report {
   readonly blamed?: UsageObject | undefined;
   /** The cost of reading all values. Absent if that would show nothing new. */
   readonly unread?: { readonly keys: number; readonly bytes: number } | undefined;
+  /** The page shows the button `COUNT_ALL`. */
+  readonly offersCount?: boolean;
   /** Added by the extension. */
   readonly opened?: readonly OpenedRow[];
 }
 
 /** The usage page's own actions. */
-export const UsageAction = either('readAll', {}, 'list', { list: RowList });
+export const UsageAction = v.union([
+  record({ kind: oneOf(['readAll', 'countAll']) }),
+  record({ kind: oneOf(['list']), list: RowList }),
+]);
 export type UsageAction =
   TypeOf<typeof UsageAction> | TypeOf<typeof UsageRowAction> | TypeOf<typeof CopyAction>;
 

@@ -2,14 +2,14 @@
 import { expect, it } from 'vitest';
 import { accessibilityFaults } from './support/axe';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
-import { pictures, treeRow } from './support/explorer';
+import { expand, pictures, rowMenu, treeRow } from './support/explorer';
 import { ListPanel } from './support/panel';
 import { fill } from './support/waiting';
 
 const settings = { 'etcdList.demoPods': 2000 };
 
 describeVSCode([newestVSCode], { name: 'overview', settings, newWindow: false }, (workbench) => {
-  it('opens with a click on a connection, and leads to the usage page and the panel', async () => {
+  it('opens from the menu of a connection but not with a click, and leads to the usage page and the panel', async () => {
     const code = workbench();
     await code.palette('etcd LIST: Show overview', /^Demo cluster/);
     await (
@@ -19,9 +19,14 @@ describeVSCode([newestVSCode], { name: 'overview', settings, newWindow: false },
       .waitFor();
     await code.palette('View: Close All Editors');
     await code.palette('View: Show LIST Explorer');
+    await expand(code, /^Demo cluster/);
+    await treeRow(code, /^pods /).waitFor();
     await treeRow(code, /^Demo cluster/)
       .getByText('Demo cluster')
       .click();
+    const tab = code.page.getByRole('tab', { name: /^Overview: Demo cluster/ });
+    expect(await tab.count()).toBe(0);
+    await rowMenu(code, /^Demo cluster/, 'Show overview', tab);
     const page = await code.panelFrame('Overview: Demo cluster');
     await page
       .getByRole('heading', { name: /route-operator-state/ })

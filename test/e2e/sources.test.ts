@@ -87,11 +87,14 @@ describeVSCode([newestVSCode], { name: 'sources', prepare, newWindow: false }, (
     expect(requests).toEqual([]);
   });
 
-  it('connects to a context, and lists its Pods in the panel', async () => {
+  it('connects to a clicked context, opens no overview, and lists its Pods in the panel', async () => {
     const code = workbench();
-    await treeRow(code, /^Connect/).click();
+    await treeRow(code, /^shop EKS/)
+      .getByText('shop', { exact: true })
+      .click();
     await treeRow(code, /^pods 1,200 · ~6\.0 MB/).click();
     await (await ListPanel.find(code)).frame.getByText('checkout-1').waitFor();
+    expect(await code.page.getByRole('tab', { name: /^Overview/ }).count()).toBe(0);
     const tooltip = await statusTooltip(code, onContext, /Last checked at/);
     expect(tooltip[0]).toBe(`shop (kubeconfig context), ${ARN}, Kubernetes v1.37.0`);
     await pictures(code, 'context');

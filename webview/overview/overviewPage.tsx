@@ -10,6 +10,7 @@ import {
   type OverviewPart,
 } from '#protocol/overview';
 import type { Advice } from '#protocol/report';
+import { COUNT_ALL } from '#protocol/usage';
 import { Bar } from '../report/barView';
 import { Cards, HealthLine, Mark } from '../report/cardView';
 import { Frame, type PageProps } from '../report/page';
@@ -39,6 +40,9 @@ function Dashboard(page: Props & { readonly report: OverviewPageReport }): VNode
       <div class="actions">
         {question === 'usage' && mayOpen && (
           <button onClick={() => send({ kind: 'openUsage' })}>Usage</button>
+        )}
+        {question === 'usage' && !isRunning && report.offersCount && (
+          <button onClick={() => send({ kind: 'countAll' })}>{COUNT_ALL}</button>
         )}
         {question === 'load' && hasMetrics && mayOpen && (
           <button onClick={() => send({ kind: 'openMetrics' })}>Metrics</button>

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { cellText } from '#common/text/escape';
 import type { Advice } from '#protocol/report';
-import type { DatabaseSize, UsageAction, UsageReport } from '#protocol/usage';
+import { COUNT_ALL, type DatabaseSize, type UsageAction, type UsageReport } from '#protocol/usage';
 import { Bar } from '../report/barView';
 import { Cards, HealthLine } from '../report/cardView';
 import { Frame, startPage, type PageProps } from '../report/page';
@@ -23,6 +23,9 @@ function UsagePage(page: PageProps<UsageReport, UsageAction>): VNode {
       refreshLabel="Refresh"
       buttons={readAll}
     >
+      {!isRunning && report?.offersCount && (
+        <button onClick={() => send({ kind: 'countAll' })}>{COUNT_ALL}</button>
+      )}
       {report && <Body report={report} send={send} />}
     </Frame>
   );

@@ -48,7 +48,8 @@ async function estimateAll(
   if (cost.kind === 'given') {
     return mapInTurns(explained, (one) => estimated(one, cost.stored), context);
   }
-  const options = { signal: context.signal, notice: noticePrinter(context) };
+  const { signal, isSizeCheck } = context;
+  const options = { signal, isSizeCheck, notice: noticePrinter(context) };
   const source = await inputs.source();
   const onMeasureFailed = (error: unknown): SampledList | undefined => {
     context.signal.throwIfAborted();

@@ -91,7 +91,8 @@ async function refuseIfLarge(
   command: readonly string[],
   call: ToolCall,
 ): Promise<void> {
-  const explained = parsedJson(await call.run(['explain', ...list, '--output=json']));
+  const explain = ['explain', ...list, '--output=json'];
+  const explained = parsedJson(await call.run(explain, { isSizeCheck: true }));
   const cost = explained['cost'] as RequestCost | null | undefined;
   if (cost?.way === 'watchCache' || explained['way'] === 'otherServer') return;
   const bytes = cost?.etcd.bytes?.likely ?? guessSecretBytes(explained, cost?.etcd.keys?.likely);

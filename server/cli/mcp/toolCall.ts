@@ -20,7 +20,7 @@ interface Setting {
   readonly findRoots: () => Promise<readonly string[]>;
 }
 
-interface RunOptions {
+interface RunOptions extends Pick<Context, 'isSizeCheck'> {
   readonly input?: string;
   /** Gets each record of a receipt. An error that it returns ends the command. */
   readonly onRecord?: (record: Readonly<Record<string, unknown>>) => CliError | undefined;
@@ -93,6 +93,7 @@ export class ToolCall {
         options.isOffline === true ? { ...context.env, ETCDCTL_ENDPOINTS: undefined } : context.env,
       clock: context.clock,
       pinned: context.pinned,
+      isSizeCheck: options.isSizeCheck,
       readFile: context.readFile,
       rows: { ...plain, write },
       notes: { ...plain, line, status: onProgress, clearStatus: () => undefined },

@@ -1,3 +1,4 @@
+import { findResource } from '#engine/kube/resources/resources';
 import { TargetError } from '#engine/lists/targets/errors';
 import { measureSource, type MeasuredSource } from '#explain/answer/measureSource';
 import type { KnownObjects } from '#explain/cost/model';
@@ -21,6 +22,11 @@ export async function trySample(
 ): Promise<KnownObjects | undefined> {
   const options = { signal, notice: () => undefined };
   try {
+    // The log chose this resource, and a list of Secrets under the user's name can raise an alert.
+    if (!source.etcd && findResource(request.resource)?.resource.kind === 'Secret') {
+      warn('a selector was not sampled, since that would list Secrets');
+      return undefined;
+    }
     return (await measureSource(request, source, facts, options))?.stored;
   } catch (error) {
     signal.throwIfAborted();

@@ -5,7 +5,7 @@ import type { LiveScrapes, ServerHealth } from '#engine/scrape/serverHealth';
 import type { ServerReading, Watching } from '#engine/scrape/serverReading';
 import type { EtcdReading, Overview, OverviewPart } from '#protocol/overview';
 import type { Status } from '#protocol/report';
-import type { UsageReport } from '#protocol/usage';
+import { NOT_COUNTED, type UsageReport } from '#protocol/usage';
 import { SEVERITY_RANKS } from '#diagnosis/questions/verdict';
 import { newerServerText } from '#explain/facts/newerServer';
 import { describeMetrics } from '#diagnosis/metrics/describeMetrics';
@@ -70,11 +70,12 @@ const rankOf = ({ status, findings: [first] }: OverviewPart): number =>
   SEVERITY_RANKS[status === 'trouble' && first ? first.severity : 'note'];
 
 function serverOverview(reading: ServerReading): Overview {
-  const { name, namespace, scrapes } = reading;
+  const { name, namespace, scrapes, serverUsage, noUsage } = reading;
   const about = [name];
   const join = (load: Answer, usage: Answer): Overview => ({
     about,
     namespace,
+    ...((serverUsage ?? noUsage)?.offersCount && { offersCount: true }),
     health: [...load.health, ...usage.health],
     parts: [load, usage].flatMap(({ part }) => part ?? []).sort((a, b) => rankOf(a) - rankOf(b)),
     blindSpots: [...load.blindSpots, ...usage.blindSpots],
@@ -140,6 +141,7 @@ function usageAnswer(
   serverHealth: ServerHealth | undefined,
   loadVersions: readonly string[],
 ): Answer {
+  if (noUsage?.offersCount) return { health: [], blindSpots: [NOT_COUNTED] };
   if (serverUsage === undefined) {
     const why = noUsage?.isForbidden
       ? 'this account may neither read /metrics nor list objects in all namespaces'

@@ -67,6 +67,7 @@ export function serverReport(usage: ServerUsage, options: ServerReportOptions): 
     objects: [],
     databases: usage.etcd?.databases.map((database) => describeDatabase(database)) ?? [],
     hasAlarm: Boolean(usage.etcd?.alarms.length),
+    ...(usage.offersCount && { offersCount: true }),
   };
 }
 

@@ -17,7 +17,7 @@ export interface ServerReading {
   readonly namespace?: string | undefined;
   readonly serverUsage?: ServerUsage;
   /** Why `serverUsage` is missing for good. */
-  readonly noUsage?: UnreadScrapes;
+  readonly noUsage?: UnreadScrapes & Pick<ServerUsage, 'offersCount'>;
   /** `health` and `watching` are known before `scrapes`. */
   readonly health?: ServerHealth;
   readonly watching?: Watching;

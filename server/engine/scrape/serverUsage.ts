@@ -41,6 +41,8 @@ export interface ServerUsage {
   readonly skipped?: 'resources' | 'others' | undefined;
   /** False if the account may not read the metrics. */
   readonly hasMetrics: boolean;
+  /** Lists could find the missing counts, but the user has not agreed to them. */
+  readonly offersCount?: boolean;
   /** The file of each etcd cluster, or in old releases of each member. Largest first. */
   readonly databases: readonly { readonly name: string; readonly sizeBytes: number }[];
   /** What etcd itself reports of its files, in place of `databases`. */

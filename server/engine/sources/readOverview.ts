@@ -9,11 +9,11 @@ import type { ServerReading } from '#engine/scrape/serverReading';
 import type { EtcdReading } from '#protocol/overview';
 import { ClusterError, StatusError } from './apiServer/client/errors';
 import { isServerFault } from './apiServer/healthMonitor';
-import type { Source } from './source';
+import type { CountOptions, Source } from './source';
 
 export type OverviewReading = ServerReading | EtcdReading;
 
-export interface OverviewOptions {
+export interface OverviewOptions extends Pick<CountOptions, 'mayCountAll'> {
   /** The source's name. A context uses its own name instead. */
   readonly name: string;
   /** How long to watch API servers. */
@@ -27,7 +27,7 @@ export interface OverviewOptions {
   readonly onPart?: (reading: ServerReading) => void;
 }
 
-const isForbidden = (error: unknown): error is StatusError =>
+export const isForbidden = (error: unknown): error is StatusError =>
   error instanceof StatusError && error.status === 403;
 
 /**
@@ -70,16 +70,18 @@ async function readServers(source: ApiServer, options: OverviewOptions): Promise
     options.onPart?.(reading());
   };
   const readUsage = async (signal: AbortSignal): Promise<void> => {
+    const { mayCountAll = true } = options;
+    const read = () => source.reportedUsage(signal, { mayCountAll });
     try {
-      const serverUsage = await source.reportedUsage(signal).catch((error: unknown) => {
+      const serverUsage = await read().catch((error: unknown) => {
         if (!isServerFault(error) || error.kind === 'timeout') throw error;
-        return source.reportedUsage(signal);
+        return read();
       });
       learn({ serverUsage });
     } catch (error) {
       const noUsage = signal.aborted
         ? { isForbidden: false, why: 'the answer had not arrived yet' }
-        : unread(error);
+        : { ...unread(error), offersCount: !mayCountAll && isForbidden(error) };
       known = { ...known, noUsage };
     }
   };

@@ -73,7 +73,7 @@ export interface Source
   sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
   measureUsage(options: UsageRequest): Promise<EtcdUsage>;
   /** API servers only: the usage that the metrics report. */
-  reportedUsage?(signal: AbortSignal, gap?: CoreGap): Promise<ServerUsage>;
+  reportedUsage?(signal: AbortSignal, options?: CountOptions): Promise<ServerUsage>;
   /** API servers only: the readiness and the metrics of each, and during an interval the requests in flight. */
   scrapeServers?(options: ScrapeOptions): Promise<LiveScrapes>;
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
@@ -155,6 +155,11 @@ export interface ReadObject {
 export interface CoreGap {
   /** Called if an API server's discovery fails for the core group. Without it, the read fails. */
   readonly onCoreError?: ((error: Error) => void) | undefined;
+}
+
+export interface CountOptions extends CoreGap {
+  /** If false, no count that includes Secrets is made by listing, and a refusal of `/metrics` is thrown. */
+  readonly mayCountAll?: boolean | undefined;
 }
 
 export interface ResourceOptions extends CoreGap {

@@ -28,12 +28,17 @@ export interface MeasuredSource {
   sampleServed?(request: SampleRequest, signal: AbortSignal): Promise<ServedSample>;
 }
 
+interface MeasureOptions extends PrepareOptions {
+  /** The caller only asks whether the list reads much from etcd. */
+  readonly isSizeCheck?: boolean | undefined;
+}
+
 /** Samples a list's objects for an estimate, in etcd or through an API server. Undefined for a refused list. */
 export function measureSource(
   asked: ExplainRequest,
   source: MeasuredSource,
   facts: ServerFacts,
-  options: PrepareOptions,
+  options: MeasureOptions,
 ): Promise<SampledList | undefined> {
   return source.etcd
     ? measureStored(asked, source, source.etcd, options)
@@ -73,7 +78,7 @@ async function measureServed(
   written: ExplainRequest,
   source: MeasuredSource,
   facts: ServerFacts,
-  options: PrepareOptions,
+  options: MeasureOptions,
 ): Promise<SampledList | undefined> {
   const target = await source.findTarget(written, options);
   const asked = withTarget(written, target);
@@ -83,18 +88,22 @@ async function measureServed(
   if (latest === undefined || !latest.list.narrowed.recursive) return { asked, stored: ONE_KEY };
   const continueToken = asked.from.kind === 'token' ? asked.from.token : '';
   const { keys = 0, bytes } = facts.stored.get(target.name) ?? {};
+  // A list with a token may reach etcd on any release.
+  const isCached = continueToken === '' && isSurelyCached(latest, facts);
+  // In etcd, we count matches only in a range that is small anyway. So they can change a size
+  // check only if the cache counts them, and a resourceVersion sends the list itself to etcd.
+  const skipsMatches = options.isSizeCheck && !(isCached && asked.resourceVersion !== '');
   const sample = await source.sampleServed?.(
     {
       target,
       // A field selector does not narrow a list that has a token (rule N1).
       namespace: continueToken === '' ? latest.list.narrowed.namespace : namespaceOf(asked),
       // The shard's share is applied later, if the server knows shards.
-      ...readFilters((name) => (name === 'shardSelector' ? '' : asked[name])),
+      ...readFilters((name) => (skipsMatches || name === 'shardSelector' ? '' : asked[name])),
       continueToken,
       // Another query's token is not known yet, so the places of the matches would not help.
       limit: asked.from.kind === 'tokenOf' ? 0 : Number(asked.limit),
-      // A list with a token may reach etcd on any release.
-      isCached: continueToken === '' && isSurelyCached(latest, facts),
+      isCached,
       storedBytes: bytes === undefined || keys === 0 ? undefined : bytes / keys,
     },
     options.signal,

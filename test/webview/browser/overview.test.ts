@@ -83,6 +83,17 @@ describe.skipIf(noBrowser)('the overview page', () => {
     return opened;
   }
 
+  it('offers to list every resource only if the report waits for that', async () => {
+    const { page, show, lastSent } = await open();
+    const button = page.getByRole('button', { name: /every resource, including Secrets/ });
+    expect(await button.count()).toBe(0);
+    await show({ ...report, offersCount: true }, 'running');
+    expect(await button.count()).toBe(0);
+    await show({ ...report, offersCount: true });
+    await button.click();
+    await expect.poll(lastSent).toEqual({ kind: 'countAll' });
+  });
+
   it('fits into every width, and passes axe in every theme', async () => {
     const { page, faults } = await open();
     for (const theme of themes) {

@@ -106,6 +106,26 @@ describe.skipIf(noBrowser)('the usage page', () => {
     return opened;
   }
 
+  it('offers to list every resource only if the report waits for that', async () => {
+    const empty = {
+      verdict: ['Not counted.'],
+      findings: [],
+      tables: [],
+      notes: [],
+      objects: [],
+      databases: [],
+      hasAlarm: false,
+    };
+    const { page, show, lastSent } = await open(empty);
+    const button = page.getByRole('button', { name: /every resource, including Secrets/ });
+    expect(await button.count()).toBe(0);
+    await show({ ...empty, offersCount: true }, 'running');
+    expect(await button.count()).toBe(0);
+    await show({ ...empty, offersCount: true });
+    await button.click();
+    await expect.poll(lastSent).toEqual({ kind: 'countAll' });
+  });
+
   it.each([
     ['full', full],
     ['context', reported],

@@ -34,6 +34,7 @@ import {
 import type { TokenOnEtcd, TokenPosition, TokenSearch } from '#engine/lists/targets/tokenOnEtcd';
 import type {
   CoreGap,
+  CountOptions,
   ListedObject,
   OpenList,
   OpenOptions,
@@ -332,9 +333,9 @@ export class ApiServerSource implements Source {
     return Promise.reject(new ClusterError(CANNOT.exactUsage));
   }
 
-  async reportedUsage(signal: AbortSignal, gap?: CoreGap): Promise<ServerUsage> {
+  async reportedUsage(signal: AbortSignal, options?: CountOptions): Promise<ServerUsage> {
     const { reportedUsage } = await import('./reportedUsage');
-    return reportedUsage({ get: this.getter(signal), clock: this.clock, signal, ...gap });
+    return reportedUsage({ get: this.getter(signal), clock: this.clock, signal, ...options });
   }
 
   async scrapeServers(options: ScrapeOptions): Promise<LiveScrapes> {

@@ -13,7 +13,7 @@ import {
   type ServerUsage,
 } from '#engine/scrape/serverUsage';
 import { STORAGE_ROLES } from '#engine/scrape/storageRoles';
-import type { CoreGap } from '../source';
+import type { CountOptions } from '../source';
 import { getJson, versionPath } from './apiPath';
 import { ClusterError, isRefusal, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
@@ -24,7 +24,7 @@ const MAX_PARALLEL_LISTS = 4;
 /** A table without objects has no annotations either, where `kubectl apply` copies a Secret's values. */
 const TABLE = 'application/json;as=Table;g=meta.k8s.io;v=v1';
 
-interface Reading extends CoreGap {
+interface Reading extends CountOptions {
   readonly get: GetPath;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -32,13 +32,13 @@ interface Reading extends CoreGap {
 
 /** Finds what a cluster stores, from its metrics or else by listing. Throws `ClusterError` and `ScrapeError`. */
 export async function reportedUsage(reading: Reading): Promise<ServerUsage> {
-  const { get, clock, signal } = reading;
+  const { get, clock, signal, mayCountAll = true } = reading;
   let usage: ServerUsage;
   try {
     const options = { clock, signal, roles: STORAGE_ROLES };
     usage = serverUsage(await readScrape('/metrics', get('/metrics'), options), clock.now());
   } catch (error) {
-    if (!(error instanceof StatusError) || error.status !== 403) throw error;
+    if (!(error instanceof StatusError) || error.status !== 403 || !mayCountAll) throw error;
     return listedUsage(reading, error);
   }
   if (isEmptyUsage(usage)) {
@@ -48,6 +48,7 @@ export async function reportedUsage(reading: Reading): Promise<ServerUsage> {
     usage.rows.flatMap((row) => (row.keys === undefined ? row.resource : [])),
   );
   if (unknown.size === 0) return usage;
+  if (!mayCountAll && unknown.has('secrets')) return { ...usage, offersCount: true };
   const { counts } = await countResources(get, (name) => unknown.has(name));
   signal.throwIfAborted();
   const rows = usage.rows.map((row) => {

@@ -30,11 +30,12 @@ function setup(names: readonly string[] = ['prod']) {
     contexts: { addFile, opened: () => [FILE] },
     requireTrust: vi.fn(),
     open: vi.fn(() => connected),
+    ensureOpen: vi.fn(),
     removeKubeconfig: vi.fn(),
   };
   const handlers = new SourceCommands({ connections } as unknown as Services).handlers();
   const [open, remove] = [handlers[commands.openKubeconfig], handlers[commands.removeKubeconfig]];
-  return { connections, open, remove };
+  return { connections, open, remove, handlers };
 }
 
 it.each([
@@ -70,4 +71,12 @@ it.each([true, false])('removes a kubeconfig only if the user agrees: %s', async
 it('names the setting if the file to remove is that of Kubernetes Tools', async () => {
   const row = { source: contextSource('prod', '/tools.yaml') };
   await expect(setup().remove(row)).rejects.toThrow(/vs-kubernetes\.kubeconfig/);
+});
+
+it('connects to a clicked row in the way that asks before it stops other work', async () => {
+  const { connections, handlers } = setup();
+  const source = contextSource('prod', FILE);
+  await handlers[commands.connectTo]({ source });
+  expect(connections.ensureOpen.mock.calls).toEqual([[source]]);
+  expect(connections.open).not.toHaveBeenCalled();
 });

@@ -114,13 +114,18 @@ it('names the groups whose discovery failed below the resources', async () => {
   });
 });
 
-it('opens the overview of a clicked connection', async () => {
+it('only connects to a clicked connection', async () => {
   const { tree } = setup(off);
   const [, closed] = await tree.getChildren();
   expect(tree.getTreeItem(closed!).command).toMatchObject({
-    command: 'etcdList.showOverview',
+    command: 'etcdList.connectTo',
     arguments: [{ source: eks }],
   });
+});
+
+it('leaves a click on the open connection to VS Code, which expands or folds it', async () => {
+  const { tree } = setup(connected);
+  expect(tree.getTreeItem(await first(tree)).command).toBeUndefined();
 });
 
 it('expands only the open connection, and once it is shown reads counts, sizes and namespaces', async () => {

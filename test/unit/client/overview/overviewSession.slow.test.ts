@@ -162,3 +162,11 @@ it('copies only commands of its own report', async () => {
   for (const index of [0, 1, 2, 'rm']) await session.receive({ kind: 'copy', advice: index });
   expect(vscode.writeText.mock.calls).toEqual([['compact\ndefrag']]);
 });
+
+it('allows listing every resource only for the read that its button starts', async () => {
+  const { session, lsp } = setup();
+  for (const kind of ['refresh', 'countAll', 'refresh']) await session.receive({ kind });
+  expect(lsp.asked).toMatchObject(
+    [false, true, false].map((mayCountAll) => ({ params: { mayCountAll } })),
+  );
+});

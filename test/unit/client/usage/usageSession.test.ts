@@ -151,3 +151,11 @@ it('does not read the row that a restored page opens by itself', async () => {
   await session.receive({ kind: 'readObjects', list: { resource: 'pods', namespace: 'db' } });
   expect(ensureOpen).toHaveBeenCalledOnce();
 });
+
+it('allows listing every resource only for the read that its button starts', async () => {
+  const { session, lsp } = setup();
+  for (const kind of ['refresh', 'countAll', 'refresh']) await session.receive({ kind });
+  expect(lsp.asked).toMatchObject(
+    [false, true, false].map((mayCountAll) => ({ params: { mayCountAll } })),
+  );
+});
