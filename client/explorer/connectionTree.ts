@@ -55,8 +55,12 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     ];
   }
 
-  /** Reads the kubeconfig again, and everything that is expanded. */
+  /** Reads the kubeconfig again, and everything that is expanded or that a context refused. */
   async refresh(): Promise<void> {
+    const { status } = this.setup.status;
+    // If the probe fails, the rows that are read next say why.
+    if (status.state === 'connected' && status.source.kind === 'context')
+      await this.setup.lsp.request('etcdList/probe', null).catch(() => undefined);
     this.stored = undefined;
     this.changed.fire(undefined);
     await this.setup.connections.contexts.find(true);
@@ -201,7 +205,8 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const stored = await this.setup.lsp.request('etcdList/storedResources', null);
     if (hasKeys && stored.length === 0) return this.keysBelow('');
     if (isUncounted(stored)) {
-      read.note = "No counts: the API server's /metrics cannot be read, or has none yet.";
+      read.note =
+        "No counts: the API server's /metrics cannot be read, or has none yet. Refresh asks again.";
       this.changed.fire(undefined);
     }
     const nodes = resourceNodes(stored, hasKeys);

@@ -9,6 +9,7 @@ import { sampleSize } from '#engine/sources/usage/sampleSize';
 import type { StoredResource } from '#protocol/explorer';
 import type { ConnectionHolder } from './connections/connectionHolder';
 import { onConnection } from './connections/onConnection';
+import { unlessAborted } from './failures';
 import { withPartialResults } from './partialResults';
 import type { Router } from './router';
 import type { Notify } from './services';
@@ -17,10 +18,13 @@ export function registerExplorer(router: Router, holder: ConnectionHolder, notif
   const send = (soFar: StoredResource[]): void => notify('etcdList/storedSoFar', soFar);
   // Without resources the tree asks for the first level of keys, which explains a refusal.
   router.handle('etcdList/storedResources', (_, call) =>
-    onConnection(holder.required(), call.signal, (signal, { source }) =>
-      withPartialResults(send, (onPartial) => source.resources(signal, { onPartial })).catch(
-        noneIfDenied,
-      ),
+    onConnection(holder.required(), call.signal, (signal, { automatic, scraped }) =>
+      withPartialResults(send, (onPartial) =>
+        automatic.resources(signal, {
+          onPartial,
+          scraped: scraped && unlessAborted(scraped, signal),
+        }),
+      ).catch(noneIfDenied),
     ),
   );
   router.handle('etcdList/storedNamespaces', ({ prefix }, call) =>

@@ -69,6 +69,14 @@ export function failureOf(error: unknown, remedies: Remedies = SETTING_REMEDIES)
   return canSkipDamage ? { ...failure, canSkipDamage } : failure;
 }
 
+export const ASK_AGAIN = 'To ask again, press Refresh in the side bar.';
+
+/** Says why a read of `OpenConnection.automatic` failed, and how to repeat one that was refused. */
+export function automaticFailure(error: unknown): string {
+  const { sentence, status } = failureOf(error);
+  return status === 403 ? `${sentence} ${ASK_AGAIN}` : sentence;
+}
+
 export function responseError(error: unknown): ResponseError<Failure> {
   const failure = failureOf(error);
   return new ResponseError(rpcCode(error, failure), failure.sentence, failure);

@@ -23,7 +23,7 @@ export function registerResources(router: Router, holder: ConnectionHolder, noti
   });
   router.handle('etcdList/namespaces', async (_, { signal }) => {
     const connection = holder.required();
-    return connection.source.namespaces(AbortSignal.any([signal, connection.closed]));
+    return connection.automatic.namespaces(AbortSignal.any([signal, connection.closed]));
   });
 }
 
@@ -39,9 +39,11 @@ async function readNames(
   // The built-in names need no read.
   const builtIn: ResourceNames = { stored: new Set(), others: new Map() };
   onPartial(builtIn);
-  const names = await connection.source.resourceNames(signal, onPartial).catch((error: unknown) => {
-    if (!isEtcdError(error, 'permissionDenied')) throw error;
-  });
+  const names = await connection.automatic
+    .resourceNames(signal, onPartial)
+    .catch((error: unknown) => {
+      if (!isEtcdError(error, 'permissionDenied')) throw error;
+    });
   if (!names) return builtIn;
   await readDefinitionNames(connection, signal);
   const defined = connection.definitionNames;
@@ -68,7 +70,7 @@ export async function readDefinitionNames(
   signal: AbortSignal,
 ): Promise<number> {
   const failed: string[] = [];
-  const names = await connection.source.definitionNames(signal, (group) => failed.push(group));
+  const names = await connection.automatic.definitionNames(signal, (group) => failed.push(group));
   connection.failedGroups = failed;
   connection.definitionNames = names.length < MAX_DEFINITIONS ? new Set(names) : undefined;
   connection.definitionNamesReadAt = connection.clock.monotonic();

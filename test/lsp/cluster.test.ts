@@ -256,7 +256,7 @@ describe('what was not compared', () => {
       { files: { 'kustomization.yaml': build } },
     ],
     [
-      'Not checked, since you may not list them: deployments.apps (in shop)',
+      'Not checked, since you may not list them: deployments.apps (in shop). To ask again, press Refresh in the side bar.',
       { failures: { deployments: 403 } },
     ],
   ])('says once: %s', async (note, setup) => {
@@ -278,7 +278,8 @@ describe('what was not compared', () => {
       metadata: { name: 'web', namespace: 'shop' },
       spec: { podSelector: {}, ingress: [{ from }] },
     });
-    const note = 'Not checked, since you may not list them: namespaces (cluster-wide)';
+    const note =
+      'Not checked, since you may not list them: namespaces (cluster-wide). To ask again, press Refresh in the side bar.';
     await eventually(async () => expect(await lenses('policy.yaml')).toContain(note));
     await eventually(async () => expect(await lenses('api.yaml')).toEqual(['3 of 5 Pods in shop']));
   });
@@ -391,6 +392,94 @@ describe('hovers and counts', () => {
     const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
     await open('a.yaml', object('networking.k8s.io/v1 NetworkPolicy', 'allow', spec));
     await eventually(async () => expect((await lenses('a.yaml')).at(-1)).toBe(count));
+  });
+});
+
+describe('asking once', () => {
+  const API = service('api', { tier: 'api' });
+  const COUNT = '3 of 5 Pods in shop';
+  const tenant = () => ({ namespaces: 403, deployments: 403, services: 403 });
+
+  async function withService(failures: Record<string, number>) {
+    const all = await editor(SHOP, { failures });
+    const showsLenses = (...titles: unknown[]) =>
+      eventually(async () => expect(await all.lenses('api.yaml')).toEqual(titles));
+    const podReads = () => all.lists.filter((each) => each === 'shop/pods').length;
+    /** Returns the paths that the action requests once all that was read is old. */
+    const later = async (act: () => Promise<void>) => {
+      await eventually(async () => expect(await all.hover('api.yaml', 'tier')).toMatch(/3 of \[/));
+      const [sent, reads, now] = [all.requests.length, podReads(), systemClock.monotonic];
+      const clock = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => now() + 600_000);
+      server.after(() => clock.mockRestore());
+      await act();
+      await eventually(() => expect(podReads()).toBeGreaterThan(reads));
+      return all.requests.slice(sent).map(({ url = '' }) => url);
+    };
+    await all.open('api.yaml', API);
+    return { ...all, showsLenses, later };
+  }
+
+  it('reads only Pods where Deployments and Services are refused, unless the user asks', async () => {
+    const { client, lists, showsLenses, later, save } = await withService(tenant());
+    await showsLenses(
+      COUNT,
+      expect.stringMatching(/services \(in shop\). No other kinds.*Refresh/),
+    );
+    await later(() => save('api.yaml'));
+    await client.request('etcdList/namespaces', null);
+    const others = () => lists.filter((each) => each !== 'shop/pods').sort();
+    expect(others()).toEqual(['/namespaces', 'shop/deployments', 'shop/services']);
+    lists.length = 0;
+    await refusalOf(
+      client.request('etcdList/checkCluster', { namespace: 'shop', isConfirmed: true }),
+    );
+    expect(others()).toHaveLength(10);
+  });
+
+  it.each([{ deployments: 403 }, { services: 403 }, { deployments: 403, services: 500 }])(
+    'tries the other kinds after %o',
+    async (failures) => {
+      const { lists } = await withService(failures as Record<string, number>);
+      await eventually(() => expect(lists).toContain('shop/cronjobs'));
+    },
+  );
+
+  it('uses a new permission after Refresh, without a save', async () => {
+    const failures = { ...tenant(), pods: 403 };
+    const { client, hover, showsLenses, lenses } = await withService(failures);
+    await eventually(async () => expect((await lenses('api.yaml')).join()).toContain('No other'));
+    await eventually(async () => expect(await hover('api.yaml', 'tier')).toContain('Refresh'));
+    Object.assign(failures, { deployments: 0, services: 0, pods: 0 });
+    await client.request('etcdList/probe', null);
+    await showsLenses(COUNT);
+  });
+
+  it('repeats no discovery at a save', async () => {
+    const { later, save } = await withService({});
+    const paths = await later(() => save('api.yaml'));
+    expect(paths.filter((path) => !path.includes('?limit='))).toEqual([]);
+  });
+
+  it('repeats the discovery after a list was not found', async () => {
+    const { later, save } = await withService({ poddisruptionbudgets: 404 });
+    expect(await later(() => save('api.yaml'))).toContain('/apis');
+  });
+
+  it('repeats the discovery for a custom kind that it has not found yet', async () => {
+    const { later, open, requests } = await withService({});
+    const spec = { selector: { matchLabels: { tier: 'api' } } };
+    const monitor = { ...API, apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', spec };
+    await later(() => open('monitor.yaml', monitor));
+    await eventually(() => expect(requests.filter(({ url }) => url === '/apis')).toHaveLength(2));
+  });
+
+  it('reads /metrics once for the status bar and the side bar, and again at Refresh', async () => {
+    const { client, requests } = await editor(SHOP);
+    for (const reads of [1, 2]) {
+      await client.request('etcdList/storedResources', null);
+      expect(requests.filter(({ url }) => url === '/metrics')).toHaveLength(reads);
+      await client.request('etcdList/probe', null);
+    }
   });
 });
 

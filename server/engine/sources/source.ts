@@ -13,6 +13,7 @@ import type {
 import type { ListRequest } from '#engine/lists/request';
 import type { SampleRequest, ServedSample } from '#engine/lists/servedSample';
 import type { RunOptions } from '#engine/lists/run';
+import type { Scrape } from '#engine/scrape/model';
 import type { LiveScrapes } from '#engine/scrape/serverHealth';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import type { EtcdUsage, UsageScope } from '#protocol/etcdUsage';
@@ -165,6 +166,8 @@ export interface CountOptions extends CoreGap {
 export interface ResourceOptions extends CoreGap {
   /** Add `details`. That reads the keys of the definitions. */
   readonly withDetails?: boolean;
+  /** API servers only: a read of /metrics to use in place of a new one. */
+  readonly scraped?: Promise<Scrape> | undefined;
   /** etcd only: called between round trips with all resources found so far, without `details`. */
   readonly onPartial?: (soFar: CountedResource[]) => void;
 }

@@ -17,6 +17,7 @@ import { ReadTurns } from './readTurns';
 
 /** The delay between attempts to reach a server that is down. */
 const RETRY_MS = 10_000;
+const SCRAPE_KEPT_MS = 30_000;
 
 const unknownStreaming = (reason: string): ServerStreaming => ({
   rangeStream: { answer: 'unknown', reason },
@@ -47,6 +48,8 @@ export class ContextConnection extends OpenConnection {
   ) {
     super(parts);
     this.server = parts.source;
+    this.automatic = parts.source.automatic();
+    this.server.refusals.onForgotten = () => (this.recoveries += 1);
     this.pinned = parts.source.client.pinned;
   }
 
@@ -68,7 +71,11 @@ export class ContextConnection extends OpenConnection {
       void this.readStreaming(this.closed, cause);
       return;
     }
+    this.server.refusals.forget();
+    this.recoveries += 1;
+    this.refreshes += 1;
     await this.check('probe');
+    this.onRefresh?.();
     await this.readStreaming(signal, cause);
     if (signal.aborted) throw cancelled();
   }
@@ -131,7 +138,9 @@ export class ContextConnection extends OpenConnection {
     if (this.outage !== undefined) return;
     this.probes += 1;
     this.onChange();
-    const streaming = await this.server.scrape(signal).then(
+    this.scraped = this.server.automatic().scrape(signal);
+    setTimeout(() => (this.scraped = undefined), SCRAPE_KEPT_MS).unref();
+    const streaming = await this.scraped.then(
       (scrape) => {
         this.serverDescription = { ...this.serverDescription, ...describeScrape(scrape) };
         this.isMetricsForbidden = false;

@@ -16,7 +16,7 @@ import type {
   Replacement,
 } from '#protocol/status';
 import type { PinnedKubeconfig } from '#engine/sources/apiServer/client/pinnedKubeconfig';
-import type { EtcdAccess, Source } from '#engine/sources/source';
+import type { EtcdAccess, ResourceOptions, Source } from '#engine/sources/source';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { RangeMeasure, RequestRecord } from '#engine/store/interfaces';
 import type { DiscoveredResource } from '#engine/lists/targets/storedKeys';
@@ -47,6 +47,7 @@ export interface ObjectsRead {
   readonly readAt: number;
   /** Reads more of them. Absent after a read that failed or was stopped. */
   readonly reader?: ClusterReader;
+  readonly recoveries?: number;
 }
 
 /** The status without the connection's number, which `ConnectionHolder` adds. */
@@ -63,6 +64,8 @@ export type ConnectionHealth = Omit<
 export abstract class OpenConnection {
   readonly name: string;
   readonly source: Source;
+  /** The source for reads that the user did not start. On a context, it remembers each 403. */
+  automatic: Source;
   /** For other clients of an open context, which must read the same cluster. */
   pinned: PinnedKubeconfig | undefined;
   readonly root: string;
@@ -87,8 +90,13 @@ export abstract class OpenConnection {
   isMetricsForbidden = false;
   /** Set if the connection was closed because another etcd answered. */
   closedBy: Replacement | undefined;
-  /** Grows whenever the source answers again after an outage or a lost connection. */
+  /** Grows whenever failed reads may work again: after an outage, a refresh or a new permission. */
   recoveries = 0;
+  /** How often the user has refreshed this context. */
+  refreshes = 0;
+  onRefresh: (() => void) | undefined;
+  /** The probe's read of /metrics, while it is recent enough for the side bar's counts. */
+  scraped: ResourceOptions['scraped'];
   /** Set only if lists and samples share the server's counters. */
   readonly turns?: ReadTurns;
   readonly clock: Clock;
@@ -101,7 +109,7 @@ export abstract class OpenConnection {
   constructor({ name, id, source, clock, onChange }: ConnectionParts) {
     this.name = name;
     this.id = id;
-    this.source = source;
+    this.source = this.automatic = source;
     this.remedies = remediesFor(id);
     const damage = source.snapshot?.damage;
     this.damage = damage && asSentence(describeDamage(name, damage));

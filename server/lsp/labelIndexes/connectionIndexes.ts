@@ -131,14 +131,15 @@ export class ConnectionIndexes {
     return this.forDocument(id, job, document);
   }
 
-  /** Once per document version. After a success, only for a selector that is new or was edited. */
+  /** Once per document version and refresh. After a success, only for a new or edited selector. */
   private forDocument(
     id: string,
     job: Job | undefined,
     document: DocumentSelector,
   ): Job | undefined {
     const isDue = this.requested.isNewSelector(document, id) || !this.done.has(id);
-    return job !== undefined && isDue && this.requested.isNew(document, id) ? job : undefined;
+    const attempt = `${id} ${this.connection.refreshes}`;
+    return job !== undefined && isDue && this.requested.isNew(document, attempt) ? job : undefined;
   }
 
   /** Drops what is more than the setting allows now; answers whether that was anything. */
@@ -181,16 +182,18 @@ export class ConnectionIndexes {
 
   private async readObjects(read: ReadObjects, signal: AbortSignal): Promise<void> {
     const { connection } = this;
-    const before = connection.objectsRead;
+    const { objectsRead: before, recoveries } = connection;
+    const previous = before?.recoveries === recoveries ? before.reader : undefined;
     const now = this.services.clock.monotonic();
-    const recent = before?.reader && now - before.readAt < this.maxAgeMs ? before : undefined;
-    const reader = recent?.reader ?? openReader(connection, { signal: this.stopReader.signal });
+    const recent = before && previous && now - before.readAt < this.maxAgeMs ? before : undefined;
+    const options = { signal: this.stopReader.signal, isAutomatic: true, previous };
+    const reader = recent?.reader ?? openReader(connection, options);
     const { objects } = reader.cost;
     const stop = (): void => this.stopReader.abort();
     signal.addEventListener('abort', stop);
     try {
       await read(reader);
-      connection.objectsRead = recent ?? { stored: reader.stored, readAt: now, reader };
+      connection.objectsRead = recent ?? { stored: reader.stored, readAt: now, reader, recoveries };
     } catch (error) {
       stop();
       this.stopReader = new AbortController();
@@ -275,7 +278,7 @@ export class ConnectionIndexes {
   }
 
   private readServed(request: IndexRequest, maxKeys: number): Promise<LabelIndex> {
-    const { source, turns, serverDescription } = this.connection;
+    const { automatic: source, turns, serverDescription } = this.connection;
     const { target, resource, size, signal } = request;
     const send = async (list: PreparedList): Promise<ListPage<StoredValue>> => {
       const { store } = await source.open(list, { signal, metadataOnly: true });
@@ -305,7 +308,7 @@ export class ConnectionIndexes {
     if (known.kind === 'target') return known.target;
     this.keys += 1;
     const notice = (): undefined => undefined;
-    return connection.source.findTarget({ resource: word, namespace }, { signal, notice });
+    return connection.automatic.findTarget({ resource: word, namespace }, { signal, notice });
   }
 
   private async beginnings(
@@ -324,7 +327,7 @@ export class ConnectionIndexes {
   }
 
   private async readNamespaces(signal: AbortSignal): Promise<void> {
-    const all = await this.connection.source.namespaces(signal);
+    const all = await this.connection.automatic.namespaces(signal);
     this.keys += all.length;
     if (!signal.aborted) this.names = { all, readAt: this.services.clock.monotonic() };
   }

@@ -7,13 +7,14 @@ import type { OpenConnection } from '../connections/openConnection';
  * user's own, and are counted among our background reads.
  */
 export function openReader(
-  { source, name, turns }: OpenConnection,
-  options: Pick<ReaderOptions, 'signal' | 'onProgress'>,
+  { source, automatic, name, turns }: OpenConnection,
+  { signal, ...options }: Omit<ReaderOptions, 'cluster' | 'isTarget' | 'send'>,
 ): ClusterReader {
   const send: ReaderOptions['send'] = async (resource, read) => {
-    const page = await (turns?.sample(read, options.signal) ?? read());
+    const page = await (turns?.sample(read, signal) ?? read());
     turns?.countSample(resource, page.items.length);
     return page;
   };
-  return new ClusterReader(source, { ...options, cluster: name, isTarget: false, send });
+  const from = options.isAutomatic ? automatic : source;
+  return new ClusterReader(from, { ...options, signal, cluster: name, isTarget: false, send });
 }

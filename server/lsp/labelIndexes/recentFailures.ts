@@ -1,6 +1,6 @@
 /** What failed lately, so that it is not tried again at once. */
 import type { Clock } from '#common/clock';
-import { failureOf, isUnreachable } from '../failures';
+import { automaticFailure, isUnreachable } from '../failures';
 
 /** How long a failure is remembered, unless the connection recovers first. */
 const REMEMBERED_MS = 30_000;
@@ -34,7 +34,7 @@ export class RecentFailures {
     const now = this.clock.monotonic();
     for (const [other, { until }] of [...this.byId]) if (now >= until) this.byId.delete(other);
     const { recoveries } = this.connection;
-    const failure = { sentence: failureOf(error).sentence, until: now + REMEMBERED_MS, recoveries };
+    const failure = { sentence: automaticFailure(error), until: now + REMEMBERED_MS, recoveries };
     if (isUnreachable(error)) this.forAll = failure;
     else this.byId.set(id, failure);
   }

@@ -14,6 +14,7 @@ import type { ObjectSummary } from '#selectors/language/manifest/summary';
 import type { SelectorInfo } from '#selectors/language/model';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import { commands } from '#protocol/names';
+import { ASK_AGAIN } from '../failures';
 import type { OpenCluster } from './openCluster';
 
 const MAX_OWNERS = 5;
@@ -86,6 +87,9 @@ export function clusterNote(cluster: OpenCluster, uri: string): string | undefin
     .filter(({ namespace }) => names.has(namespace))
     .filter((gap) => objects.some((object) => mayAffect(gap, object, changesLabels)));
   const [unread] = unreadLines(gaps);
+  if (gaps.some(({ reason }) => reason === 'skipped'))
+    return `${unread}. No other kinds were tried there, except Pods. ${ASK_AGAIN}`;
+  if (gaps.some(({ reason }) => reason === 'forbidden')) return `${unread}. ${ASK_AGAIN}`;
   if (unread !== undefined) return unread;
   if (cluster.store.isReadingFor(uri)) return undefined;
   const unknown = [...own, ...selected].some((each) => each !== ALL && !view.stored.has(each));

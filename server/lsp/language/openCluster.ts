@@ -53,7 +53,9 @@ export class OpenCluster {
     this.store.onChanged(() => {
       if (followed === this.store.connection) return;
       followed = this.store.connection;
-      for (const document of documents.all()) void read(document);
+      const readAll = (): void => documents.all().forEach((document) => void read(document));
+      if (followed) followed.onRefresh = readAll;
+      readAll();
     });
   }
 

@@ -37,7 +37,7 @@ it('sends nothing after the read has ended or failed', async () => {
 function sentDuring(method: string, source: object): unknown[][] {
   const { signal } = new AbortController();
   const current = {
-    source,
+    automatic: source,
     closed: signal,
     definitions: new Map(),
     discoveredResources: new Map(),

@@ -63,6 +63,8 @@ export class NameSuggestions {
       if (current()) store.dispatch({ type: 'resources', resources });
     } else {
       const namespaces = await rpc.call('namespaces', null);
+      // A refusal gives no names, and Refresh may have lifted it by the next time.
+      if (namespaces.length === 0) this.failed.add(what);
       if (current()) store.dispatch({ type: 'namespaces', namespaces });
     }
   }

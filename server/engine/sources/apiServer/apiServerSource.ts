@@ -33,13 +33,13 @@ import {
 } from '#engine/lists/targets/target';
 import type { TokenOnEtcd, TokenPosition, TokenSearch } from '#engine/lists/targets/tokenOnEtcd';
 import type {
-  CoreGap,
   CountOptions,
   ListedObject,
   OpenList,
   OpenOptions,
   ReadObject,
   ResourceNames,
+  ResourceOptions,
   Source,
 } from '../source';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
@@ -47,6 +47,7 @@ import type { ListWatchEvent, ListWatchOptions } from '#engine/store/watch/watch
 import { describeScrape } from '../describe/describeScrape';
 import { readServerVersion } from '../describe/readServerVersion';
 import { Discovery, ignoreReadFailure } from './discovery';
+import { Refusals } from './refusals';
 import type { ScrapeOptions } from './scrapeServers';
 import { asksForMetadata, pageGetter, readNamespaces, readServedObject } from './smallReads';
 import { sparingSecrets } from './sparingSecrets';
@@ -82,11 +83,10 @@ export type ServerClient = Pick<ContextClient, 'get' | 'close'> &
   >;
 
 export function openContextSource(name: string, options: ClientOptions): ApiServerSource {
-  return new ApiServerSource(
-    new ContextClient(name, options),
-    options.clock,
-    options.byteBudget.value,
-  );
+  const onNewCredentials = (): void => source.refusals.forget();
+  const client = new ContextClient(name, { ...options, onNewCredentials });
+  const source = new ApiServerSource(client, options.clock, options.byteBudget.value);
+  return source;
 }
 
 /** Sorted first when the object counts are unknown. */
@@ -104,6 +104,8 @@ export class ApiServerSource implements Source {
   readonly servedBuiltIns = new Set<string>();
   /** Called after each request that was not cancelled, with its error if it failed. */
   onRequestEnded: (error?: unknown) => void = () => undefined;
+  readonly refusals = new Refusals();
+  private readonly isAutomatic: boolean = false;
   private version: ServerDescription | undefined;
   private readonly keyCounts: CountingServer['keyCounts'] = new Map();
 
@@ -112,6 +114,11 @@ export class ApiServerSource implements Source {
     private readonly clock: Clock,
     readonly byteBudget: number,
   ) {}
+
+  /** A view of this source that shares its state, and does not repeat a refused request. */
+  automatic(): ApiServerSource {
+    return Object.create(this, { isAutomatic: { value: true } }) as ApiServerSource;
+  }
 
   get contextNamespace(): string | undefined {
     return this.client.namespace;
@@ -139,7 +146,7 @@ export class ApiServerSource implements Source {
         either,
       );
     };
-    return refusingFalseReplies(get);
+    return this.refusals.track(refusingFalseReplies(get), this.isAutomatic);
   }
 
   private async *observeReply(
@@ -353,11 +360,12 @@ export class ApiServerSource implements Source {
   }
 
   /** Has counts only if the user may read the metrics. Fails without the core group. */
-  async resources(signal: AbortSignal, { onCoreError }: CoreGap = {}): Promise<StoredResource[]> {
+  async resources(signal: AbortSignal, options: ResourceOptions = {}): Promise<StoredResource[]> {
+    const { onCoreError, scraped = this.scrape(signal) } = options;
     const discovery = new Discovery(this.getter(signal));
     const [served, scrape] = await Promise.all([
       discovery.listableResources(),
-      this.scrape(signal).catch(() => undefined),
+      scraped.catch(() => undefined),
     ]);
     signal.throwIfAborted();
     const coreError = discovery.failedGroups.get('');

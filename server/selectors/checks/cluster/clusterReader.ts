@@ -1,4 +1,5 @@
 /** Reads what the checks need from any source, in pages. It never reads a Secret or a ConfigMap. */
+import { pluralOf } from '#common/groupResource';
 import type { JsonObject } from '#engine/kube/decode/jsonValue';
 import { toPrintable } from '#engine/kube/print/printable';
 import { findResource } from '#engine/kube/resources/resources';
@@ -39,12 +40,19 @@ export interface ReadCost {
   bytes: number;
 }
 
+/** A role that may list neither of these rarely allows the other kinds. */
+const FIRST_KINDS = ['deployments.apps', 'services'];
+
 type Page = ListPage<StoredValue>;
 type Listed = ObjectSummary[] | Unread['reason'];
 
 export interface ReaderOptions extends Pick<StoredObjects, 'cluster' | 'isTarget'> {
   readonly signal: AbortSignal;
   readonly onProgress?: (resource: string, cost: ReadCost) => void;
+  /** The user did not start this check, so it gives up on a namespace that refuses `FIRST_KINDS`. */
+  readonly isAutomatic?: boolean;
+  /** An earlier reader, whose discovery of an API server need not be repeated. */
+  readonly previous?: ClusterReader | undefined;
   /** Wraps the read of each page, to delay or count it. */
   readonly send?: (resource: string, read: () => Promise<Page>) => Promise<Page>;
 }
@@ -56,15 +64,30 @@ export class ClusterReader {
   /** The error of the first list that failed because of the API server or the connection to it. */
   serverError: ClusterError | undefined;
   private kinds: Promise<readonly StoredKind[]> | undefined;
+  private earlierKinds: typeof this.kinds;
+  private readonly options: ReaderOptions;
   private readonly prepared = new Map<string, Promise<PreparedList>>();
   /** Each list that was started, as `NAMESPACE/RESOURCE`. */
   private readonly started = new Set<string>();
 
   constructor(
     private readonly source: Source,
-    private readonly options: ReaderOptions,
+    { previous, ...options }: ReaderOptions,
   ) {
+    this.options = options;
     this.stored = new StoredObjects(options.cluster, options.isTarget);
+    const mayBeOutdated = ({ reason }: Unread): boolean =>
+      ['failed', 'unreadable'].includes(reason);
+    if (!previous || source.etcd || previous.stored.unread.some(mayBeOutdated)) return;
+    this.earlierKinds = previous.kinds;
+    this.prepared = previous.prepared;
+  }
+
+  /** Takes the earlier reader's kinds, unless one of these objects has a custom kind that they lack. */
+  async expectKinds(objects: readonly ObjectSummary[]): Promise<void> {
+    const known = new Set((await this.earlierKinds)?.map(({ resource }) => resource));
+    const named = objects.map((it) => `${pluralOf(it.kind)}.${it.apiVersion?.split('/')[0]}`);
+    if (storedKinds(named).every((it) => known.has(it.resource))) this.kinds ??= this.earlierKinds;
   }
 
   /** The number of objects that reading all namespaces would take, without Pods. */
@@ -103,9 +126,20 @@ export class ClusterReader {
       for (const { resource } of kinds) this.stored.addList(resource, each, []);
     const lists = wanted
       .filter((each) => !absent.includes(each))
-      .flatMap((each) => kinds.map((kind) => [kind, kind.isEverywhere ? ALL : each] as const));
-    await this.inParallel(lists, ([kind, namespace]) => this.read(kind, namespace));
+      .flatMap((each) => kinds.map((kind) => [kind, each] as const));
+    const first = lists.filter(([{ resource }]) => FIRST_KINDS.includes(resource));
+    for (const some of this.options.isAutomatic && !this.source.etcd ? [first, lists] : [lists])
+      await this.inParallel(some, ([kind, namespace]) => this.readOrSkip(kind, namespace));
     for (const each of wanted) this.stored.namespaces.add(each);
+  }
+
+  private async readOrSkip(kind: StoredKind, namespace: string): Promise<void> {
+    const { resource, target, isEverywhere } = kind;
+    const gaps = this.stored.unread.filter((gap) => gap.namespace === namespace);
+    const why = (name: string) => gaps.find((gap) => gap.resource === name)?.reason;
+    if (!this.options.isAutomatic || FIRST_KINDS.some((name) => why(name) !== 'forbidden'))
+      return this.read(kind, isEverywhere ? ALL : namespace);
+    if (!why(resource)) this.stored.unread.push({ resource, target, namespace, reason: 'skipped' });
   }
 
   /** Reads the monitors and policies of all namespaces: a changed label may break any of them. */

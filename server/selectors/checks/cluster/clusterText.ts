@@ -8,6 +8,7 @@ import { ALL, type Unread } from './storedObjects';
 
 export const WHY_UNREAD = {
   forbidden: 'you may not list them',
+  skipped: 'you may list neither Deployments nor Services there',
   unreadable: 'they are encrypted or damaged',
   failed: 'the server failed to list them',
   tooMany: 'there are too many',

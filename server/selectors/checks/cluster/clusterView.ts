@@ -59,6 +59,7 @@ export async function readCluster(
   const own =
     'paths' in subject ? written.flatMap((it) => it.namespace ?? []) : [subject.namespace];
   const rare = new Set(written.flatMap(({ kind }) => RARE_WORKLOADS.get(kind) ?? []));
+  await reader.expectKinds(written);
   await reader.namespaceNames();
   await reader.readNamespaces(own, [...rare]);
   const first = view();

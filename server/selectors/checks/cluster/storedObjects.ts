@@ -9,7 +9,7 @@ export interface Unread {
   /** What its objects are selected as. Undefined if they only select. */
   readonly target: Target | undefined;
   readonly namespace: string;
-  readonly reason: 'forbidden' | 'unreadable' | 'failed' | 'tooMany';
+  readonly reason: 'forbidden' | 'skipped' | 'unreadable' | 'failed' | 'tooMany';
 }
 
 export class StoredObjects {

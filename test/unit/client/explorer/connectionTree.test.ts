@@ -43,6 +43,7 @@ const off = { state: 'disconnected' } as const;
 function setup(now: ConnectionStatus) {
   const server = new FakeServer({
     'etcdList/storedResources': () => [pods],
+    'etcdList/probe': () => now,
     'etcdList/keyLevel': () => ({ entries: [{ resource: '"/app/db/"', keys: 3 }], keysLeft: 2 }),
     'etcdList/storedSize': () => ({ bytes: 2_000_000 }),
     'etcdList/storedNamespaces': () => ({
@@ -184,7 +185,9 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
   });
   await tree.refresh();
   await first(tree, open);
-  expect(lsp.asked).toMatchObject([1, 2].map(() => ({ method: 'etcdList/storedResources' })));
+  expect(lsp.asked).toMatchObject(
+    ['storedResources', 'probe', 'storedResources'].map((name) => ({ method: `etcdList/${name}` })),
+  );
   expect(connections.contexts.find).toHaveBeenLastCalledWith(true);
 });
 

@@ -18,6 +18,7 @@ export interface SharedLoginOptions {
   readonly showLogin?: ShowLogin;
   /** Without `canPrompt` or `showLogin`, the timeout goes on after a plugin prints a message. */
   readonly limitsLogin?: boolean;
+  readonly onNewCredentials?: () => void;
   readonly clock: Clock;
 }
 
@@ -27,6 +28,7 @@ export type ReadSettings = (options: KubectlOptions) => Promise<ContextSettings>
 export class SharedLogin {
   private readonly renewal = new SharedWork((programs) => this.renew(programs));
   private login: Login | undefined;
+  private previous: Login | undefined;
   private failure: Error | undefined;
   /** Monotonic. Until then, a login that failed or was never accepted is not repeated. */
   private pausedUntil = 0;
@@ -112,7 +114,9 @@ export class SharedLogin {
     try {
       const login = await logIn(this.settings, { ...wait.watch(options), canPrompt, clock });
       options.signal.throwIfAborted();
-      this.login = login;
+      if (this.previous && !sameCredentials(this.previous, login))
+        this.options.onNewCredentials?.();
+      this.login = this.previous = login;
       return login;
     } catch (error) {
       if (!options.signal.aborted) this.failure = error as Error;

@@ -1,0 +1,39 @@
+/** Remembers the paths that an API server refused, since each 403 is in the cluster's audit log. */
+import { needsLogin, StatusError } from './client/errors';
+import type { GetPath } from './client/kubectl';
+
+export class Refusals {
+  /** Called when a read that was refused may now succeed. */
+  onForgotten: () => void = () => undefined;
+  private readonly byPath = new Map<string, StatusError>();
+
+  /** Wraps `get` to learn from its replies. An automatic read of a refused path fails without a request. */
+  track(get: GetPath, isAutomatic: boolean): GetPath {
+    const { byPath, forget } = this;
+    return async function* (url, options) {
+      // To watch is another permission than to list.
+      if (options?.onStream) return yield* get(url, options);
+      const path = url.replace(/\?.*/s, '');
+      const refusal = byPath.get(path);
+      if (isAutomatic && refusal) throw refusal;
+      try {
+        yield* get(url, options);
+      } catch (error) {
+        if (lacksPermission(error)) byPath.set(path, error);
+        throw error;
+      }
+      // A list of all namespaces proves the permission for each, but not the other way round.
+      forget((each) => each === path || each.replace(/\/namespaces\/[^/]+\//, '/') === path);
+    };
+  }
+
+  readonly forget = (matches: (path: string) => boolean = () => true): void => {
+    const paths = [...this.byPath.keys()].filter(matches);
+    for (const path of paths) this.byPath.delete(path);
+    if (paths.length > 0) this.onForgotten();
+  };
+}
+
+/** False for the 403 of a user who is not logged in: only another request renews the login. */
+const lacksPermission = (error: unknown): error is StatusError =>
+  error instanceof StatusError && error.status === 403 && !needsLogin(error);

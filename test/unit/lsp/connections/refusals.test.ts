@@ -1,0 +1,64 @@
+/** When the editor asks again for what an API server has refused. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { expect, it } from 'vitest';
+import { StatusError } from '#engine/sources/apiServer/client/errors';
+import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
+import { Refusals } from '#engine/sources/apiServer/refusals';
+import { listOnAnySource, useServer } from '../../../lsp/client';
+import { startFakeCluster } from '../../../support/fakeCluster';
+
+const server = useServer();
+
+const ALL = '/api/v1/pods';
+const SHOP = '/api/v1/namespaces/shop/pods';
+const BANK = '/api/v1/namespaces/bank/pods';
+
+type Reply = [path: string, status: number, upstream?: string, options?: GetOptions];
+
+/** Whether an automatic read is sent after the user's own reads got these replies. */
+async function isSentAfter(path: string, ...replies: Reply[]): Promise<boolean> {
+  const refusals = new Refusals();
+  const read = ([url, status, upstream = '', options]: Reply, isAutomatic: boolean) => {
+    const get = async function* () {
+      if (status === 200) yield await Promise.resolve('sent');
+      else throw new StatusError('no', { status, upstream, reason: '', continueToken: '' });
+    };
+    return text(refusals.track(get, isAutomatic)(url, options)).catch(() => 'failed');
+  };
+  for (const reply of replies) await read(reply, false);
+  return (await read([path, 200], true)) === 'sent';
+}
+
+it('remembers a 403 for one resource in one namespace', async () => {
+  expect(await isSentAfter(`${SHOP}?limit=5`, [`${SHOP}?limit=1`, 403])).toBe(false);
+  expect(await isSentAfter(SHOP, [BANK, 403], [ALL, 403])).toBe(true);
+});
+
+it('remembers no server error, missing login or refused watch', async () => {
+  expect(await isSentAfter(SHOP, [SHOP, 500])).toBe(true);
+  expect(await isSentAfter(SHOP, [SHOP, 403, 'User "system:anonymous" cannot'])).toBe(true);
+  expect(await isSentAfter(SHOP, [SHOP, 403, '', { onStream: () => undefined }])).toBe(true);
+});
+
+it('forgets a 403 only after a read that proves the permission', async () => {
+  expect(await isSentAfter(SHOP, [SHOP, 403], [SHOP, 200])).toBe(true);
+  expect(await isSentAfter(SHOP, [SHOP, 403], [ALL, 200])).toBe(true);
+  expect(await isSentAfter(ALL, [ALL, 403], [SHOP, 200])).toBe(false);
+  expect(await isSentAfter(SHOP, [SHOP, 403], [`${SHOP}/web`, 200])).toBe(false);
+});
+
+it.each([
+  ['asks again after a login with new credentials', { as: 'admin' }, 2],
+  ['does not ask again after a login with the same credentials', {}, 1],
+])('%s', async (_, user, requests) => {
+  const { kubeconfig, lists } = await startFakeCluster([], { namespaces: 403, pods: 401 });
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+  await client.request('etcdList/namespaces', null);
+  const config = JSON.parse(readFileSync(kubeconfig, 'utf8')) as object;
+  writeFileSync(kubeconfig, JSON.stringify({ ...config, users: [{ name: 'u', user }] }));
+  await listOnAnySource(client);
+  await client.request('etcdList/namespaces', null);
+  expect(lists.filter((each) => each === '/namespaces')).toHaveLength(requests);
+});
