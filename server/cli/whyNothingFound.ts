@@ -60,6 +60,6 @@ function readIndex(source: Source, request: IndexRequest): Promise<LabelIndex> {
       cachedUpTo: 0,
       beginnings: () => Promise.resolve([]),
     },
-    request,
+    { ...request, size: { ...SAMPLE, exactUpTo: Infinity } },
   );
 }

@@ -52,6 +52,14 @@ export class LabelStore implements StoredLabels {
     return 'context' in access && access.context === context && access.kubeconfig === undefined;
   }
 
+  get isMetadataOnly(): boolean {
+    return this.connection?.id.kind === 'context';
+  }
+
+  listsSecrets(resource: string): boolean {
+    return this.isMetadataOnly && this.find(resource, '').target?.name === SECRETS;
+  }
+
   index(resource: string, namespace: string | undefined): LabelIndex | undefined {
     const { held, target } = this.find(resource, namespace);
     return target === undefined ? undefined : held.cache.get(target.id);
@@ -66,8 +74,8 @@ export class LabelStore implements StoredLabels {
     const job =
       target === undefined
         ? unsure?.backgroundDefinitionsJob(document)
-        : held.backgroundJob(target, document);
-    if (job !== undefined) this.queue.ask(job);
+        : document.needsSample !== false && held.backgroundJob(target, document);
+    if (job) this.queue.ask(job);
     return target === undefined ? undefined : held.cache.get(target.id);
   }
 

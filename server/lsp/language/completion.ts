@@ -31,7 +31,11 @@ import {
   type CompletionItem,
   type CompletionItems,
 } from '#selectors/language/stored/completionItems';
-import { isAboutOpenCluster, type StoredLabels } from '#selectors/language/stored/storedLabels';
+import {
+  isAboutMetadata,
+  isAboutOpenCluster,
+  type StoredLabels,
+} from '#selectors/language/stored/storedLabels';
 import type { CompletionContext, CompletionKind } from '#selectors/language/model';
 import type { AnalysisCache } from './analysisCache';
 import type { DocumentWorker } from './documentWorker';
@@ -285,9 +289,12 @@ export async function storedNames(
   context: CompletionContext,
   signal: AbortSignal,
 ): Promise<ReadNames> {
-  const { kind, target } = context;
+  const { kind, key, target } = context;
   if (!isAboutOpenCluster(target, stored)) return NOTHING_STORED;
   if (target.resource !== undefined && NEEDS_LABELS.has(kind)) {
+    const isMetadataValue = kind === 'fieldValue' && isAboutMetadata({ kind: 'field', key });
+    if (!wantsLabels(context) && !isMetadataValue && stored.isMetadataOnly)
+      return { ...NOTHING_STORED, index: stored.index(target.resource, target.namespace) };
     const index = await stored.whenReady(target.resource, target.namespace, signal, WAIT_MS);
     const read = stored.state(target.resource, target.namespace);
     // Without a reason, a short list would look as if the objects had no labels.

@@ -14,7 +14,7 @@ import {
   requirementInlayHint,
   selectorHover,
 } from '#selectors/language/stored/selectorHover';
-import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { isAboutMetadata, type StoredLabels } from '#selectors/language/stored/storedLabels';
 import type { SelectorInfo } from '#selectors/language/model';
 import { escapeMarkdown } from '#selectors/language/tokenMarkdown';
 import type { SelectedObjects } from '#protocol/explorer';
@@ -64,15 +64,16 @@ export async function hoverSelector(
   const { namespace } = selector.target;
   const resource = storedResource(selector.target, stored);
   const index =
-    resource === undefined
-      ? undefined
+    resource === undefined || stored.listsSecrets(resource) || !isSampled(selector, stored)
+      ? storedIndex(selector, stored)
       : await stored.whenReady(resource, namespace, signal, WAIT_MS);
   // Take the age at once: a read in the background may soon replace this index.
   const counted = index && ageText('Counted', stored.ageMs(resource ?? '', namespace));
   const named = await inWorkspace;
   if (document.version !== version) return null;
   const read = resource === undefined ? undefined : stored.state(resource, namespace);
-  const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : undefined;
+  const gap = index ? undefined : secretsGap(selector, stored);
+  const failure = read?.state === 'failed' ? escapeMarkdown(read.sentence) : gap;
   const isEnough = named?.isMatch === true && index === undefined && isPlainSelector(selector);
   const words = isEnough ? undefined : selectorHover(selector, index);
   // The selector of a query or a command is about the cluster alone.
@@ -101,6 +102,19 @@ export async function hoverSelector(
   ];
   return hoverAt(document, selector.span, paragraphs.filter(Boolean).join('\n\n'));
 }
+
+/** Whether a sample is worth reading for this selector. */
+function isSampled(selector: SelectorInfo, stored: StoredLabels): boolean {
+  const { target, requirements, isComplete } = selector;
+  if (!stored.isMetadataOnly || requirements.some(isAboutMetadata)) return true;
+  // Without requirements it gives only a total, which is not worth reading Events from etcd.
+  return isComplete && requirements.length === 0 && target.resource?.split('.')[0] !== 'events';
+}
+
+const secretsGap = ({ target }: SelectorInfo, stored: StoredLabels): string | undefined =>
+  stored.listsSecrets(storedResource(target, stored) ?? '')
+    ? 'Not counted: Secrets are listed only if you ask'
+    : undefined;
 
 /** A hover gives the age of anything that was read longer ago. */
 const RECENT_MS = 15_000;
@@ -180,7 +194,7 @@ export async function clusterLens(
   return first && note ? [lensAt(document, first.anchor, note)] : [];
 }
 
-/** One lens above each selector whose objects were counted. */
+/** One lens above each selector whose objects were counted, or are Secrets that we did not list. */
 export async function selectorLenses(
   parts: SelectorParts,
   document: TextDocument,
@@ -194,7 +208,10 @@ export async function selectorLenses(
   const result = await parts.analyses.get(document);
   if (document.version !== version) return [];
   const lenses = selectors.flatMap((selector) => {
-    const title = selectorLensTitle(selector, storedIndex(selector, stored), counts.of);
+    const index = storedIndex(selector, stored);
+    const title = index
+      ? selectorLensTitle(selector, index, counts.of)
+      : secretsGap(selector, stored);
     if (title === undefined) return [];
     const but = isUnmonitored(selector, result) ? `, but ${UNMONITORED}` : '';
     const action = { ...listCommand(selector), ...countTooltip(selector, stored) };
@@ -284,11 +301,12 @@ function requestIndexes(
   { uri, version }: TextDocument,
   stored: StoredLabels,
 ): void {
-  for (const { target, requirements } of selectors) {
-    const resource = storedResource(target, stored);
+  for (const each of selectors) {
+    const resource = storedResource(each.target, stored);
     if (resource === undefined) continue;
-    const parts = requirements.map(({ key, operator, values }) => [key, operator, values]);
+    const parts = each.requirements.map(({ key, operator, values }) => [key, operator, values]);
     const selector = JSON.stringify([resource, parts]);
-    stored.requestIndex(resource, target.namespace, { uri, version, selector });
+    const needsSample = isSampled(each, stored);
+    stored.requestIndex(resource, each.target.namespace, { uri, version, selector, needsSample });
   }
 }

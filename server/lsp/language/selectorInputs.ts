@@ -15,6 +15,7 @@ import {
   builtInSelectableFields,
   type KnownSelectableFields,
 } from '#selectors/language/selectors/selectableFields';
+import { isAboutMetadata } from '#selectors/language/stored/storedLabels';
 import { whyNoMatch } from '#selectors/language/stored/whyNoMatch';
 import { applyEdits, verbatimText } from '#common/sourceText/mappedText';
 import {
@@ -118,6 +119,8 @@ async function checkMatches(
     .map((field) => ({ field, ...checkText(query, field, known) }))
     .filter(({ diagnostics, requirements }) => diagnostics.length === 0 && requirements.length > 0);
   if (inputs.length === 0) return [];
+  const usesMetadata = inputs.some(({ requirements }) => requirements.every(isAboutMetadata));
+  if (!usesMetadata && stored.isMetadataOnly) return [];
   const target = selectorTarget(query);
   const [index] = await Promise.all([
     stored.whenRecent(query.resource, query.namespace, signal, MAX_MATCH_WAIT_MS),

@@ -29,6 +29,7 @@ export interface HoveredText extends HoverTokenParams {
 }
 
 const MAX_WAIT_MS = 2000;
+const SECRETS_NOT_LISTED = 'Not checked for expiry: a hover never lists Secrets. Inspect does.';
 
 export async function hoverToken(
   { line, character, before }: HoveredText,
@@ -89,6 +90,8 @@ async function explain(
     : otherScopeContext(around, list);
   if (accepted.resourceVersion < 0n || connection === undefined)
     return tokenMarkdown(facts, context);
+  if (fits && list?.name === 'secrets' && connection.id.kind === 'context')
+    return tokenMarkdown(facts, { ...context, remarks: [SECRETS_NOT_LISTED] });
   const search = { prefix: fits ? list?.prefix : undefined, guess: false };
   const { check } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
   const remarks = [...context.remarks, `${check.title}. ${check.detail}`.trim()];

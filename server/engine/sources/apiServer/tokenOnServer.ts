@@ -22,8 +22,8 @@ import { isExpiredAnswer, metadataOnlyRead, readAtRevision } from './smallReads'
 export interface ServerLookup {
   readonly get: GetPath;
   readonly findTarget: (resource: string) => Promise<ListTarget>;
-  /** Its namespace is known after the first request. */
-  readonly context: { readonly namespace?: string | undefined };
+  /** Its namespace is known after `readContext`. */
+  readonly context: { readonly namespace?: string | undefined; readContext?(): Promise<unknown> };
 }
 
 export async function checkTokenOnServer(
@@ -45,9 +45,15 @@ export async function checkTokenOnServer(
     return false;
   };
   const lookup = { root: DEFAULT_ROOT, exists, refusal: classifyRefusal };
+  if (search.prefix !== undefined) return checkTokenInStore(lookup, token, search);
+  await server.context.readContext?.();
+  const own = commonKeys(DEFAULT_ROOT, `${server.context.namespace ?? 'default'}/`);
+  // Pods come first: most tokens are theirs, and few users may list Nodes.
+  const inPods = await checkInNamespace(lookup, token, own.slice(0, 1));
+  if (inPods !== undefined && inPods !== REVISION_ONLY) return inPods;
   return checkTokenInStore(lookup, token, search).catch(async (error: unknown) => {
-    if (search.prefix !== undefined || classifyRefusal(error) !== 'denied') throw error;
-    const result = await checkInNamespace(lookup, token, server.context.namespace ?? 'default');
+    if (classifyRefusal(error) !== 'denied') throw error;
+    const result = (await checkInNamespace(lookup, token, own.slice(1))) ?? inPods;
     if (result !== undefined) return result;
     const message =
       "a token does not name its resource, and this user may not list all that it could be from: give the list's prefix with it, or in an editor its URL";
@@ -55,21 +61,23 @@ export async function checkTokenOnServer(
   });
 }
 
-/** Checks a continue token against the common resources of one namespace. Undefined if none of them can be asked. */
+const REVISION_ONLY: TokenOnEtcd = { kind: 'unconfirmed', because: 'noNamespace' };
+
+/** Checks a continue token against resources of one namespace. Undefined if none of them can be asked. */
 async function checkInNamespace(
   lookup: KeyLookup,
   token: TokenPosition,
-  namespace: string,
+  resources: ReturnType<typeof commonKeys>,
 ): Promise<TokenOnEtcd | undefined> {
   if (!startFitsScope(token.start, false)) return undefined;
   let revisionOnly: TokenOnEtcd | undefined;
-  for (const { key: prefix, guessed } of commonKeys(lookup.root, `${namespace}/`)) {
+  for (const { key: prefix, guessed } of resources) {
     if (guessed === 'secrets') continue;
     try {
       const result = await checkTokenInStore(lookup, token, { prefix, guess: false });
       if (result.kind !== 'missing') return result;
       // The object may be of another resource or namespace.
-      revisionOnly = { kind: 'unconfirmed', because: 'noNamespace' };
+      revisionOnly = REVISION_ONLY;
     } catch (error) {
       if (classifyRefusal(error) !== 'denied') throw error;
     }

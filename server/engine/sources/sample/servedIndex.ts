@@ -73,7 +73,9 @@ class Sampler {
     }
     this.addPage(page, undefined);
     const goal = Math.min(size.objects, budget.capacity);
-    if (total <= goal) await this.readUntil(rangeFrom(page.continueToken, undefined), total);
+    // The pages of a spread sample overlap, so up to twice its size it saves little or nothing.
+    const isSmall = total <= Math.max(goal, Math.min(2 * goal, size.exactUpTo, budget.capacity));
+    if (isSmall) await this.readUntil(rangeFrom(page.continueToken, undefined), total);
     else if (page.continueToken !== '') await this.readSpread(page, goal);
     return this.builder.build(resource, {
       total,

@@ -1,5 +1,5 @@
 /** The labels stored in etcd, as the language features use them. */
-import type { NamedCluster, SelectorTarget } from '../model';
+import type { NamedCluster, SelectorRequirement, SelectorTarget } from '../model';
 import type { KnownCustomResource } from '../query/options';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 
@@ -19,11 +19,17 @@ export interface DocumentSelector {
   readonly version: number;
   /** A text that changes only with the selector's resource and requirements. */
   readonly selector: string;
+  /** False if only the resource's name should be looked up. */
+  readonly needsSample?: boolean;
 }
 
 export interface StoredLabels {
   /** Whether the labels come from this context. */
   isFrom(cluster: NamedCluster): boolean;
+  /** Whether samples have only metadata, as on a context. */
+  readonly isMetadataOnly: boolean;
+  /** Whether a read would put a list of Secrets into an API server's audit log. */
+  listsSecrets(resource: string): boolean;
   /**
    * Returns the cached state, even if stale, and reads nothing. `resource` is kubectl's name; no
    * namespace means all.
@@ -69,6 +75,9 @@ export interface StoredLabels {
   /** Called after something became known, failed or was dropped. Call the result to stop. */
   onChanged(listener: () => void): () => void;
 }
+
+export const isAboutMetadata = (part: Pick<SelectorRequirement, 'kind' | 'key'>): boolean =>
+  part.kind === 'label' || part.key === 'metadata.name' || part.key === 'metadata.namespace';
 
 /** Whether a query names the open context, or none. */
 export function isAboutOpenCluster(

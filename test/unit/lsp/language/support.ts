@@ -117,6 +117,8 @@ export function inProcessWorker(timers = new Timers()) {
 /** A label store without any data. */
 export const nothingStored: StoredLabels = {
   isFrom: () => false,
+  isMetadataOnly: false,
+  listsSecrets: () => false,
   index: () => undefined,
   whenReady: () => Promise.resolve(undefined),
   state: () => ({ state: 'idle' }),
