@@ -92,7 +92,7 @@ async function explain(
     return tokenMarkdown(facts, context);
   if (fits && list?.name === 'secrets' && connection.id.kind === 'context')
     return tokenMarkdown(facts, { ...context, remarks: [SECRETS_NOT_LISTED] });
-  const search = { prefix: fits ? list?.prefix : undefined, guess: false };
+  const search = { prefix: fits ? list?.prefix : undefined, guess: false, isAutomatic: true };
   const { check } = await checkRevision(connection, accepted, search, signal, MAX_WAIT_MS);
   const remarks = [...context.remarks, `${check.title}. ${check.detail}`.trim()];
   return tokenMarkdown(facts, { ...context, remarks });

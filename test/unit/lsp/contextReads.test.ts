@@ -167,6 +167,25 @@ describe('a sample', () => {
   );
 });
 
+it.each(['continue: ', 'GET /api/v1/pods?continue='])(
+  'a refused hover on "%sTOKEN" waits for Refresh, but the Token tab asks again',
+  async (before) => {
+    const failures = { pods: 403 };
+    const { client, hoverToken, lists } = await connect(OBJECTS, failures);
+    const text = before + tokenAfter('default/a100');
+    await hoverToken(text);
+    expect(await hoverToken(text)).toContain('press Refresh');
+    expect(lists).toHaveLength(1);
+    const params = { text, resource: 'pods', namespace: '', askEtcd: true };
+    const { onEtcd } = await client.request('etcdList/decodeToken', params);
+    expect(onEtcd?.detail).not.toContain('Refresh');
+    expect(lists).toHaveLength(2);
+    failures.pods = 0;
+    await client.request('etcdList/probe', null);
+    expect(await hoverToken(text)).toContain('Still valid');
+  },
+);
+
 describe('a token without a prefix', () => {
   it.each([
     ['a Pod', 'Pod', 'a100', {}, ['default/pods']],
