@@ -20,13 +20,12 @@ export function registerUsage(router: Router, holder: ConnectionHolder, notify: 
     const onProgress = (resource: string, keys: number, readBytes: number): void =>
       notify('etcdList/usageProgress', { runId, resource, keys, readBytes });
     return onConnection(holder.required(), call.signal, async (signal, { source }) => {
-      if (source.reportedUsage !== undefined && !isExact)
-        return source
-          .reportedUsage(signal, { mayCountAll })
-          .then(serverUsagePage, (error: unknown) => {
-            if (mayCountAll || !isForbidden(error)) throw error;
-            return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
-          });
+      const reported = isExact ? undefined : source.reportedUsage?.(signal, { mayCountAll });
+      if (reported !== undefined)
+        return reported.then(serverUsagePage, (error: unknown) => {
+          if (mayCountAll || !isForbidden(error)) throw error;
+          return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
+        });
       const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
       return etcdUsagePage(usage, wholeBytes);
     });

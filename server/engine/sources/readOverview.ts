@@ -70,8 +70,7 @@ async function readServers(source: ApiServer, options: OverviewOptions): Promise
     options.onPart?.(reading());
   };
   const readUsage = async (signal: AbortSignal): Promise<void> => {
-    const { mayCountAll = true } = options;
-    const read = () => source.reportedUsage(signal, { mayCountAll });
+    const read = () => source.reportedUsage(signal, { mayCountAll: options.mayCountAll });
     try {
       const serverUsage = await read().catch((error: unknown) => {
         if (!isServerFault(error) || error.kind === 'timeout') throw error;
@@ -81,7 +80,7 @@ async function readServers(source: ApiServer, options: OverviewOptions): Promise
     } catch (error) {
       const noUsage = signal.aborted
         ? { isForbidden: false, why: 'the answer had not arrived yet' }
-        : { ...unread(error), offersCount: !mayCountAll && isForbidden(error) };
+        : { ...unread(error), offersCount: options.mayCountAll === false && isForbidden(error) };
       known = { ...known, noUsage };
     }
   };
