@@ -76,8 +76,8 @@ const onCluster = (release: string): Options => ({
   provide: { release },
 });
 
-/** What the API server's release does not change: kubeconfigs, kustomize, and a second front end. */
-const sameOnEveryRelease = ['test/cluster/{contexts,kustomize,sourcesInEditor}.test.ts'];
+/** What the API server's release does not change: kubeconfigs, kustomize, our requests, and a second front end. */
+const sameOnEveryRelease = ['test/cluster/{contexts,footprint,kustomize,sourcesInEditor}.test.ts'];
 
 /** Needs the newest API server, for RangeStream. */
 const receipts = 'test/drill/receipts.test.ts';
