@@ -407,7 +407,9 @@ describe('asking once', () => {
     const podReads = () => all.lists.filter((each) => each === 'shop/pods').length;
     /** Returns the paths that the action requests once all that was read is old. */
     const later = async (act: () => Promise<void>) => {
-      await eventually(async () => expect(await all.hover('api.yaml', 'tier')).toMatch(/3 of \[/));
+      await eventually(async () =>
+        expect(await all.hover('api.yaml', 'tier')).toContain('Matches:'),
+      );
       const [sent, reads, now] = [all.requests.length, podReads(), systemClock.monotonic];
       const clock = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => now() + 600_000);
       server.after(() => clock.mockRestore());

@@ -717,9 +717,11 @@ it('retries failed suggestions when the box gets the focus, not on each key', as
   await controller.names.offer('namespaces', true);
   await controller.names.offer('namespaces', false);
   expect(host.called('namespaces')).toHaveLength(1);
+  host.handlers.namespaces = () => Promise.resolve([]);
+  await controller.names.offer('namespaces', true);
   host.handlers.namespaces = () => Promise.resolve(['web']);
   for (let time = 0; time < 3; time++) await controller.names.offer('namespaces', true);
-  expect(host.called('namespaces')).toHaveLength(2);
+  expect(host.called('namespaces')).toHaveLength(3);
   expect(store.state.namespaces).toEqual(['web']);
 });
 
