@@ -167,13 +167,23 @@ export function activate(context: ExtensionContext): void {
     panel.register(),
     ...registerPages(services, comparison),
     startForSelectors(lsp),
-    followManifests(),
-    registerRuleTexts(extension),
-    ...registerMcpServer(services),
+    ...optional('the commands for manifests', log, () => [followManifests()]),
+    ...optional('links to the manual', log, () => [registerRuleTexts(extension)]),
+    ...optional('the tools for the chat', log, () => registerMcpServer(services)),
     ...followWalkthroughSteps(services),
     ...followVSCode(services, [hovers, metrics], trace),
   );
   for (const each of [hovers, metrics]) each.setLanguages(settings.read().hoverLanguages);
+}
+
+/** Starts a feature that the others do not need, so that its failure cannot end the activation. */
+function optional(name: string, log: LogOutputChannel, add: () => Subscription[]): Subscription[] {
+  try {
+    return add();
+  } catch (error) {
+    log.warn(`Continuing without ${name}. ${String(error)}`);
+    return [];
+  }
 }
 
 function serverSettings(settings: SettingsReader): Omit<InitializationOptions, 'trusted'> {

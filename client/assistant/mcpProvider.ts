@@ -105,10 +105,11 @@ export function registerMcpServer(parts: Parts): Subscription[] {
     },
   };
   return [
+    // VS Code 1.100 throws here, so this comes before any listener is added.
+    lm.registerMcpServerDefinitionProvider(PROVIDER_ID, provider),
     changed,
     status.changed.on(check),
     vscode.workspace.onDidChangeConfiguration(check),
     vscode.workspace.onDidGrantWorkspaceTrust(check),
-    lm.registerMcpServerDefinitionProvider(PROVIDER_ID, provider),
   ];
 }
