@@ -31,6 +31,7 @@ export const flagRemedies = (command: (name: string) => string): Remedies => ({
     untrustedServer: 'use --cacert with the CA that signed the server certificate',
     wrongServerName: `use a host name or address that is in the server certificate, or set ETCD_LIST_SERVER_NAME to one. "${command('doctor')}" shows them`,
     clientCertificate: 'the server may require a client certificate. Use --cert and --key',
+    handshakeRefused: `the server either requires a client certificate (--cert and --key), or has an unsupported key or cipher. "${command('doctor')}" shows which`,
     plainPort:
       'if the port does not use TLS, write http:// instead of https:// and leave out the TLS flags',
   },

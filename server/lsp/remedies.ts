@@ -36,6 +36,8 @@ export const SETTING_REMEDIES: Remedies = {
     untrustedServer: 'set tls.ca to the CA that signed the server certificate',
     wrongServerName: 'set tls.serverName to a name in the certificate',
     clientCertificate: 'set tls.cert and tls.key to a client certificate that the server trusts',
+    handshakeRefused:
+      'the server either requires a client certificate (tls.cert and tls.key), or has an unsupported key or cipher. "Diagnose connection" shows which',
     plainPort: 'if the port does not use TLS, write http:// and remove "tls" from the connection',
   },
   seeLog: 'see the log',

@@ -34,12 +34,15 @@ export type TlsFault =
   | 'untrustedServer'
   | 'wrongServerName'
   | 'clientCertificate'
+  /** The two sides share no algorithm or, with TLS 1.2, the client certificate is missing. */
+  | 'handshakeRefused'
+  | 'unsupportedServer'
   /** The port answered the handshake with something else. */
   | 'plainPort'
   /** A port without TLS closes like this, and so does a tunnel with nothing behind it. */
   | 'closedInHandshake';
 
-/** Why a connection failed, as far as the texts of gRPC and OpenSSL show it. */
+/** Why a connection failed, as far as the texts of gRPC and the TLS library show it. */
 export type ConnectionFault =
   | TlsFault
   /** The connection was refused, or the host is unknown. */

@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { ConnectionConfigError } from './configError';
 import { errorText } from './errors';
+import { tlsReason } from './tlsErrors';
 
 /** Certificates and keys are PEM. */
 export interface TlsConfig {
@@ -19,6 +20,22 @@ export interface TlsConfig {
   readonly skipVerify?: boolean;
 }
 
+const SIGNATURE_ALGORITHMS =
+  'ecdsa_secp256r1_sha256:ecdsa_secp384r1_sha384:ecdsa_secp521r1_sha512:ed25519:' +
+  'rsa_pss_rsae_sha256:rsa_pss_rsae_sha384:rsa_pss_rsae_sha512:' +
+  'rsa_pkcs1_sha256:rsa_pkcs1_sha384:rsa_pkcs1_sha512';
+
+/** TLS options that let Electron accept Ed25519 server keys, and the P-521 key of `etcd --auto-tls`. */
+export function signatureOptions(): { sigalgs?: string } {
+  if (process.versions['electron'] === undefined) return {};
+  try {
+    createSecureContext({ sigalgs: SIGNATURE_ALGORITHMS });
+    return { sigalgs: SIGNATURE_ALGORITHMS };
+  } catch {
+    return {}; // Most servers work with the defaults.
+  }
+}
+
 /** Loads the TLS certificates and key. Throws a `ConnectionConfigError` that names the faulty part, never a secret. */
 export function secureContext(tls: TlsConfig): SecureContext {
   if ((tls.clientCertificate === undefined) !== (tls.clientKey === undefined)) {
@@ -32,6 +49,7 @@ export function secureContext(tls: TlsConfig): SecureContext {
   try {
     return createSecureContext({
       minVersion: 'TLSv1.2',
+      ...signatureOptions(),
       ...(ca && { ca }),
       ...(cert && { cert }),
       ...(key && { key }),
@@ -51,7 +69,7 @@ export function commonName(tls: TlsConfig | undefined): string | undefined {
 }
 
 function unusable(error: unknown): ConnectionConfigError {
-  if (codeOf(error) === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') {
+  if ((error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') {
     return new ConnectionConfigError(
       'The client key does not belong to the client certificate.',
       error,
@@ -59,7 +77,7 @@ function unusable(error: unknown): ConnectionConfigError {
     );
   }
   return new ConnectionConfigError(
-    `The certificates cannot be used: ${errorText(error)}. Check that the key belongs to the certificate.`,
+    `The certificates cannot be used: ${tlsReason(error) ?? errorText(error)}. Check that the key belongs to the certificate.`,
     error,
   );
 }
@@ -98,17 +116,16 @@ function keyProblem(
   key: Uint8Array,
   passphrase: string | undefined,
 ): ConnectionConfigError {
-  const code = codeOf(error);
-  if (code === 'ERR_MISSING_PASSPHRASE' || /INTERRUPTED_OR_CANCELLED/.test(code)) {
+  // The error for a missing or wrong passphrase has many texts, so we go by the file.
+  const encrypted = Buffer.from(key).includes('ENCRYPTED');
+  if (encrypted && passphrase === undefined) {
     return new ConnectionConfigError(
       'The client key is encrypted and needs its passphrase.',
       error,
       'passphrase',
     );
   }
-  // A wrong passphrase now and then yields bytes that only fail later, so its error has many texts.
-  const encrypted = Buffer.from(key).includes('ENCRYPTED');
-  if (encrypted && passphrase !== undefined) {
+  if (encrypted) {
     return new ConnectionConfigError(
       'The passphrase does not open the client key.',
       error,
@@ -116,12 +133,8 @@ function keyProblem(
     );
   }
   return new ConnectionConfigError(
-    `The client key cannot be read: ${errorText(error)}.`,
+    `The client key cannot be read: ${tlsReason(error) ?? errorText(error)}.`,
     error,
     'key',
   );
-}
-
-function codeOf(error: unknown): string {
-  return (error as NodeJS.ErrnoException).code ?? '';
 }

@@ -4,13 +4,8 @@
  */
 import { status } from '@grpc/grpc-js';
 import type { ReadMethod } from './allowList';
-import {
-  EtcdError,
-  type ConnectionFault,
-  type EtcdErrorCode,
-  type ReplySize,
-  type TlsFault,
-} from './errors';
+import { EtcdError, type ConnectionFault, type EtcdErrorCode, type ReplySize } from './errors';
+import { tlsFault, tlsReason } from './tlsErrors';
 
 /** Typed as a plain number: a status from the network need not be in the enum. */
 const UNAVAILABLE: number = status.UNAVAILABLE;
@@ -48,24 +43,13 @@ export function translateFailure(failure: EtcdCallFailure, where: Where): EtcdEr
   });
 }
 
-/** The texts of OpenSSL and Node.js. */
-const TLS_FAULTS: readonly (readonly [RegExp, TlsFault])[] = [
-  [/self[- ]signed|unable to (?:get|verify)|issuer certificate/i, 'untrustedServer'],
-  // OpenSSL takes any CA with the issuer's name if the certificate has no key identifier.
-  [/certificate signature failure/i, 'untrustedServer'],
-  [/altnames/i, 'wrongServerName'],
-  [/certificate required|bad certificate|unknown ca|handshake failure/i, 'clientCertificate'],
-  [/wrong version number|packet length too long|record layer|EPROTO/i, 'plainPort'],
-  [/before secure TLS/i, 'closedInHandshake'],
-];
-
 /** All that grpc-js says when the peer closes a connection before HTTP/2 begins. */
 const CLOSED_EARLY = 'Failed to connect';
 
 function faultOf(code: EtcdErrorCode, text: string, where: Where): ConnectionFault | undefined {
   const { usesTls = false, hasAnswered = false } = where;
   if (code === 'tls') {
-    const fault = TLS_FAULTS.find(([pattern]) => pattern.test(text))?.[1];
+    const fault = tlsFault(text);
     return fault === 'closedInHandshake' && hasAnswered ? 'closedAtOnce' : fault;
   }
   if (code !== 'unavailable') return undefined;
@@ -160,12 +144,9 @@ function messageOf({ code, details, contentType }: EtcdCallFailure): string {
 function tidyDetails(details: string): string {
   const wrapped =
     /^No connection established\. Last error: (.*?)(?:\. Resolution note: .*)?$/s.exec(details);
-  return (wrapped?.[1] ?? details)
+  const text = (wrapped?.[1] ?? details)
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)/g, '')
     .replace(/^(?:Error(?: \[\w+\])?: )+/, '')
-    .replace(openSslError, '$1')
     .trim();
+  return tlsReason(text) ?? text;
 }
-
-/** `id:error:code:library:function:reason:file:line:alert`, of which the reason is text. */
-const openSslError = /^[0-9A-F]+:error:[0-9A-F]+:[^:]*:[^:]*:([^:]*):.*$/s;

@@ -32,7 +32,9 @@ export interface Remedies {
   readonly setUser: string;
   readonly setKubeconfig: string;
   readonly connectAgain: string;
-  readonly tls: Readonly<Record<Exclude<TlsFault, 'closedInHandshake'>, string>>;
+  readonly tls: Readonly<
+    Record<Exclude<TlsFault, 'closedInHandshake' | 'unsupportedServer'>, string>
+  >;
   /** For an endpoint where nothing listens. */
   readonly checkEndpoint?: (endpoint: string) => string;
   /** For a bug in this program. */

@@ -19,6 +19,7 @@ import {
   type EtcdErrorCode,
   type ReplySize,
 } from '#engine/etcd/errors';
+import { CHECK_SERVER_KEY } from '#engine/etcd/tlsErrors';
 import type { FailureCode } from '#protocol/failure';
 import { BoltError, UnusableSnapshotError } from '#engine/sources/snapshot/errors';
 import { plainMessage, type FailureText } from './failureText';
@@ -68,6 +69,8 @@ function etcdRemedy({ code, fault, endpoint }: EtcdError, remedies: Remedies): s
       return remedies.checkEndpoint?.(endpoint);
     case 'closedInHandshake':
       return `${remedies.tls.plainPort}; ${CHECK_TUNNEL}`;
+    case 'unsupportedServer':
+      return CHECK_SERVER_KEY;
     case 'closedOnPlainText':
     case 'closedAtOnce':
     case undefined:

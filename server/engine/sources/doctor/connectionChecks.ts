@@ -2,19 +2,14 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { cellText } from '#common/text/escape';
+import { asSentence } from '#common/text/sentences';
 import { ConnectionConfigError } from '#engine/etcd/configError';
 import type { Endpoint } from '#engine/etcd/endpoints';
 import { secureContext } from '#engine/etcd/secureContext';
+import { CHECK_SERVER_KEY, tlsFault, tlsReason } from '#engine/etcd/tlsErrors';
 import { clientCertificate, serverCertificate } from './certificateChecks';
 import type { CheckName, DiagnosedConnection, DoctorFinding } from './model';
-import {
-  CLOSED,
-  isCertificateAlert,
-  isPlainPort,
-  networkFailure,
-  plainPort,
-  tlsReason,
-} from './networkFixes';
+import { CLOSED, networkFailure, plainPort } from './networkFixes';
 import {
   addressesOf,
   addressOf,
@@ -35,6 +30,9 @@ const withoutHttp2 = (reason: string): DoctorFinding => ({
   text: `not supported by the server (${cellText(reason)})`,
   fix: OTHER_SERVICE,
 });
+
+/** A server that has sent less has not shown its certificate, so it has not asked for ours. */
+const MIN_CERTIFICATE_BYTES = 200;
 
 type Findings = ReadonlyMap<CheckName, DoctorFinding>;
 
@@ -136,8 +134,17 @@ export class ConnectionChecks {
   private tlsFailure(error: unknown): DoctorFinding {
     const reason = tlsReason(error);
     if (reason === undefined) throw error;
-    if (isPlainPort(reason)) return plainPort(this.subject.words);
-    if (isCertificateAlert(reason)) return clientCertificate(reason, this.subject, this.now);
+    let fault = tlsFault(reason);
+    if (fault === 'handshakeRefused') {
+      const isEarly = this.opened.bytesRead < MIN_CERTIFICATE_BYTES;
+      fault = isEarly ? 'unsupportedServer' : 'clientCertificate';
+    }
+    if (fault === 'plainPort') return plainPort(this.subject.words);
+    if (fault === 'clientCertificate') return clientCertificate(reason, this.subject, this.now);
+    if (fault === 'unsupportedServer') {
+      const text = `the server's key or ciphers are not supported (${cellText(reason)})`;
+      return { text, fix: asSentence(CHECK_SERVER_KEY) };
+    }
     if (/no application protocol/i.test(reason)) {
       this.findings.set('HTTP/2', withoutHttp2(reason));
       return NOT_CHECKED;
@@ -158,7 +165,9 @@ export class ConnectionChecks {
         };
       }
       const reason = tlsReason(error) ?? networkFailure(error).text;
-      if (isCertificateAlert(reason) || this.isRefusedSilently(reason)) {
+      const fault = tlsFault(reason);
+      const isRefused = fault === 'clientCertificate' || fault === 'handshakeRefused';
+      if (isRefused || this.isRefusedSilently(reason)) {
         this.findings.set('TLS', clientCertificate(reason, this.subject, this.now));
         return NOT_CHECKED;
       }
@@ -182,11 +191,12 @@ export class ConnectionChecks {
     let socket: TLSSocket | undefined;
     try {
       const tcp = await openTcp(this.address, this.limited());
-      socket = openTls(tcp, this.address, this.endpoint.serverName);
+      socket = openTls(tcp, this.address, this.endpoint.serverName, secureContext({}));
       await secured(socket, this.limited());
       return true;
-    } catch {
-      return false;
+    } catch (error) {
+      const fault = tlsFault(tlsReason(error) ?? '');
+      return fault !== undefined && fault !== 'plainPort';
     } finally {
       socket?.destroy();
     }

@@ -54,19 +54,6 @@ export function networkFailure(error: unknown): Failure {
   return CODES.get(code) ?? { text: message, fix: SILENT.fix };
 }
 
-/** The reason in an alert of the server, or in another error of OpenSSL; undefined for others. */
-export function tlsReason(error: unknown): string | undefined {
-  const message = error instanceof Error ? error.message : String(error);
-  return /SSL routines:[^:]*:([^:]+)/.exec(message)?.[1];
-}
-
-/** Whether a TLS alert is about the client certificate. TLS 1.2 answers a missing one with "handshake failure". */
-export const isCertificateAlert = (reason: string): boolean =>
-  /alert .*(?:certificate|unknown ca|access denied|handshake failure)/i.test(reason);
-
-export const isPlainPort = (reason: string): boolean =>
-  /wrong version number|packet length too long|record layer|http request/i.test(reason);
-
 export const plainPort = (words: ConnectionWords): DoctorFinding => ({
   text: 'the port does not use TLS',
   fix: `Write http:// before the endpoint and leave out ${words.tls}.`,

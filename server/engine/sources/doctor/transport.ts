@@ -37,14 +37,14 @@ export function openTls(
   socket: Socket,
   { host }: Address,
   serverName: string | undefined,
-  secureContext?: SecureContext,
+  secureContext: SecureContext,
 ): TLSSocket {
   const name = serverName ?? host;
   return connectTls({
     socket,
     host: name,
     ...(isIP(name) === 0 && { servername: name }),
-    ...(secureContext && { secureContext }),
+    secureContext,
     ALPNProtocols: ['h2'],
     rejectUnauthorized: false,
   });

@@ -8,6 +8,8 @@ import { createGunzip } from 'node:zlib';
 import * as v from 'valibot';
 import { maskMessage } from '#common/maskSecrets';
 import { cellText } from '#common/text/escape';
+import type { TlsFault } from '#engine/etcd/errors';
+import { CHECK_SERVER_KEY, tlsFault, tlsReason } from '#engine/etcd/tlsErrors';
 import type { Call } from './call';
 import type { ContextSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError, needsLogin, StatusError } from './errors';
@@ -41,7 +43,11 @@ const CREDENTIAL_ERRORS: ReadonlyMap<string, string> = new Map([
   ['ERR_INVALID_CHAR', 'the token or user name has a line break or another invalid character'],
 ]);
 
-const UNKNOWN_CA = /SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF|UNABLE_TO_GET_ISSUER|CERT_SIGNATURE/;
+const TLS_HINTS: ReadonlyMap<TlsFault | undefined, string> = new Map([
+  ['untrustedServer', "check the cluster's certificate-authority"],
+  ['clientCertificate', "check the user's client-certificate"],
+  ['unsupportedServer', CHECK_SERVER_KEY],
+]);
 
 const text = v.fallback(v.string(), '');
 const StatusBody = v.pipe(
@@ -180,10 +186,9 @@ export class HttpTransport {
     }
     const known = NETWORK_ERRORS.get(cause.code ?? '');
     const proxy = this.settings.proxyUrl === '' ? '' : ' through its proxy';
-    const hint = UNKNOWN_CA.test(cause.code ?? '')
-      ? " (check the cluster's certificate-authority)"
-      : '';
-    const why = known ?? cellText(cause.message.trim()) + hint;
+    const reason = cellText(tlsReason(cause) ?? cause.message.trim());
+    const hint = TLS_HINTS.get(tlsFault(reason));
+    const why = known ?? (hint === undefined ? reason : `${reason} (${hint})`);
     const message = `${this.cannotRead(path)} from ${this.server.host}${proxy}: ${why}`;
     const isFinal = this.hasAnswered || (known !== undefined && proxy === '');
     return new (isFinal ? ClusterError : NeedsKubectlError)(message, {

@@ -7,6 +7,7 @@ import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { newClusters, newUsers } from '@kubernetes/client-node/dist/config_types.js';
 import { latin1, utf8 } from '#common/bytes';
 import { cellText } from '#common/text/escape';
+import { signatureOptions } from '#engine/etcd/secureContext';
 import type { ContextSettings } from './contextSettings';
 import { ClusterError, NeedsKubectlError } from './errors';
 import { runLoginPlugin, type LoginOptions } from './loginPlugin';
@@ -65,7 +66,7 @@ async function createLogin(
     contexts: [{ name, cluster: name, user: name }],
     currentContext: name,
   });
-  const options: RequestOptions = {};
+  const options: RequestOptions = signatureOptions();
   await config.applyToHTTPSOptions(options);
   // The library has no option for it.
   const agent = Object.assign(options.agent as Agent, { keepAlive: true });
