@@ -28,7 +28,12 @@ const firstOutput = async ({ stdout }: ChildProcess): Promise<string> =>
   String((await once(stdout!, 'data'))[0]).trim();
 
 it('gives the program its input and only our cluster, and removes the kubeconfig', async () => {
-  const env = { KUBECONFIG: 'mine', HELM_KUBECONTEXT: 'prod', HELM_NAMESPACE: 'shop' };
+  const env = {
+    KUBECONFIG: 'mine',
+    HELM_KUBECONTEXT: 'prod',
+    HELM_NAMESPACE: 'shop',
+    ELECTRON_RUN_AS_NODE: '1',
+  };
   const script = 'JSON.stringify({ ...process.env, input: fs.readFileSync(0, "utf8") })';
   const { stdout, stderr } = await serve([node, '-p', script], { env, input: 'typed' });
   const seen = JSON.parse(stdout) as Record<string, string>;
@@ -39,6 +44,7 @@ it('gives the program its input and only our cluster, and removes the kubeconfig
     KUBECACHEDIR: join(folder, 'cache'),
   });
   expect(seen['HELM_KUBECONTEXT']).toBeUndefined();
+  expect(seen['ELECTRON_RUN_AS_NODE']).toBeUndefined();
   expect(existsSync(folder)).toBe(false);
   expect(stderr).toContain('no watch cache protects this etcd');
 });

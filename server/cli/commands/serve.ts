@@ -50,6 +50,8 @@ export function runServe(plan: ServePlan, context: Context): Promise<ExitCode> {
       if (plan.run.length === 0) return await serveUntilStopped(kubeconfig, plan, context);
       const inherited = Object.entries(context.env).filter(([name]) => !redirectsClient(name));
       const env = { ...Object.fromEntries(inherited), ...kubeconfig.variables };
+      // Our launcher in VS Code sets it. An Electron app would start as Node.js.
+      delete env['ELECTRON_RUN_AS_NODE'];
       const code = await runInForeground(plan.run, env);
       if (!server.wasUsed()) warn(context, NOT_USED);
       return code as ExitCode;

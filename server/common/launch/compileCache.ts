@@ -22,7 +22,7 @@ export function cacheFile(name: string, env = process.env): string | undefined {
 }
 
 export class CompileCache {
-  /** By the checksum of the source and of this Node.js. */
+  /** By the checksum of the source and of the runtime. Two Electrons can have the same Node.js. */
   private readonly saved: Map<number, Buffer>;
   private readonly scripts = new Map<number, Script>();
   private isStale = false;
@@ -32,7 +32,8 @@ export class CompileCache {
   }
 
   compile(source: string, filename: string): Script {
-    const key = zlib.crc32(source, zlib.crc32(process.arch + process.version));
+    const runtime = [process.arch, process.version, process.versions['electron']].join();
+    const key = zlib.crc32(source, zlib.crc32(runtime));
     const cachedData = this.saved.get(key);
     // The first script names the others by their content: if it is new, this is another build.
     if (cachedData === undefined && this.scripts.size === 0) this.saved.clear();

@@ -12,6 +12,7 @@ beforeEach(() => {
   file = join(home, '.cache', 'etcd-list', 'get');
 });
 afterEach(() => {
+  delete process.versions['electron'];
   vi.restoreAllMocks();
   fs.rmSync(home, { recursive: true });
 });
@@ -43,6 +44,14 @@ it.each([
   run(1);
   fs.writeFileSync(file, damage(fs.readFileSync(file)));
   expect([...run(1), ...run(1)]).toEqual([false, true]);
+});
+
+it('uses no code that Node.js or another Electron compiled', () => {
+  run(1);
+  for (const version of ['42.0.0', '43.0.0']) {
+    process.versions['electron'] = version;
+    expect([...run(1), ...run(1)]).toEqual([false, true]);
+  }
 });
 
 it('ignores a file that others may write', () => {
