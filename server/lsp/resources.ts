@@ -39,11 +39,14 @@ async function readNames(
   // The built-in names need no read.
   const builtIn: ResourceNames = { stored: new Set(), others: new Map() };
   onPartial(builtIn);
-  const names = await connection.automatic
-    .resourceNames(signal, onPartial)
-    .catch((error: unknown) => {
-      if (!isEtcdError(error, 'permissionDenied')) throw error;
-    });
+  const { automatic: source } = connection;
+  if (!source.resourceNames) {
+    const served = await readDefinitionNames(connection, signal);
+    return { ...builtIn, others: new Map(served.map((name) => [name, undefined])) };
+  }
+  const names = await source.resourceNames(signal, onPartial).catch((error: unknown) => {
+    if (!isEtcdError(error, 'permissionDenied')) throw error;
+  });
   if (!names) return builtIn;
   await readDefinitionNames(connection, signal);
   const defined = connection.definitionNames;
@@ -64,17 +67,17 @@ const toEntries = (
   ...[...others.keys()].map((name) => customEntry(connection, name)),
 ];
 
-/** Reads and counts up to 2,000 CustomResourceDefinition names. The connection keeps them only if there are fewer. */
+/** Reads up to 2,000 CustomResourceDefinition names. The connection keeps them only if there are fewer. */
 export async function readDefinitionNames(
   connection: OpenConnection,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<string[]> {
   const failed: string[] = [];
   const names = await connection.automatic.definitionNames(signal, (group) => failed.push(group));
   connection.failedGroups = failed;
   connection.definitionNames = names.length < MAX_DEFINITIONS ? new Set(names) : undefined;
   connection.definitionNamesReadAt = connection.clock.monotonic();
-  return names.length;
+  return names;
 }
 
 function builtInEntry(resource: Resource, stored: boolean): ResourceEntry {

@@ -410,8 +410,10 @@ describe('asking once', () => {
       await eventually(async () =>
         expect(await all.hover('api.yaml', 'tier')).toContain('Matches:'),
       );
-      const [sent, reads, now] = [all.requests.length, podReads(), systemClock.monotonic];
-      const clock = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => now() + 600_000);
+      const [sent, reads] = [all.requests.length, podReads()];
+      const clock = vi
+        .spyOn(systemClock, 'monotonic')
+        .mockImplementation(() => performance.now() + 600_000);
       server.after(() => clock.mockRestore());
       await act();
       await eventually(() => expect(podReads()).toBeGreaterThan(reads));
@@ -441,7 +443,7 @@ describe('asking once', () => {
   it.each([{ deployments: 403 }, { services: 403 }, { deployments: 403, services: 500 }])(
     'tries the other kinds after %o',
     async (failures) => {
-      const { lists } = await withService(failures as Record<string, number>);
+      const { lists } = await withService(failures);
       await eventually(() => expect(lists).toContain('shop/cronjobs'));
     },
   );

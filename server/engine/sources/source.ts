@@ -80,8 +80,8 @@ export interface Source
   checkToken(token: TokenPosition, search: TokenSearch, signal: AbortSignal): Promise<TokenOnEtcd>;
   /** The resources with their counts, largest first. */
   resources(signal: AbortSignal, options?: ResourceOptions): Promise<CountedResource[]>;
-  /** The resources without counts, which on an API server is cheaper than `resources`. */
-  resourceNames(
+  /** etcd only: the resources without counts. On an API server, `definitionNames` is enough. */
+  resourceNames?(
     signal: AbortSignal,
     onPartial?: (soFar: ResourceNames) => void,
   ): Promise<ResourceNames>;

@@ -323,7 +323,7 @@ export class ConnectionIndexes {
   }
 
   private async readDefinitions(signal: AbortSignal): Promise<void> {
-    this.keys += await readDefinitionNames(this.connection, signal);
+    this.keys += (await readDefinitionNames(this.connection, signal)).length;
   }
 
   private async readNamespaces(signal: AbortSignal): Promise<void> {

@@ -38,7 +38,6 @@ import type {
   OpenList,
   OpenOptions,
   ReadObject,
-  ResourceNames,
   ResourceOptions,
   Source,
 } from '../source';
@@ -386,11 +385,6 @@ export class ApiServerSource implements Source {
     return all
       .sort((a, b) => (b.keys ?? 0) - (a.keys ?? 0) || rank(a) - rank(b))
       .map((each, i) => (i === 0 && failedGroups.length > 0 ? { ...each, failedGroups } : each));
-  }
-
-  async resourceNames(signal: AbortSignal): Promise<ResourceNames> {
-    const names = await this.definitionNames(signal);
-    return { stored: new Set(), others: new Map(names.map((name) => [name, undefined])) };
   }
 
   /** Includes the resources of Kubernetes' own groups that our table lacks, as they are not stored. */

@@ -11,8 +11,11 @@ export class Refusals {
   track(get: GetPath, isAutomatic: boolean): GetPath {
     const { byPath, forget } = this;
     return async function* (url, options) {
-      // To watch is another permission than to list.
-      if (options?.onStream) return yield* get(url, options);
+      // Watching and listing are separate permissions.
+      if (options?.onStream) {
+        yield* get(url, options);
+        return;
+      }
       const path = url.replace(/\?.*/s, '');
       const refusal = byPath.get(path);
       if (isAutomatic && refusal) throw refusal;

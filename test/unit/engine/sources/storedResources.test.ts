@@ -64,7 +64,7 @@ it('reports the resources and their names while they arrive', async () => {
   const source = sourceOf(etcdOf(cluster(100, () => 5)));
   const [counted, named] = [[] as unknown[][], [] as number[]];
   const all = await source.resources(signal, { onPartial: (soFar) => counted.push(soFar) });
-  await source.resourceNames(signal, ({ others }) => named.push(others.size));
+  await source.resourceNames?.(signal, ({ others }) => named.push(others.size));
   expect(all).toEqual(expect.arrayContaining(counted.flat()));
   expect(counted.some(({ length }) => length > 1 && length < 100)).toBe(true);
   expect(named.some((size) => size > 1 && size < 100)).toBe(true);

@@ -48,6 +48,16 @@ it('forgets a 403 only after a read that proves the permission', async () => {
   expect(await isSentAfter(SHOP, [SHOP, 403], [`${SHOP}/web`, 200])).toBe(false);
 });
 
+it("reads the discovery once for the panel's resource box", async () => {
+  const flow = { apiVersion: 'example.com/v1', kind: 'Flow', metadata: { name: 'a' } };
+  const { kubeconfig, requests } = await startFakeCluster([flow]);
+  const client = await server.start();
+  await client.request('etcdList/connectContext', { context: 'prod', kubeconfig });
+  const resources = await client.request('etcdList/resources', null);
+  expect(resources.map(({ name }) => name)).toContain('flows.example.com');
+  expect(requests.filter(({ url }) => url === '/apis')).toHaveLength(1);
+});
+
 it.each([
   ['asks again after a login with new credentials', { as: 'admin' }, 2],
   ['does not ask again after a login with the same credentials', {}, 1],
