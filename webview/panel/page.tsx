@@ -111,6 +111,7 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
     { signal },
   );
   document.addEventListener('keydown', (event) => goToFilter(event, store), { signal });
+  document.addEventListener('keydown', keepShortcut, { signal });
   // On a busy machine, the next key may arrive before the next frame and meet the old page.
   for (const type of ['click', 'keydown']) root.addEventListener(type, () => store.showChanges());
   const focus = new FocusKeeper(focusStops());
@@ -136,4 +137,13 @@ export function startWebview(api: VsCodeApi, root: HTMLElement): void {
   );
   listenForPaste(controller, rpc);
   void controller.start();
+}
+
+/**
+ * Hides a shortcut that the page has handled, such as Ctrl+A, from VS Code. It listens on the window
+ * and ignores `preventDefault`. Keys such as Ctrl+PageDown still reach it, to switch tabs.
+ */
+function keepShortcut(event: KeyboardEvent): void {
+  const isShortcut = (event.ctrlKey || event.metaKey) && event.key.length === 1;
+  if (isShortcut && event.defaultPrevented) event.stopPropagation();
 }

@@ -43,6 +43,29 @@ describe.skipIf(noBrowser)('the grid', () => {
     await expect.poll(() => copied()[1]?.split('\t')[1]).toBe('one\\ttwo');
   });
 
+  it('copies all rows after Ctrl+A, even if text was selected before', async () => {
+    await show(data.rows(0, 3));
+    await cell('name').selectText();
+    for (const key of ['Control+a', 'Control+c']) await panel.page.getByRole('grid').press(key);
+    await expect.poll(() => copied()[0]?.match(/\tnginx-/g)).toHaveLength(3);
+  });
+
+  it('hides its own shortcuts from VS Code, and no other keys', async () => {
+    await show(data.rows(0, 3));
+    const heard = await panel.page.evaluateHandle(() => {
+      const keys: string[] = [];
+      window.addEventListener('keydown', ({ key }) => {
+        if (key !== 'Control' && key !== 'Meta') keys.push(key);
+      });
+      return keys;
+    });
+    const own = ['Control+a', 'Meta+a', 'Control+c', 'Control+Space', 'Control+f'];
+    for (const key of [...own, 'Control+b', 'Control+PageDown', 'F1', 'Space'])
+      await panel.page.getByRole('grid').press(key);
+    await panel.textbox('labels').press('Control+z');
+    expect(await heard.jsonValue()).toEqual(['b', 'PageDown', 'F1', ' ', 'z']);
+  });
+
   it('copies a row with Caps Lock on', async () => {
     await show(data.rows(0, 1));
     await panel.page.getByRole('grid').focus();

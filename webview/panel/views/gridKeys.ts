@@ -152,8 +152,10 @@ export class GridKeys {
   }
 
   private onShortcut(key: string): boolean {
-    if (key === 'a') return this.select((selection) => selection.all(this.model.length));
-    return key === 'c' && this.copy();
+    if (key !== 'a') return key === 'c' && this.copy();
+    // Otherwise Ctrl+C would copy the text that was selected before.
+    getSelection()?.removeAllRanges();
+    return this.select((selection) => selection.all(this.model.length));
   }
 
   private select(change: (selection: RowSelection) => void): boolean {
