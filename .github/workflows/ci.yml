@@ -103,3 +103,30 @@ jobs:
       # A job that times out is cancelled, and that would stop a release. A step only fails.
       - run: npm test
         timeout-minutes: 30
+
+  desktop:
+    name: Desktop VS Code on ${{ matrix.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    # The launcher is untried. Remove this line once the job has passed.
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - if: runner.os == 'Linux'
+        run: xvfb-run -a -s '-screen 0 1600x1000x24' npm run test:desktop
+        timeout-minutes: 30
+      - if: runner.os != 'Linux'
+        run: npm run test:desktop
+        timeout-minutes: 30
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: desktop-${{ matrix.os }}
+          path: build/desktop

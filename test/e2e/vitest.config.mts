@@ -37,7 +37,11 @@ export default defineConfig({
   test: {
     dir: import.meta.dirname,
     include: [chosenFiles()],
-    exclude: [...configDefaults.exclude, ...(withPictures ? [] : ['**/pictures.test.ts'])],
+    exclude: [
+      ...configDefaults.exclude,
+      '**/desktop/*.test.ts',
+      ...(withPictures ? [] : ['**/pictures.test.ts']),
+    ],
     globalSetup: ['test/support/sharedEtcd.ts', 'test/e2e/support/globalSetup.ts'],
     sequence: { sequencer: ByWindow },
     isolate: false,

@@ -64,7 +64,7 @@ const windowPrograms = ['--type=extensionHost', '/dist/server/main.js', '/dist/d
  * Turns off chat, welcome pages, update checks and telemetry. Without the GPU, the terminal renders
  * its text into the DOM, where tests can read it.
  */
-const quietSettings: Settings = {
+export const quietSettings: Settings = {
   'chat.disableAIFeatures': true,
   'workbench.startupEditor': 'none',
   'workbench.tips.enabled': false,
@@ -96,7 +96,10 @@ async function freePort(): Promise<number> {
   return address.port;
 }
 
-function writeFiles(folder: string, files: Readonly<Record<string, string | Uint8Array>>): void {
+export function writeFiles(
+  folder: string,
+  files: Readonly<Record<string, string | Uint8Array>>,
+): void {
   for (const [name, content] of Object.entries(files)) {
     const file = join(folder, name);
     mkdirSync(dirname(file), { recursive: true });

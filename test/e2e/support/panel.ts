@@ -1,7 +1,7 @@
 import type { Frame, Locator } from 'playwright-core';
 import { focusSettled } from './focus';
 import { fill, until } from './waiting';
-import type { Workbench } from './workbench';
+import type { VSCodeWindow } from './vscodeWindow';
 
 export type QueryText =
   'labels' | 'fields' | 'limit' | 'resourceVersion' | 'continue token' | 'resource' | 'namespace';
@@ -13,13 +13,13 @@ const NO_END =
 /** The open panel as the user sees it, mostly by roles and names. */
 export class ListPanel {
   private constructor(
-    private readonly workbench: Workbench,
+    private readonly workbench: VSCodeWindow,
     /** Changes when the window reloads or the panel reopens. */
     readonly frame: Frame,
   ) {}
 
   /** Finds the open panel, or waits for it to be restored after a reload. */
-  static async find(workbench: Workbench): Promise<ListPanel> {
+  static async find(workbench: VSCodeWindow): Promise<ListPanel> {
     const frame = await workbench.panelFrame('etcd LIST');
     await frame.getByRole('region', { name: 'Query' }).waitFor();
     return new ListPanel(workbench, frame);
@@ -29,7 +29,7 @@ export class ListPanel {
    * Opens it from the palette, unless it is the active editor. Then nothing would show when the
    * command has moved the focus, and it could do so while the test types.
    */
-  static async open(workbench: Workbench): Promise<ListPanel> {
+  static async open(workbench: VSCodeWindow): Promise<ListPanel> {
     const activeTab = workbench.page
       .locator('.editor-group-container.active .tab.active')
       .filter({ has: workbench.page.getByText('etcd LIST', { exact: true }) });

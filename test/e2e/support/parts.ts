@@ -2,14 +2,14 @@
 import type { Locator } from 'playwright-core';
 import { clickRow, pick } from './quickPick';
 import { retry, until } from './waiting';
-import type { Workbench } from './workbench';
+import type { VSCodeWindow } from './vscodeWindow';
 
 /**
  * The lines of a status bar item's tooltip, once one of them is as expected. VS Code keeps a tooltip
  * open, and up to date, as long as its item has the focus.
  */
 export async function statusTooltip(
-  code: Workbench,
+  code: VSCodeWindow,
   text: RegExp,
   expected: RegExp,
 ): Promise<string[]> {
@@ -24,17 +24,17 @@ export async function statusTooltip(
 }
 
 /** Opens the menu of the status bar item and chooses an entry. */
-export async function statusMenu(code: Workbench, item: RegExp, entry: RegExp): Promise<void> {
+export async function statusMenu(code: VSCodeWindow, item: RegExp, entry: RegExp): Promise<void> {
   const what = `${String(entry)} in the menu of ${String(item)}`;
   await pick(code, what, () => code.statusBarItem(item).click(), [clickRow(code, entry)]);
 }
 
 /** Chooses a connection through "Connect…" in the palette. */
-export async function connectByPalette(code: Workbench, row: RegExp): Promise<void> {
+export async function connectByPalette(code: VSCodeWindow, row: RegExp): Promise<void> {
   await code.palette('etcd LIST: Connect…', row);
 }
 
-export function dialog(code: Workbench): Locator {
+export function dialog(code: VSCodeWindow): Locator {
   return code.page.locator('.monaco-dialog-box');
 }
 
@@ -50,11 +50,11 @@ async function drawnText(group: Locator): Promise<string> {
 }
 
 /** The rendered text of the active editor. */
-export const editorText = (code: Workbench): Promise<string> =>
+export const editorText = (code: VSCodeWindow): Promise<string> =>
   drawnText(code.page.locator('.editor-group-container.active'));
 
 /** The rendered text of the document whose title ends with `title`, wherever the focus is. */
-export const pageText = (code: Workbench, title: string): Promise<string> =>
+export const pageText = (code: VSCodeWindow, title: string): Promise<string> =>
   drawnText(
     code.page.locator('.editor-group-container', {
       has: code.page.locator(`.tab.active[data-resource-name$=" ${title}"]`),
@@ -62,7 +62,7 @@ export const pageText = (code: Workbench, title: string): Promise<string> =>
   );
 
 /** Waits until that document matches `text`, and returns its rendered text. */
-export async function pageSays(code: Workbench, title: string, text: RegExp): Promise<string> {
+export async function pageSays(code: VSCodeWindow, title: string, text: RegExp): Promise<string> {
   return await until(`${title} with ${String(text)}`, async () => {
     const drawn = await pageText(code, title);
     return text.test(drawn) ? drawn : undefined;
@@ -70,7 +70,7 @@ export async function pageSays(code: Workbench, title: string, text: RegExp): Pr
 }
 
 /** Waits until the active editor shows `text`, and returns its rendered text. */
-export async function editorShows(code: Workbench, text: string): Promise<string> {
+export async function editorShows(code: VSCodeWindow, text: string): Promise<string> {
   return await until(`an editor with “${text}”`, async () => {
     const shown = await editorText(code);
     return shown.includes(text) ? shown : undefined;
@@ -81,7 +81,7 @@ export async function editorShows(code: Workbench, text: string): Promise<string
  * Waits until the editor of a file shows `text`, and makes it active. When a quick pick closes,
  * VS Code may give the focus back to a webview after the file has been shown.
  */
-export async function fileShows(code: Workbench, name: string, text: string): Promise<void> {
+export async function fileShows(code: VSCodeWindow, name: string, text: string): Promise<void> {
   await until(`${name} with “${text}”`, async () =>
     (await drawnText(code.editor(name))).includes(text),
   );
@@ -90,21 +90,21 @@ export async function fileShows(code: Workbench, name: string, text: string): Pr
 }
 
 /** Applies the quick fix for the next problem, starting at the line with `text`. */
-export async function applyFix(code: Workbench, text: string, title: string): Promise<void> {
+export async function applyFix(code: VSCodeWindow, text: string, title: string): Promise<void> {
   await code.page.locator('.view-line', { hasText: text }).click();
   await code.palette('Go to Next Problem (Error, Warning, Info)');
   await code.page.keyboard.press('Escape');
   // VS Code asks for fixes by itself after the cursor moves. Its light bulb shows that it has some.
   const bulbs = '.lightBulbWidget:visible, [class*="codicon-gutter-lightbulb"]:visible';
   await code.page.locator(bulbs).first().waitFor();
-  await code.page.keyboard.press('Control+.');
+  await code.page.keyboard.press('ControlOrMeta+.');
   await code.page.locator('.action-widget').getByText(title).waitFor();
   await code.screenshot('fix');
   await code.page.keyboard.press('Enter');
 }
 
 /** Waits for the notification with exactly this text, and returns it. */
-export async function saidOnce(code: Workbench, sentence: string | RegExp): Promise<Locator> {
+export async function saidOnce(code: VSCodeWindow, sentence: string | RegExp): Promise<Locator> {
   const item = code.page
     .locator('.notification-list-item')
     .filter({ has: code.page.getByText(sentence, { exact: true }) });
@@ -118,7 +118,7 @@ export async function saidOnce(code: Workbench, sentence: string | RegExp): Prom
  * Waits for this notification, and returns all of them. Reads the notification center, because
  * toasts appear late and disappear.
  */
-export async function allSaid(code: Workbench, sentence: string): Promise<string[]> {
+export async function allSaid(code: VSCodeWindow, sentence: string): Promise<string[]> {
   return await retry(`a notification “${sentence}”`, async (brief) => {
     await code.palette('Notifications: Show Notifications');
     await code.page.locator('.notifications-center.visible').waitFor(brief);
@@ -127,20 +127,20 @@ export async function allSaid(code: Workbench, sentence: string): Promise<string
   });
 }
 
-export async function clearNotifications(code: Workbench): Promise<void> {
+export async function clearNotifications(code: VSCodeWindow): Promise<void> {
   await code.palette('Notifications: Clear All Notifications');
   await code.page.locator('.notification-list-item').first().waitFor({ state: 'hidden' });
 }
 
 /** Waits until the tab with this title is the active one of the active group. */
-export const focusedTab = (code: Workbench, title: string): Promise<void> =>
+export const focusedTab = (code: VSCodeWindow, title: string): Promise<void> =>
   code.page.locator(`.editor-group-container.active .tab.active[aria-label^="${title}"]`).waitFor();
 
 /**
  * Waits until the panel has left the group of `file`, and has returned the focus to its editor. The
  * editor has the focus before the move too, so that alone shows nothing.
  */
-export async function panelMovedAside(code: Workbench, file: string): Promise<void> {
+export async function panelMovedAside(code: VSCodeWindow, file: string): Promise<void> {
   const tab = '.editor-group-container:not(.active) .tab.active[aria-label^="etcd LIST"]';
   // The title of a preview tab is in italics.
   await code.page.locator(`${tab}:not(:has(.italic))`).waitFor();

@@ -1,7 +1,7 @@
 import type { Locator } from 'playwright-core';
 import { focusSettled, focusTaker, OUR_PAGES, watchFocus, WEBVIEW_FRAME } from './focus';
 import { patienceMs, until } from './waiting';
-import type { Workbench } from './workbench';
+import type { VSCodeWindow } from './vscodeWindow';
 
 /** How long an open quick pick may lack a row at first. Each opening gets more time. */
 const FIRST_WAIT_MS = 3000;
@@ -15,7 +15,7 @@ export interface PickStep {
   readonly act: (options: { timeout: number }) => Promise<void>;
 }
 
-export function clickRow(code: Workbench, row: RegExp): PickStep {
+export function clickRow(code: VSCodeWindow, row: RegExp): PickStep {
   const target = code.quickInput.getByRole('option', { name: row }).first();
   return { target, act: (options) => target.click(options) };
 }
@@ -32,7 +32,7 @@ export function clickRow(code: Workbench, row: RegExp): PickStep {
  * If anything else closes it, such as our `reveal()` or our page's `focus()`, this fails.
  */
 export async function pick(
-  code: Workbench,
+  code: VSCodeWindow,
   what: string,
   open: () => Promise<void>,
   steps: readonly PickStep[],
@@ -58,7 +58,7 @@ export async function pick(
 type Outcome = 'done' | 'the row is missing' | 'a webview closed it';
 
 async function takeSteps(
-  code: Workbench,
+  code: VSCodeWindow,
   steps: readonly PickStep[],
   waitMs: number,
 ): Promise<Outcome> {
@@ -75,7 +75,7 @@ async function takeSteps(
   return 'done';
 }
 
-function waitForTarget(code: Workbench, target: Locator, waitMs: number): Promise<Outcome> {
+function waitForTarget(code: VSCodeWindow, target: Locator, waitMs: number): Promise<Outcome> {
   let openSince: number | undefined;
   return until(String(target), async (): Promise<Outcome | undefined> => {
     const isOpen = await code.quickInput.isVisible();
@@ -86,7 +86,13 @@ function waitForTarget(code: Workbench, target: Locator, waitMs: number): Promis
   });
 }
 
-async function isClosedByWebview(code: Workbench): Promise<boolean> {
+async function isClosedByWebview(code: VSCodeWindow): Promise<boolean> {
+  // On the desktop, a webview has its own origin and process, so the stack does not show it.
+  const isInOtherOrigin = await code.page.evaluate(() => {
+    const focused = document.activeElement;
+    return focused instanceof HTMLIFrameElement && focused.contentDocument === null;
+  });
+  if (isInOtherOrigin && (await focusTaker(code.page)) !== '') return true;
   const stack = await focusTaker(code.page);
   return stack.includes(WEBVIEW_FRAME) && !stack.includes(OUR_PAGES);
 }
