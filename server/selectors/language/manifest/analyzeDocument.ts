@@ -22,7 +22,7 @@ import {
   TOO_MUCH,
   MANIFEST_LIMITS,
 } from './limits';
-import { firstLine, mustBeValid, type ManifestOptions } from './prefilter';
+import { firstLine, isOpenApi, mustBeValid, type ManifestOptions } from './prefilter';
 import { mayContainTextSelectors } from './textSelectors';
 import type { LintDocument } from './lintDocument';
 import { OBJECT_RULES, DOCUMENT_RULES } from './lintRules';
@@ -50,10 +50,14 @@ export function analyzeYamlDocument(
     const span = { start: control, end: control + 1 };
     return notChecked(CONTROL_CHARACTER, span, isError ? 'syntax' : 'not-checked');
   }
-  if (head.length > limits.document) return notChecked(DOCUMENT_TOO_LARGE, firstLine(text));
-  const trees = parseYaml(head, options.throwIfCancelled);
+  const trees =
+    head.length > limits.document ? 'too large' : parseYaml(head, options.throwIfCancelled);
   if (typeof trees === 'string') {
-    return notChecked(trees === 'too deep' ? TOO_DEEP : DOCUMENT_TOO_LARGE, firstLine(text));
+    const unread = notChecked(
+      trees === 'too deep' ? TOO_DEEP : DOCUMENT_TOO_LARGE,
+      firstLine(text),
+    );
+    return isOpenApi(text, options) ? { ...unread, diagnostics: [] } : unread;
   }
   const isPatch = PATCH_DIRECTIVE.test(head);
   const shared = {

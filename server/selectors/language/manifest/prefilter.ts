@@ -3,6 +3,7 @@ import type { Span } from '#engine/kube/selectors/index';
 import type { ThrowIfCancelled } from '../model';
 import type { KnownCustomResource } from '../query/options';
 import type { KnownSelectableFields } from '../selectors/selectableFields';
+import { JSON_STRING } from '../yaml/splitDocuments';
 import { isKustomization } from './kubeObject';
 import type { ManifestLimits } from './limits';
 import { mayContainTextSelectors } from './textSelectors';
@@ -59,6 +60,25 @@ export function isKubeObject(text: string): boolean {
 
 const HAS_VERSION = /(?:^|[\n{,])[ \t\ufeff]*(?:-[ \t]+)?["']?apiVersion["']?[ \t]*:/;
 const HAS_KIND = /(?:^|[\n{,])[ \t\ufeff]*(?:-[ \t]+)?["']?kind["']?[ \t]*:/;
+
+/** Whether a document describes an API. A kustomization or an object may have such a key too. */
+export function isOpenApi(text: string, { fileName = '' }: ManifestOptions): boolean {
+  const keys = new Set(/^\s*\{/.test(text) ? topJsonKeys(text) : text.match(TOP_YAML_KEY));
+  if (keys.has('kind') || isKustomization(fileName)) return false;
+  return keys.has('openapi') || keys.has('swagger');
+}
+
+const TOP_YAML_KEY = /(?<=^\ufeff?["']?)\w+(?=["']?[ \t]*:)/gm;
+
+function* topJsonKeys(text: string): Generator<string> {
+  let depth = 0;
+  for (const [token, key, colon] of text.matchAll(
+    new RegExp(`(${JSON_STRING})(\\s*:)?|[{}]`, 'g'),
+  )) {
+    if (key === undefined) depth += token === '{' ? 1 : -1;
+    else if (depth === 1 && colon) yield key.slice(1, -1);
+  }
+}
 
 export function mayNeedAnalysis(text: string): boolean {
   return MENTIONS_LABELS.test(text) || mayContainTextSelectors(text);
