@@ -24,17 +24,18 @@ export function wordsOf({ index, path }: IndexedPath): string[][] {
 }
 
 /**
- * Returns two tests that pick the files to index first, because this file's checks need them. Apply
+ * Yields two tests that pick the files to index first, because this file's checks need them. Take
  * the second test after the files of the first are indexed: it needs the kustomizations.
  */
-export function neededFirst({ index, path }: IndexedPath): FileTest[] {
+export function* neededFirst({ index, path }: IndexedPath): Generator<FileTest, void> {
   const wanted = wordsOf({ index, path });
   const mayMatch = (text: string): boolean =>
     mayPatchAnyFile(text) || wanted.some((words) => words.every((word) => text.includes(word)));
-  return [
-    (file, text) => dirname(file) === dirname(path) || isKustomization(file) || mayMatch(text()),
-    (file) => index.overlays.usesAsPatch(file) || index.overlays.shared(file, path).length > 0,
-  ];
+  yield (file, text) =>
+    dirname(file) === dirname(path) || isKustomization(file) || mayMatch(text());
+  // Ask once: the index may build its overlays anew after each file that it gets.
+  const { overlays } = index;
+  yield (file) => overlays.usesAsPatch(file) || overlays.shared(file, path).length > 0;
 }
 
 function mayPatchAnyFile(text: string): boolean {

@@ -1,11 +1,13 @@
 /** The search of the workspace serves the open files first. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { checkFile } from '#selectors/checks/checkFile';
 import { openDocument } from '#selectors/language/openDocument';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { neededFirst } from '#lsp/language/neededFirst';
 import { WorkspaceFiles } from '#lsp/language/workspaceFiles';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
@@ -91,4 +93,19 @@ it('reports a near miss in another folder only at the end', async () => {
     'kustomization.yaml': 'resources: [shop/service.yaml, a/cart.yaml]\n',
   });
   expect(shown.indexOf(MISS)).toBe(shown.length - 1);
+});
+
+it('asks for the overlays once, after the files of the first test are indexed', () => {
+  const index = new ObjectIndex();
+  const tests = neededFirst({ index, path: resolve('shop/service.yaml') });
+  tests.next();
+  const path = resolve('prod/kustomization.yaml');
+  index.set(path, analyze(path, 'patches: [{path: a.yaml}, {path: b.yaml}]').summary);
+  const overlays = vi.spyOn(index, 'overlays', 'get');
+  const [isNeeded] = tests;
+  const needed = ['a', 'b', 'c'].filter((name) =>
+    isNeeded!(resolve(`prod/${name}.yaml`), () => ''),
+  );
+  expect(needed).toEqual(['a', 'b']);
+  expect(overlays).toHaveBeenCalledTimes(1);
 });
