@@ -199,7 +199,7 @@ export function* charts(scale: number, dir: string): Generator<Case> {
   };
 }
 
-const deployment = (app: string): string => `apiVersion: apps/v1
+export const deployment = (app: string): string => `apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: ${app}
@@ -220,7 +220,7 @@ spec:
             - containerPort: 8080
 `;
 
-const service = (app: string, team = 'shop'): string => `apiVersion: v1
+export const service = (app: string, team = 'shop'): string => `apiVersion: v1
 kind: Service
 metadata:
   name: ${app}

@@ -4,4 +4,10 @@ export function startServer(
   program: string,
   folder: string,
   initializationOptions?: object,
-): Promise<{ rpc: MessageConnection; open: (file: string) => Promise<void>; stop: () => void }>;
+  minutes?: number,
+): Promise<{
+  rpc: MessageConnection;
+  pid: number;
+  open: (file: string) => Promise<void>;
+  stop: () => void;
+}>;

@@ -9,13 +9,13 @@ import {
 } from 'vscode-jsonrpc/node';
 
 /**
- * Starts the language server on a folder. It is ended after five minutes, if nobody has called `stop`.
+ * Starts the language server on a folder. It is ended after `minutes`, if nobody has called `stop`.
  * This process lives until the server has ended, so GNU time counts the server too.
  */
-export async function startServer(program, folder, initializationOptions) {
+export async function startServer(program, folder, initializationOptions, minutes = 5) {
   const server = spawn(process.execPath, [program, '--stdio'], {
     stdio: ['pipe', 'pipe', 'inherit'],
-    timeout: 300_000,
+    timeout: minutes * 60_000,
   });
   const rpc = createMessageConnection(
     new StreamMessageReader(server.stdout),
@@ -45,5 +45,5 @@ export async function startServer(program, folder, initializationOptions) {
         text: readFileSync(file, 'utf8'),
       },
     });
-  return { rpc, open, stop: () => server.kill('SIGKILL') };
+  return { rpc, pid: server.pid, open, stop: () => server.kill('SIGKILL') };
 }

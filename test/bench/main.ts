@@ -13,6 +13,7 @@ import { panel } from './panelCases';
 import { serve } from './serveCases';
 import { context, json, lists, selectors, snapshots, yaml } from './serverCases';
 import { watch } from './watchCase';
+import { workspace, WORKSPACE_HEAD } from './workspaceCases';
 
 type Group = (scale: number, dir: string) => Iterable<Case> | AsyncIterable<Case>;
 
@@ -37,6 +38,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
 const OWN_TABLES = [
   { name: 'far', head: FAR_HEAD, measureRows: far, textColumns: 1 },
   { name: 'heap', head: HEAP_HEAD, measureRows: heap, textColumns: 3 },
+  { name: 'workspace', head: WORKSPACE_HEAD, measureRows: workspace, textColumns: 1 },
 ];
 const NAMES = [...Object.keys(GROUPS), ...OWN_TABLES.map(({ name }) => name)];
 
@@ -109,6 +111,7 @@ interface Options {
   readonly scale: number;
   readonly rounds: number;
   readonly baseline?: string | undefined;
+  readonly skip?: string | undefined;
 }
 
 /** A run is long, so each row is shown at once, and a group that fails does not stop the next. */
@@ -139,14 +142,13 @@ export async function measureGroups(
 }
 
 async function collectRows(
-  measureRows: typeof far,
-  scale: number,
-  baseline: string | undefined,
+  measureRows: typeof workspace,
+  { scale, baseline, skip }: Options,
 ): Promise<Row[]> {
   const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
   const rows: Row[] = [];
   try {
-    for await (const row of measureRows(scale, dir, baseline)) {
+    for await (const row of measureRows(scale, dir, baseline, skip)) {
       console.error(row.join(' | '));
       rows.push(row);
     }
@@ -162,8 +164,10 @@ export async function runBench(argv: readonly string[]): Promise<void> {
     .option('--scale <n>', 'Make all inputs n times as large, such as 0.1', positive, 1)
     .option('--rounds <n>', 'Measured runs of each side', whole, 3)
     .option('--baseline <folder>', 'Also measure this built checkout, such as the last release')
+    .option('--skip <text>', 'Skip the cases of the group workspace whose name contains this')
     .parse(argv, { from: 'user' });
-  const { scale, rounds, baseline } = command.opts<Options>();
+  const options = command.opts<Options>();
+  const { baseline } = options;
   if (!existsSync(TIME)) throw new Error(`${TIME} is missing: install GNU time`);
   if (baseline !== undefined && !existsSync(join(baseline, 'dist')))
     throw new Error(`${baseline} has no dist folder: run npm run build there`);
@@ -171,12 +175,12 @@ export async function runBench(argv: readonly string[]): Promise<void> {
   const groups = names
     .filter((name) => name in GROUPS)
     .map((name) => [name, GROUPS[name]!] as const);
-  const { rows, failed } = await measureGroups(groups, { scale, rounds, baseline });
+  const { rows, failed } = await measureGroups(groups, options);
   console.log(machine());
   if (groups.length > 0) console.log(`\n${table(HEAD, rows, 3)}`);
   for (const { name, head, measureRows, textColumns } of OWN_TABLES) {
     if (!names.includes(name)) continue;
-    console.log(`\n${table(head, await collectRows(measureRows, scale, baseline), textColumns)}`);
+    console.log(`\n${table(head, await collectRows(measureRows, options), textColumns)}`);
   }
   if (failed.length > 0) throw new Error(`these groups failed: ${failed.join(' ')}`);
 }
