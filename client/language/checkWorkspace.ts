@@ -16,13 +16,14 @@ export async function checkWorkspace(lsp: Pick<LspClient, 'request'>): Promise<v
   void showInformation(cellText(texts.filter(Boolean).map(asSentence).join(' ')));
 }
 
-function foundText({ files, charts, errors, warnings }: CheckedWorkspace): string {
-  if (files === 0) return 'found no YAML or JSON files: open a folder with manifests or charts';
+function foundText({ files, charts, errors, warnings, stoppedEarly }: CheckedWorkspace): string {
+  if (files === 0 && !stoppedEarly)
+    return 'found no YAML or JSON files: open a folder with manifests or charts';
   const where = counted(files, 'file') + (charts > 0 ? ` and ${counted(charts, 'chart')}` : '');
   return `found ${counted(errors, 'error')} and ${counted(warnings, 'warning')} in ${where}`;
 }
 
-function gapTexts({ failedCharts, skipped }: CheckedWorkspace): string[] {
+function gapTexts({ failedCharts, skipped, stoppedEarly }: CheckedWorkspace): string[] {
   const texts: string[] = [];
   const [chart] = failedCharts;
   if (chart !== undefined) {
@@ -32,7 +33,9 @@ function gapTexts({ failedCharts, skipped }: CheckedWorkspace): string[] {
     texts.push(`not checked: the chart ${workspace.asRelativePath(chart.path)} (${why})${others}`);
   }
   const [file] = skipped;
-  if (file !== undefined) {
+  if (stoppedEarly) {
+    texts.push('not fully checked: the workspace is too large', 'run "etcd-list lint" instead');
+  } else if (file !== undefined) {
     const others = skipped.length > 1 ? ` and ${counted(skipped.length - 1, 'other file')}` : '';
     texts.push(`not fully checked: ${workspace.asRelativePath(file)}${others}`);
   }

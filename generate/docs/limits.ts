@@ -119,8 +119,12 @@ const OF_FILES: readonly Row[] = [
 
 const OF_VS_CODE: readonly Row[] = [
   [
-    'files read in a workspace',
-    `${count(WORKSPACE_LIMITS.files)} of up to ${binarySize(WORKSPACE_LIMITS.fileBytes)}, with ${binarySize(WORKSPACE_LIMITS.bytes)} in all`,
+    'manifests read in a workspace',
+    `${count(WORKSPACE_LIMITS.manifests)} of up to ${binarySize(WORKSPACE_LIMITS.fileBytes)}, with ${binarySize(WORKSPACE_LIMITS.manifestBytes)} in all`,
+  ],
+  [
+    'YAML and JSON files searched for them',
+    `${count(WORKSPACE_LIMITS.files)} in ${count(WORKSPACE_LIMITS.folders)} folders, with ${binarySize(WORKSPACE_LIMITS.bytes)} in all`,
   ],
   ['queries with actions above them', count(MAX_QUERIES)],
   ['selectors with counts above them', `${count(MAX_SELECTORS)} in a document`],

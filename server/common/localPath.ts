@@ -1,4 +1,4 @@
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The absolute path of a `file:` URI. Undefined for other URIs, such as those of a virtual workspace. */
@@ -16,4 +16,9 @@ export function localPath(uri: string): string | undefined {
 export function isBelow(root: string, path: string): boolean {
   const way = relative(root, path);
   return way.split(sep)[0] !== '..' && !isAbsolute(way);
+}
+
+/** A path, and all folders above it. */
+export function withParents(path: string): string[] {
+  return dirname(path) === path ? [path] : [path, ...withParents(dirname(path))];
 }

@@ -87,6 +87,8 @@ export interface CheckedWorkspace {
   readonly failedCharts: readonly { readonly path: string; readonly failure: string | null }[];
   /** Files and folders that were checked in part, or not at all. */
   readonly skipped: readonly string[];
+  /** The search reached a limit, so any finding may be missing. */
+  readonly stoppedEarly: boolean;
 }
 
 export const CheckClusterParams = record({

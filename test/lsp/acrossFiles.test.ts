@@ -17,6 +17,8 @@ import { runCommand } from '../cli/inProcess';
 import { connectMcp } from '../support/mcpClient';
 import { programs } from '../support/programs';
 import { HeldMarks } from '#lsp/language/heldMarks';
+import { WORKSPACE_LIMITS } from '#lsp/language/workspaceFiles';
+import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { waitFor } from '../support/waitFor';
 import { query, useServer } from './client';
 
@@ -621,6 +623,31 @@ describe('the check of the workspace', () => {
     expect(await check(code)).toMatchObject({ errors: 1, warnings: 0 });
   });
 
+  it.each([
+    [{ manifests: 2 }, { warnings: 1, stoppedEarly: false, skipped: [] }],
+    [{ files: 2 }, { warnings: 0, stoppedEarly: true, skipped: [expect.any(String)] }],
+  ])('gives no all-clear after a crowded, excluded folder with %j', async (limits, expected) => {
+    const usual = { ...WORKSPACE_LIMITS };
+    server.after(() => void Object.assign(WORKSPACE_LIMITS, usual));
+    Object.assign(WORKSPACE_LIMITS, limits);
+    const code = await editor({
+      '.etcd-list.yaml': 'exclude: [build]',
+      'build/1.json': '{}',
+      'build/2.json': '{}',
+      'deploy/pod.yaml': pod('carts'),
+      'deploy/service.yaml': SERVICE,
+    });
+    expect(await check(code)).toMatchObject(expected);
+  });
+
+  it('names a file that does not fit in the index', async () => {
+    const isLeftOut = vi.spyOn(ObjectIndex.prototype, 'isLeftOut');
+    server.after(() => isLeftOut.mockRestore());
+    isLeftOut.mockImplementation((path) => basename(path) === 'pod.yaml');
+    const code = await editor({ 'pod.yaml': pod('cart'), 'service.yaml': SERVICE });
+    expect((await check(code)).skipped).toEqual([join(code.folder, 'pod.yaml')]);
+  });
+
   it('names the files that are too large or templated, until they are gone', async () => {
     const code = await editor({
       'empty.yaml': '',
@@ -667,6 +694,19 @@ describe('a label that Kustomize writes', () => {
       await close(name);
       await shows('prod/patch.yaml', MISSED);
     }
+  });
+
+  it('follows a patch whose name is not that of a manifest', async () => {
+    const { open, save, shows } = await editor({
+      ...files,
+      'base/pod.yaml': pod('a/b'),
+      'prod/kustomization.yaml': overlay('cart').replace('patch.yaml', 'app.patch'),
+      'prod/app.patch': '- {op: add, path: /spec/hostname, value: a}',
+    });
+    await open('base/service.yaml', SERVICE);
+    await shows('base/pod.yaml', /label-value/);
+    await save('prod/app.patch', patch('cart'));
+    await shows('base/pod.yaml', NONE);
   });
 
   it('is marked in a closed kustomization', async () => {

@@ -45,10 +45,9 @@ export function partlyReadBuild(
 ): string[] | undefined {
   const overlay = summary?.overlay;
   if (!overlay?.labels.length || overlay.isComponent || path === STDIN) return undefined;
-  const roots = paths.map((each) => join(resolve(each), sep));
   const isRead = (resource: string): boolean =>
     index.overlays.byFolder.has(resource) ||
-    roots.some((root) => join(resource, sep).startsWith(root));
+    paths.some((root) => join(resource, sep).startsWith(join(resolve(root), sep)));
   // A run on single files, as in a commit hook, names only the changed ones.
   const isFolder = (resource: string): boolean => extname(resource) === '';
   return overlay.resources.filter(isFolder).every(isRead) ? undefined : [dirname(resolve(path))];

@@ -44,6 +44,8 @@ async function checkWorkspace(
   const isChecked = (path: string): boolean => setups.of(path) !== 'excluded';
   const paths = ((await files?.paths()) ?? []).filter(isChecked);
   const skipped = new Set([...(files?.skipped ?? []), ...partlyChecked(closed)]);
+  for (const path of paths) if (checks.objects.index.isLeftOut(path)) skipped.add(path);
+  const unfinished = [...(files?.unfinished ?? [])];
   const chartFiles = paths.filter((path) => basename(path) === 'Chart.yaml');
   const folders = [...new Set(chartFiles.flatMap((path) => chartToRender(path) ?? []))];
   const failedCharts = [];
@@ -68,7 +70,8 @@ async function checkWorkspace(
     warnings: count(DiagnosticSeverity.Warning),
     coverage: await workspaceCoverage(checks, paths, signal),
     failedCharts,
-    skipped: [...skipped].filter(isChecked).sort(),
+    skipped: [...unfinished, ...[...skipped].filter(isChecked).sort()],
+    stoppedEarly: unfinished.length > 0,
   };
 }
 

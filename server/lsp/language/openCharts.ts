@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isBelow, localPath } from '#common/localPath';
+import { isBelow, localPath, withParents } from '#common/localPath';
 import { atOrigins } from '#selectors/helm/atOrigins';
 import { chartToRender, findHelm, isTemplate, mayRead, rootOf } from '#selectors/helm/find';
 import { type CheckedChart, type CheckedTemplate, failedChart } from '#selectors/helm/model';
@@ -82,12 +82,14 @@ export class OpenCharts {
 
   /** Checks the charts that use these files again, or all charts. */
   refresh(paths?: readonly string[]): void {
+    // Windows and macOS ignore letter case.
+    const changed = new Set(paths?.map((path) => path.toLowerCase()));
+    const touched = new Set([...changed].flatMap(withParents));
     for (const [chart, open] of this.charts) {
       const read = [chart, ...this.valuesFiles(chart, open), ...(open.result?.nearby ?? [])];
       // Of a deleted folder, the editor reports no files.
-      const isRead = (path: string): boolean =>
-        isBelow(path, chart) || read.some((each) => isBelow(each, path));
-      if (paths?.some(isRead) === false) continue;
+      const isInChanged = withParents(chart.toLowerCase()).some((each) => changed.has(each));
+      if (paths && !isInChanged && !read.some((each) => touched.has(each.toLowerCase()))) continue;
       open.cancel?.();
       const stop = new AbortController();
       const stopTimer = this.parts.after(

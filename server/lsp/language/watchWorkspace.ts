@@ -1,5 +1,6 @@
 /** Keeps what is known of the workspace's files up to date: definitions and the index of objects. */
 import { WatchKind, type Connection, type Event } from 'vscode-languageserver/node';
+import { hasManifestExtension } from '#common/manifestFiles';
 import { isProjectFile } from '#selectors/checks/project/projectFile';
 import { mayNeedAnalysis } from '#selectors/language/manifest/prefilter';
 import { mayHaveSummary } from '#selectors/language/manifest/summarizeFile';
@@ -74,6 +75,8 @@ export async function watchWorkspace(
   const changed = (paths: readonly string[]): void => {
     filesChanged(paths);
     charts.refresh(paths);
+    // The search skips these, but a patch may have any name.
+    for (const path of paths) if (!hasManifestExtension(path)) objects.setSaved(path, undefined);
     void readAgain(paths);
   };
   port.onDidChangeWatchedFiles(({ changes }) => changed(localPaths(changes)));

@@ -3,12 +3,15 @@ import { lstat } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeText, encodingOf } from '#common/decodedText';
+import { withParents } from '#common/localPath';
 import {
   hasManifestExtension,
   manifestFiles,
   readAtOnce,
   SKIPPED_FOLDERS,
 } from '#common/manifestFiles';
+import { isKustomization } from '#selectors/language/manifest/kubeObject';
+import { isKubeObject } from '#selectors/language/manifest/prefilter';
 import type { FileSummary } from '#selectors/language/manifest/summary';
 import { HAS_DEFINITION, mergeDefinitions } from '#selectors/language/knownResources';
 import type { KnownCustomResource } from '#selectors/language/query/options';
@@ -16,13 +19,17 @@ import type { FileTest } from './neededFirst';
 
 const MIB = 1024 * 1024;
 
-/** `folders`, `files` and `bytes` apply to one search. */
+/** The limits of one search. `files` and `bytes` also count the YAML and JSON that is no manifest. */
 export const WORKSPACE_LIMITS = {
   folders: 20_000,
-  files: 20_000,
-  bytes: 256 * MIB,
+  files: 100_000,
+  bytes: 768 * MIB,
+  manifests: 20_000,
+  manifestBytes: 256 * MIB,
   fileBytes: 16 * MIB,
 } as const;
+
+type Limits = Record<keyof typeof WORKSPACE_LIMITS, number>;
 
 /** Files to scan before yielding to the event loop. */
 const BATCH = 50;
@@ -39,15 +46,20 @@ export interface WorkspaceFilesParts {
   readonly warn: (text: string) => void;
   /** Aborting it stops all file reads. */
   readonly signal: AbortSignal;
-  readonly limits?: Partial<Record<keyof typeof WORKSPACE_LIMITS, number>>;
+  readonly limits?: Partial<Limits>;
 }
 
 export class WorkspaceFiles {
   /** Files and folders that are unreadable or over a limit. */
   readonly skipped = new Set<string>();
+  /** The paths whose search stopped at a limit, so that any file in them may be unread. */
+  readonly unfinished = new Set<string>();
   private folders: readonly string[] = [];
-  /** The files that were read, each with its definitions. */
-  private readonly known = new Map<string, readonly KnownCustomResource[]>();
+  /** The files that were read. */
+  private readonly known = new Set<string>();
+  private readonly definitions = new Map<string, readonly KnownCustomResource[]>();
+  /** The paths that have been seen as folders. Only these can have known paths below them. */
+  private readonly seenFolders = new Set<string>();
   /** Files and folders to read again. */
   private readonly outdated = new Set<string>();
   private reading = Promise.resolve();
@@ -58,7 +70,7 @@ export class WorkspaceFiles {
   /** All files, once no change waits to be read. */
   async paths(): Promise<string[]> {
     await this.reading;
-    return [...this.known.keys()];
+    return [...this.known];
   }
 
   /** Resolves when the new folders are read. */
@@ -83,19 +95,19 @@ export class WorkspaceFiles {
     this.outdated.clear();
     const gone = this.forget(new Set(paths));
     const left = { ...WORKSPACE_LIMITS, ...this.parts.limits };
+    const searched = paths.filter((path) => this.isSearched(path));
+    for (const folder of searched.map(dirname).flatMap(withParents)) this.seenFolders.add(folder);
     const files = new Set<string>();
-    for await (const file of this.filesOf(paths, left.folders)) {
+    for await (const file of this.filesOf(searched, left.folders)) {
       if (this.parts.signal.aborted) return;
       if (files.add(file).size > left.files) break;
     }
+    if (gone.length + files.size === 0) return;
     for await (const file of this.urgentFirst(files, left.fileBytes)) {
       if (this.parts.signal.aborted) return;
-      if (left.files <= 0 || left.bytes <= 0) {
-        this.warnTooLarge(file);
-        break;
-      }
-      left.files -= 1;
-      left.bytes -= await this.read(file, left.fileBytes);
+      if (await this.read(file, left)) continue;
+      this.stopAt(file, searched);
+      break;
     }
     for (const file of gone.filter((each) => !this.known.has(each))) {
       this.parts.indexed(file, undefined);
@@ -119,28 +131,32 @@ export class WorkspaceFiles {
     }
   }
 
-  private warnTooLarge(path: string): void {
-    this.skipped.add(path);
+  private stopAt(path: string, searched: readonly string[]): void {
+    for (const each of searched) this.unfinished.add(each);
     this.parts.warn(`Stopped reading manifests at ${path}: the workspace is too large.`);
   }
 
   /** Returns the files that were read. They stay in the index until they are read again. */
   private forget(paths: ReadonlySet<string>): string[] {
-    const isBelow = (path: string): boolean =>
-      paths.has(path) || (dirname(path) !== path && isBelow(dirname(path)));
-    const gone = [...this.known.keys()].filter(isBelow);
-    for (const file of gone) this.known.delete(file);
-    for (const path of this.skipped) if (isBelow(path)) this.skipped.delete(path);
+    const isBelow = (path: string): boolean => withParents(path).some((each) => paths.has(each));
+    const hasFolder = [...paths].some((path) => this.seenFolders.has(path));
+    const removeFrom = (all: Set<string>): string[] =>
+      (hasFolder ? [...all].filter(isBelow) : [...paths]).filter((path) => all.delete(path));
+    removeFrom(this.skipped);
+    removeFrom(this.unfinished);
+    const gone = removeFrom(this.known);
+    for (const file of gone) this.definitions.delete(file);
     return gone;
   }
 
   private async *filesOf(paths: readonly string[], maxFolders: number): AsyncGenerator<string> {
     let entered = 0;
     const mayEnter = (folder: string): boolean => {
-      if (entered === maxFolders) this.warnTooLarge(folder);
+      this.seenFolders.add(folder);
+      if (entered === maxFolders) this.stopAt(folder, paths);
       return entered++ < maxFolders;
     };
-    for (const path of paths.filter((each) => this.isSearched(each))) {
+    for (const path of paths) {
       const stats = await lstat(path).catch(() => undefined);
       if (stats === undefined) continue;
       if (stats.isFile() && hasManifestExtension(path)) yield path;
@@ -161,21 +177,28 @@ export class WorkspaceFiles {
     });
   }
 
-  /** Returns the number of bytes read. Skips unreadable and oversized files. */
-  private async read(file: string, largest: number): Promise<number> {
+  /** Indexes a file, and takes its cost from `left`. False if a limit is used up. Skips unreadable and oversized files. */
+  private async read(file: string, left: Limits): Promise<boolean> {
+    if (left.files-- <= 0 || left.bytes <= 0) return false;
     const { parse, summarize, indexed } = this.parts;
-    const bytes = readAtOnce(file, largest) ?? new Uint8Array();
+    const bytes = readAtOnce(file, left.fileBytes) ?? new Uint8Array();
     if (bytes.length === 0 && (await lstat(file).catch(() => undefined))?.size)
       this.skipped.add(file);
     const text = decodeText(bytes);
-    this.known.set(file, HAS_DEFINITION.test(text) ? await parse(text) : []);
+    left.bytes -= bytes.length;
+    if (isKubeObject(text) || isKustomization(file)) {
+      if (left.manifests-- <= 0 || left.manifestBytes <= 0) return false;
+      left.manifestBytes -= bytes.length;
+    }
+    this.known.add(file);
+    if (HAS_DEFINITION.test(text)) this.definitions.set(file, await parse(text));
     indexed(file, await summarize(file, text));
-    return bytes.length;
+    return true;
   }
 
   private report(): void {
-    const files = [...this.known].flatMap(([file, all]) => (all.length > 0 ? file : [])).sort();
-    const resources = mergeDefinitions(files.flatMap((file) => this.known.get(file) ?? []));
+    const files = [...this.definitions.keys()].sort();
+    const resources = mergeDefinitions(files.flatMap((file) => this.definitions.get(file) ?? []));
     const json = JSON.stringify(resources);
     if (json === this.reported) return;
     this.reported = json;

@@ -19,6 +19,7 @@ const CLEAN = {
   warnings: 0,
   failedCharts: [],
   skipped: [],
+  stoppedEarly: false,
 };
 const broken = { path: '/repo/oven', failure: 'helm was not found' };
 
@@ -27,6 +28,10 @@ it.each<[Partial<CheckedWorkspace>, string]>([
   [
     { coverage: { ...coverage, matched: 3, unmatched: 2 } },
     'Found 0 errors and 0 warnings in 1 file. 3 of 5 selectors match; "etcd-list lint --verbose" lists the rest.',
+  ],
+  [
+    { files: 0, skipped: ['/repo'], stoppedEarly: true },
+    'Found 0 errors and 0 warnings in 0 files. Not fully checked: the workspace is too large. Run "etcd-list lint" instead.',
   ],
   [{ files: 0 }, 'Found no YAML or JSON files: open a folder with manifests or charts.'],
   [
