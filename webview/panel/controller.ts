@@ -137,7 +137,7 @@ export class Controller {
     // It is no longer the query that ran elsewhere.
     if (intended?.by === 'history' && !sameQuery(before, this.store.state.query))
       this.store.dispatch({ type: 'intended', intended: null });
-    if (!sameSelection(before, this.store.state.query)) this.selectors.checkMatches();
+    if (!sameSelection(before, this.store.state.query)) this.selectors.checkAfterEdit(patch);
   }
 
   private setQuery(patch: Partial<ListQuery>): void {

@@ -59,6 +59,26 @@ async function started(
   return { controller, store, host, explain: (text: string) => explainText(controller, rpc, text) };
 }
 
+describe('the check whether a selector matches', () => {
+  it.each([
+    ['skips', { namespace: 'pay' }, 'a context'],
+    ['skips', { resource: 'secret' }, 'a context'],
+    ['follows', { labelSelector: 'app=b' }, 'a context'],
+    ['follows', { fieldSelector: 'metadata.name=a' }, 'a context'],
+    ['follows', { namespace: 'shop', labelSelector: 'app=a' }, 'a context'],
+    ['follows', { namespace: 'pay' }, 'etcd'],
+  ])('%s the edit %j on %s', async (outcome, patch, source) => {
+    const { controller, store } = await started((host) => {
+      host.start = data.start(source === 'etcd' ? data.connected() : onContext());
+    });
+    store.dispatch({ type: 'edit', patch: { labelSelector: 'app=a' } });
+    const checks = vi.spyOn(controller.selectors, 'checkMatches');
+    controller.edit(patch);
+    controller.selectors.cancel();
+    expect(checks).toHaveBeenCalledTimes(outcome === 'follows' ? 1 : 0);
+  });
+});
+
 describe('links', () => {
   const events = { ...emptyQuery, resource: 'events', fieldSelector: 'involvedObject.name=a' };
   async function listed() {

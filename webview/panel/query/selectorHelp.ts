@@ -30,6 +30,16 @@ export class SelectorHelp {
     );
   }
 
+  /**
+   * Checks the matches after an edit, but on a context only after one of a selector. A half-typed
+   * namespace would be refused, and `secret` may be the start of `secretstores`.
+   */
+  checkAfterEdit(patch: Partial<ListQuery>): void {
+    const { status } = this.store.state;
+    const isContext = status.state === 'connected' && status.source.kind === 'context';
+    if (!isContext || selectorFields.some((field) => field in patch)) this.checkMatches();
+  }
+
   /** May read a sample of labels, so call it only after an edit or an empty list. */
   checkMatches(now = false): void {
     const { query } = this.store.state;
