@@ -47,6 +47,7 @@ export interface AnalyzedFile {
 export class ClosedProblems {
   /** By path, without the checks across files. */
   readonly saved = new Map<string, AnalyzedFile>();
+  readonly projectFiles = new Set<string>();
   private readonly open = new Set<string>();
   private readonly outdated = new Set<string>();
   /** The published diagnostics, by path. Files without any have no entry. */
@@ -63,6 +64,7 @@ export class ClosedProblems {
   setSaved(path: string, file?: AnalyzedFile): void {
     if (file !== undefined && (needsCheck(file) || isProjectFile(path))) this.saved.set(path, file);
     else this.saved.delete(path);
+    if (isProjectFile(path)) this.projectFiles.add(path);
     this.refresh([path]);
   }
 
@@ -79,7 +81,7 @@ export class ClosedProblems {
     do {
       this.cancelStart?.();
       await this.start();
-    } while (this.outdated.size > 0 && !this.parts.worker.disposed.aborted);
+    } while (this.cancelStart !== undefined && !this.parts.worker.disposed.aborted);
     return [...this.shown.values()].flat();
   }
 
@@ -98,9 +100,10 @@ export class ClosedProblems {
     if (path !== undefined && this.open.delete(path)) this.refresh([path]);
   }
 
-  private postpone(): void {
+  /** Schedules the check of the outdated files. Call it when the index has changed. */
+  postpone(): void {
     // A file that is not read yet may disprove a warning.
-    if (this.outdated.size === 0 || !this.parts.objects.isComplete) return;
+    if (!this.parts.objects.isComplete) return;
     this.cancelStart?.();
     this.cancelStart = this.parts.after(DELAY_MS, () => void this.start());
   }
@@ -112,19 +115,28 @@ export class ClosedProblems {
 
   /** Answers the editor every few milliseconds, and stops at a keystroke. */
   private async checkOutdated(): Promise<void> {
-    const { worker, isOn, port } = this.parts;
+    const { worker, isOn, port, objects } = this.parts;
+    const { changed, moved } = objects.readers.outdated;
+    for (const path of changed) this.outdated.add(path);
+    // A move makes no new mark, but an old one may name its line.
+    for (const path of moved) if (this.shown.has(path)) this.outdated.add(path);
+    changed.clear();
+    moved.clear();
     const turns = new Turns(systemClock);
     for (const path of this.outdated) {
       if (turns.due()) await turns.give();
       if (this.cancelStart !== undefined || worker.disposed.aborted) return;
       this.outdated.delete(path);
       const isWanted = (this.isAsked || isOn()) && !this.open.has(path);
+      const stop = objects.readers.follow(path);
       try {
         const found = isWanted ? await this.check(path) : [];
-        if (!this.open.has(path) && !this.outdated.has(path)) this.show(path, found);
+        if (!this.open.has(path) && !this.outdated.has(path) && !changed.has(path))
+          this.show(path, found);
       } catch (error) {
         port.console.error(`Cannot check ${path}: ${String(error)}`);
       }
+      stop();
     }
   }
 

@@ -175,7 +175,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
   const { editor, worker, documents, stored, mayReadKustomizations, startProgress } = parts;
   const objects = new WorkspaceObjects((uris) => {
     diagnostics.refresh(uris);
-    closed.refresh();
+    closed.postpone();
   }, mayReadKustomizations);
   objects.awaitSearch();
   const isOn = (): boolean => parts.settings()['diagnostics.closedFiles'];
@@ -228,7 +228,7 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     // A project file has a mark for each missing file that it names.
     const isConcerned = (path: string): boolean => concernsAll || isProjectFile(path);
     diagnostics.refresh(documents.keys().filter(isConcerned));
-    closed.refresh(concernsAll ? undefined : [...closed.saved.keys()].filter(isConcerned));
+    closed.refresh(concernsAll ? undefined : closed.projectFiles);
     if (concernsAll) charts.refresh();
   };
   let reading: Promise<WorkspaceFiles | undefined> | undefined;

@@ -5,6 +5,7 @@ import type { Known } from '#selectors/checks/checkFile';
 import { indexAlone, type IndexedPath } from '#selectors/language/across/checkAcross';
 import { compareWithWorkspace } from '#selectors/language/across/rules/probablyMisspelled';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
+import { Readers } from '#selectors/language/across/readers';
 import {
   hasSelections,
   type FileSummary,
@@ -32,7 +33,8 @@ function labelsByObject({ objects }: FileSummary): LabelsByObject {
 }
 
 export class WorkspaceObjects {
-  readonly index = new ObjectIndex();
+  readonly readers = new Readers();
+  readonly index = new ObjectIndex(undefined, undefined, this.readers);
   private readonly openTexts = new Map<string, string>();
   readonly builds = new Builds(this.index, this.openTexts);
   /** The URIs of the open documents, by path. */
@@ -56,8 +58,8 @@ export class WorkspaceObjects {
 
   /** Call `flush` after the last of several files. */
   setSaved(path: string, summary: FileSummary | undefined): void {
-    if (isKustomization(path) || this.index.touchPatch(path))
-      this.kustomize = new KustomizeContext();
+    if (isKustomization(path)) this.kustomize = new KustomizeContext();
+    this.index.touchPatch(path);
     if (summary && !this.firstRead.has(path)) this.firstRead.set(path, labelsByObject(summary));
     const current = this.open.has(path) ? this.index.summaryOf(path) : summary;
     this.index.set(path, this.withFormerLabels(path, current));

@@ -64,8 +64,7 @@ function withWorkspace(alone: DocumentAnalysis, known: Known): DocumentAnalysis 
   const { place, workspace, readSoFar } = known;
   const verdicts = compareWithWorkspace(alone.selectors, workspace ? [place, workspace] : [place]);
   const met = [...verdicts].filter(([, verdict]) => verdict === 'met');
-  if (met.length < verdicts.size || alone.diagnostics.some(isVersionWarning))
-    known.onNeedsOthers?.();
+  if (verdicts.size > 0 || alone.diagnostics.some(isVersionWarning)) known.onNeedsOthers?.();
   const inWorkspace = readSoFar === undefined ? verdicts : new Map(met);
   if (readSoFar === 'nothing') return { ...alone, inWorkspace };
   const own = new Set(alone.diagnostics);

@@ -81,6 +81,10 @@ function candidates(
   const { target, requirements } = selection;
   const near = search.near(target);
   const labels = requirements.flatMap(({ key, values }) => values.map((v) => `${key}=${v}`));
+  // A selector that only asks for values loses an object only if that loses one of them.
+  const relabelled = requirements.every((each) => wantedValues(each).length > 0)
+    ? labels.map((label) => index.get(target, 'lost', label))
+    : [index.get(target, 'relabelled')];
   const sources = [
     ...likelyNames(owner.object, selection).flatMap((name) =>
       Object.values(Distance).map((reach) => search.named(target, name, reach)),
@@ -88,7 +92,7 @@ function candidates(
     ...labels
       .slice(0, MAX_CANDIDATES)
       .map((label) => search.scan([[index.get(target, 'label', label)], near])),
-    search.scan([[index.get(target, 'relabelled')]]),
+    search.scan([relabelled]),
     // A dump has all namespaces in one file.
     search.scan([owner.object.stored ? [index.get(target, 'in', selection.namespace ?? '')] : []]),
     search.scan([search.within(target, Distance.file)]),

@@ -5,7 +5,13 @@ import type { AddedLabel } from '../kustomize/kustomization';
 import type { SelectorRequirement } from '../model';
 import { misspelledLabel, type Labelled } from '../selectors/typos';
 import { hasLabelledFields } from '../kustomize/buildSteps';
-import { nameStem, type IndexedObjects, type IndexedObject, type ObjectIndex } from './objectIndex';
+import {
+  nameStem,
+  roughSize,
+  type IndexedObjects,
+  type IndexedObject,
+  type ObjectIndex,
+} from './objectIndex';
 import { movesFile } from '../kustomize/repository';
 import { templatePath, CONTROLLER_LABEL, WORKLOAD_ENTRY } from '../manifest/roles';
 import type { ObjectSummary, ObjectSelection, PodLabels } from '../manifest/summary';
@@ -81,7 +87,7 @@ export class Search {
 
   /** Goes through the smallest superset. Skips patches. `cost` is the work for each entry. */
   *scan(supersets: readonly Superset[], cost = 1): Generator<IndexedObject, void> {
-    const size = (sets: Superset): number => sets.reduce((sum, set) => sum + set.size, 0);
+    const size = (sets: Superset): number => sets.reduce((sum, set) => sum + roughSize(set), 0);
     const smallest = supersets.reduce((best, each) => (size(each) < size(best) ? each : best));
     const seen = new Set<IndexedObject>();
     for (const set of smallest) {

@@ -122,7 +122,7 @@ export class Builds {
     const all = new Map<string, Diagnostic>();
     for (const top of this.index.overlays.topsOf(path)) {
       if (open.size === 0) break;
-      const build = cached(
+      const build = this.shared(
         this.indexes,
         top,
         () => new BuildIndex(finalObjects(this.objectsOf(top)), top),
@@ -209,7 +209,20 @@ export class Builds {
   private buildsOf(path: string): CheckedBuild[] {
     this.refresh();
     const tops = this.index.overlays.topsOf(path);
-    return tops.map((top) => cached(this.checked, top, () => this.check(top)));
+    return tops.map((top) => this.shared(this.checked, top, () => this.check(top)));
+  }
+
+  /** Caches a result for a kustomization. A check that uses it depends on all that `compute` has read. */
+  private shared<T>(known: Map<string, T>, at: string, compute: () => T): T {
+    const { readers } = this.index;
+    readers?.read(`build ${at}`);
+    const stop = readers?.follow(`build ${at}`);
+    try {
+      readers?.read(at);
+      return cached(known, at, compute);
+    } finally {
+      stop?.();
+    }
   }
 
   /** A component changes the objects that it is `given`. */
@@ -224,7 +237,7 @@ export class Builds {
     const inResource = (path: string): readonly BuiltObject[] => {
       const base = overlays.byFolder.get(path);
       if (base !== undefined)
-        return cached(this.bases, base, () => this.objectsOf(base, [], budget));
+        return this.shared(this.bases, base, () => this.objectsOf(base, [], budget));
       const entries = this.index.entriesOf(path);
       return entries.length > 0 || LOCAL_FILE.test(path) ? entries.map(unbuilt) : UNREAD;
     };

@@ -2,7 +2,7 @@
 import type { IndexedObject, ObjectIndex } from '../across/objectIndex';
 import { checkMonitored } from '../across/rules/noPrometheus';
 import { checkNodes } from '../across/rules/selectsNoNode';
-import { Search, some, unlessTooMany } from '../across/search';
+import { Search, unlessTooMany } from '../across/search';
 import type { Diagnostic } from '../diagnostics';
 import { shiftDiagnostic } from '../manifest/manifestFile';
 import { wholeObject, type BuiltObject } from './builtObject';
@@ -27,13 +27,12 @@ export function checkObjects(
   for (const each of compared) built.get(each.source)?.push(wholeObject(each) ?? each.source);
   // The rest of the workspace stays in the search, since a Prometheus there may select a monitor.
   const search = new Search(index, '', '', built);
-  const hasGitOpsPatches = some(index.overlays.files.values(), (it) => !!it.summary.editsAnyFile);
   return [...monitors, ...workloads].map((each): Verdict => {
     const { path, object } = each.source;
     const check = object.monitoring ? checkMonitored : checkNodes;
     const owner = isKnown && wholeObject(each);
     const found = owner && unlessTooMany(() => check(search, owner));
-    if (!found || (found.length > 0 && hasGitOpsPatches)) return { path, top };
+    if (!found || (found.length > 0 && index.overlays.hasGitOpsPatches)) return { path, top };
     return { path, top, found: found.map((it) => shiftDiagnostic(it, object.offset)) };
   });
 }

@@ -6,6 +6,7 @@ import { readAtOnce, SKIPPED_FOLDERS } from '#common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
 import { isVersionWarning, type IndexedPath } from '../across/checkAcross';
 import type { ObjectIndex } from '../across/objectIndex';
+import { ANY_FILE } from '../across/readers';
 import { Overlays, touchesKey, type Changes } from './overlays';
 import { hasLabelledFields, Reach } from './buildSteps';
 import { withLabelLink } from './labelLink';
@@ -121,7 +122,6 @@ function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolea
 export class KustomizeContext {
   private readonly folders = new Map<string, Promise<Folder>>();
   private readonly charts = new Map<string, Promise<boolean>>();
-  private readonly edits = editReader();
 
   constructor(
     private readonly signal: AbortSignal = new AbortController().signal,
@@ -132,7 +132,7 @@ export class KustomizeContext {
     const { index, path } = place;
     const diagnostics = await this.withBuiltSelectors(analysis.diagnostics, place);
     const check = (overlays: Overlays): T & Analysis =>
-      withoutFilledIn({ ...analysis, diagnostics }, overlays, path, this.edits);
+      withoutFilledIn({ ...analysis, diagnostics }, overlays, path, index.overlays.read);
     const left = check(index.overlays);
     if (!hasFillable(left.diagnostics, path)) return left;
     const overlays = await this.overlaysNear([path], index);
@@ -147,7 +147,10 @@ export class KustomizeContext {
       // The index has the unsaved edits.
       for (const [at, summary] of found) if (!overlays.at(at)) more.set(at, { summary });
     }
-    return more.size === 0 ? overlays : new Overlays(new Map([...overlays.files, ...more]));
+    if (more.size === 0) return overlays;
+    // The index does not know which files these kustomizations use.
+    overlays.readers?.read(ANY_FILE);
+    return new Overlays(new Map([...overlays.files, ...more]), overlays.readers);
   }
 
   /** Whether the build of a folder renders a Helm chart. */
@@ -191,6 +194,7 @@ export class KustomizeContext {
     if (isComponent && builders.length === 1) yield UNKNOWN_KIND;
     const resources = new Set(builders.map((each) => dirname(each)));
     for (const resource of resources) {
+      index.readers?.read(resource);
       const real = await this.realPath(resource, path);
       if (real === undefined || resources.size > MAX_FOLDERS) {
         yield UNKNOWN_KIND;

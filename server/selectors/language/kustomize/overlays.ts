@@ -1,6 +1,8 @@
 /** Which kustomizations build a file, and what they may change in it. */
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { inSearchOrder } from '#common/inSearchOrder';
+import { WHOLE_INDEX, type Readers } from '../across/readers';
 import { allEdits, type AddedLabel, type Kustomization } from './kustomization';
 import { UNKNOWN_EDIT, mayChangeLabels, type FieldEdit } from './patchEdits';
 import type { FileSummary } from '../manifest/summary';
@@ -21,8 +23,8 @@ export class Overlays {
   /** By file or folder: the kustomizations that list it. */
   private readonly parents = new Listings();
   private readonly patches = new Listings();
-  /** The files of patches and replacements. */
-  readonly editFiles = new Set<string>();
+  /** The files of patches and replacements, each with the kustomizations that name it. */
+  readonly editFiles = new Map<string, Set<string>>();
   private readonly labelers = new Map<string, Set<string>>();
   private readonly components = new Map<string, string>();
   /** The kustomization of each folder that has one. */
@@ -33,24 +35,42 @@ export class Overlays {
   private readonly knownRelabels = new Map<string, boolean>();
   private readonly knownMoved = new Map<string, boolean>();
   private readonly knownSilenced = new Map<string, boolean>();
-  readonly read = editReader();
+  read = editReader();
 
   /** What Flux and Argo CD may change in any file. */
   readonly anywhere: Changes;
+  readonly hasGitOpsPatches: boolean = false;
 
-  constructor(readonly files: Files) {
+  constructor(
+    readonly files: Files,
+    readonly readers?: Readers,
+  ) {
     const keys = new Set<string>();
     this.anywhere = { setsNamespace: false, keys, labels: [], patches: [] };
-    for (const [path, { summary }] of files) {
+    for (const [path, { summary }] of readers ? inSearchOrder(files, ([at]) => at) : files) {
+      this.hasGitOpsPatches ||= summary.editsAnyFile === true;
       if (summary.editsAnyFile) for (const key of summary.editedKeys) keys.add(key);
       if (summary.overlay === undefined) continue;
       for (const { key } of summary.overlay.labels) addTo(this.labelers, key, path);
       this.byFolder.set(dirname(path), path);
       if (summary.overlay.isComponent) this.components.set(dirname(path), path);
-      for (const it of allEdits(summary.overlay)) if ('file' in it) this.editFiles.add(it.file);
+      for (const it of allEdits(summary.overlay))
+        if ('file' in it) addTo(this.editFiles, it.file, path);
       for (const patch of summary.overlay.patches) this.patches.add(patch, path);
       for (const resource of summary.overlay.resources) this.parents.add(resource, path);
     }
+  }
+
+  /** Forgets what was worked out from a patch or kustomization. Returns the keys for `Readers.write`. */
+  forgetEdits(path: string): string[] {
+    const users = this.at(path)
+      ? [path]
+      : [...this.patches.of(path), ...(this.editFiles.get(path) ?? [])];
+    if (users.length === 0) return [];
+    for (const known of [this.knownChanges, this.knownRelabels, this.knownSilenced]) known.clear();
+    this.read = editReader();
+    const above = new Set(users.flatMap((each) => [...this.above(each)]));
+    return above.size < MAX_OVERLAYS ? [...above] : [WHOLE_INDEX];
   }
 
   /** The kustomizations that add a label with this key. */
@@ -69,7 +89,7 @@ export class Overlays {
 
   /** The kustomizations that include a file, directly or not. A kustomization includes itself. */
   above(path: string): ReadonlySet<string> {
-    return cached(this.knownAbove, path, () => {
+    const above = cached(this.knownAbove, path, () => {
       const found = new Set(this.at(path) ? [path] : this.parents.of(path).slice(0, MAX_OVERLAYS));
       for (const each of found) {
         const parents = this.parents.of(dirname(each));
@@ -77,6 +97,8 @@ export class Overlays {
       }
       return found;
     });
+    if (this.readers) for (const each of above) this.readers.read(each);
+    return above;
   }
 
   /** The kustomizations that list a file, or the folder of a kustomization. */
@@ -117,6 +139,8 @@ export class Overlays {
 
   /** Whether a build may patch a field that the rule reads, in a kind of object that the file has. */
   maySilence(code: DiagnosticCode, path: string): boolean {
+    // Ask outside the cache, so that each check reads the kustomizations.
+    if (this.above(path).size >= MAX_OVERLAYS) return true;
     const kinds = new Set(this.files.get(path)?.summary.objects.map(({ kind }) => kind) ?? ['']);
     const reaches = ({ target }: FieldEdit): boolean =>
       [...kinds].some((kind) => selects(target, firstId({ kind }, undefined)) !== Reach.none);

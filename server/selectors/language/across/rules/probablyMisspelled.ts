@@ -45,8 +45,17 @@ export function compareWithWorkspace(
       const { target, requirements, anchor, isComplete } = selector;
       const { resource } = target;
       if (!isTarget(resource) || !isComplete) continue;
-      for (const each of requirements.filter(isWritten)) {
-        const isKnown = searches.some((search) => hasMatch(search, resource, each));
+      const query = {
+        target: resource,
+        namespace: undefined,
+        requirements: requirements.filter(isWritten),
+      };
+      // One match for the whole selector saves reading all objects that share a common label.
+      const isMatched =
+        query.requirements.length > 1 &&
+        searches.some((it) => some(it.matches(query, Distance.kustomization)));
+      for (const each of query.requirements) {
+        const isKnown = isMatched || searches.some((search) => hasMatch(search, resource, each));
         const mayBeTypo = !isKnown && !judged.has(anchor.start);
         const typo = mayBeTypo ? typoIn(searches, resource, selector, each) : undefined;
         verdicts.set(each, typo ? { ...typo, anchor } : isKnown ? 'met' : 'unmet');
@@ -103,6 +112,8 @@ function isWritten({ kind, key, operator }: SelectorRequirement): boolean {
 function hasMatch(search: Search, target: Target, requirement: SelectorRequirement): boolean {
   const { index, path } = search;
   const query = { target, namespace: undefined, requirements: [requirement] };
+  // With a match in its own folder, the check depends on fewer files.
+  if (index.readers && some(search.matches(query, Distance.folder))) return true;
   if (some(search.matches(query, Distance.far)) || search.matchesStoredPod(query)) return true;
   if (some(search.labelledMatches(query, requirement.key))) return true;
   if (search.matchesEntry({ ...query, selectsEntries: target === 'pods' })) return true;
@@ -119,6 +130,9 @@ function typoIn(
   selector: SelectorInfo,
   requirement: SelectorRequirement,
 ): Diagnostic | undefined {
+  // A workload that misses its own Pods has an error already, which saves a search of all others.
+  const own = selector.isOfWorkload ? searches[0]?.index.entriesOf(searches[0].path) : [];
+  if (own?.some(({ object }) => isLostLabel(requirement, object))) return undefined;
   const cost = SPELLING_COST * costOf([requirement]);
   const { usesContextNamespace, namespace: written } = selector.target;
   // A query without a namespace gets `default`, so that counts as any namespace.

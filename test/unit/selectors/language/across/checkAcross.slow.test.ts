@@ -549,7 +549,8 @@ describe('the index', () => {
     expect(built()).toMatchObject([{ object: { name: 'shop' } }]);
     expect(index.overlays).toBe(overlays);
     check({ 'p.yaml': CART }, index);
-    expect(index.overlays).not.toBe(overlays);
+    expect(index.overlays).toBe(overlays);
+    expect(overlays.changesBy(resolve('/repo/kustomization.yaml')).patches).toHaveLength(1);
   });
 
   const app = (name: string, labels: string, selector = labels): string =>

@@ -1,0 +1,179 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, test, vi } from 'vitest';
+import { MAX_KEYS } from '#selectors/language/across/readers';
+import { bySize } from '../../../support/testSize';
+import {
+  deployment,
+  drawnFiles,
+  drawnStep,
+  labelPatch,
+  perform,
+  service,
+  yamlOf,
+  type Step,
+} from './drawnWorkspace';
+import { EditorSession, writeFile } from './editorSession';
+
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'marks-')));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+async function start(files: Record<string, string>): Promise<EditorSession> {
+  const root = mkdtempSync(join(scratch, 'repository-'));
+  mkdirSync(join(root, '.git'));
+  for (const [name, text] of Object.entries(files)) writeFile(root, name, text);
+  const editor = new EditorSession(root);
+  await editor.settle();
+  return editor;
+}
+
+async function expectMarksOfNewServer(editor: EditorSession): Promise<void> {
+  await editor.settle();
+  const fresh = new EditorSession(editor.root);
+  // A server remembers the first labels on purpose, to report the selectors that an edit has broken.
+  for (const [path, labels] of editor.language.workspace.objects['firstRead'])
+    fresh.language.workspace.objects['firstRead'].set(path, labels);
+  for (const [name, text] of editor.openTexts) fresh.type(name, text);
+  await fresh.settle();
+  expect(Object.fromEntries(editor.marks)).toEqual(Object.fromEntries(fresh.marks));
+}
+
+test('shows the marks of a new server after any edits, saves, renames and deletions', async () => {
+  const burst = fc.array(drawnStep, { minLength: 1, maxLength: 2 });
+  const bursts = fc.array(burst, { minLength: 1, maxLength: 8 });
+  let marks = 0;
+  const property = fc.asyncProperty(drawnFiles, bursts, async (files, all) => {
+    const editor = await start(files);
+    for (const steps of all) {
+      for (const step of steps) {
+        perform(editor, step);
+        await editor.hesitate();
+      }
+      // A later step may check all files, and hide a stale mark.
+      await expectMarksOfNewServer(editor);
+      marks += editor.marks.size;
+    }
+  });
+  await fc.assert(property, { numRuns: bySize(5, 30) });
+  expect(marks).toBeGreaterThan(0);
+});
+
+const pods = (name: string, app = name): string => deployment({ name }, { app, tier: 'front' });
+
+/** A base and an overlay with a patch. All applications share the label `tier`. */
+const application = (name: string, selected = name): Record<string, string> => ({
+  [`${name}/base/app.yaml`]: pods(name),
+  [`${name}/base/service.yaml`]: service({ name }, { app: selected, tier: 'front' }),
+  [`${name}/base/kustomization.yaml`]: yamlOf({ resources: ['app.yaml', 'service.yaml'] }),
+  [`${name}/prod/patch.yaml`]: labelPatch(name, { app: name }),
+  [`${name}/prod/kustomization.yaml`]: yamlOf({
+    resources: ['../base'],
+    patches: [{ path: 'patch.yaml' }],
+    labels: [{ pairs: { env: 'live' } }],
+  }),
+});
+
+describe('an edit checks only the closed files that it can affect', () => {
+  const orders = (...names: string[]): string[] => names.map((name) => `orders/${name}.yaml`);
+
+  test.each<[Step, string[]]>([
+    [['comment', 'orders/base/app.yaml'], []],
+    [['comment', 'orders/prod/kustomization.yaml'], []],
+    [['comment', 'billing/base/app.yaml'], ['billing/base/service.yaml']],
+    [
+      ['relabel', 'orders/base/app.yaml', 'x'],
+      orders('base/service', 'prod/kustomization', 'prod/patch'),
+    ],
+    [
+      ['relabel', 'orders/prod/patch.yaml', 'x'],
+      orders('base/app', 'base/service', 'prod/kustomization'),
+    ],
+  ])('%j', async (step, expected) => {
+    const others = Array.from({ length: 5 }, (_, i) => pods(`other-${i}`)).join('---\n');
+    const editor = await start({
+      ...application('orders'),
+      ...application('billing', 'biling'),
+      'others.yaml': others,
+    });
+    const { closed, objects } = editor.language.checks;
+    const { overlays } = objects.index;
+    const check = vi.spyOn(closed, 'checkSaved');
+    perform(editor, step);
+    await expectMarksOfNewServer(editor);
+    expect(check.mock.calls.map(([path]) => editor.nameOf(path)).sort()).toEqual(expected);
+    expect(objects.index.overlays).toBe(overlays);
+  });
+});
+
+describe('an edit updates the marks of another file', () => {
+  const query = (app: string): string => `list pods -l app=${app}\n`;
+  const manyQueries = Array.from({ length: MAX_KEYS }, (_, i) => `list services -l a=${i}\n`).join(
+    '\n',
+  );
+  const overlay = (app: string): string =>
+    yamlOf({ resources: ['../base'], labels: [{ pairs: { app }, includeTemplates: true }] });
+
+  test.each<[string, Record<string, string>, Step[], Step]>([
+    [
+      'an open query that had a match',
+      { 'a.yaml': pods('orders') },
+      [['type', 'q.etcdlist', query('orders')]],
+      ['relabel', 'a.yaml', 'ordres'],
+    ],
+    [
+      'a file that reads too many keys to remember',
+      { 'a.yaml': pods('orders'), 'q.etcdlist': `${manyQueries}\n${query('orders')}` },
+      [],
+      ['relabel', 'a.yaml', 'ordres'],
+    ],
+    [
+      'a Service that names the first of two workloads',
+      {
+        'a.yaml': pods('orders'),
+        'b.yaml': pods('orders'),
+        's.yaml': service({ name: 'orders' }, { app: 'ordres' }),
+      },
+      [],
+      ['comment', 'a.yaml'],
+    ],
+    [
+      'a distant Service that loses its Pods',
+      { 'a/a.yaml': pods('orders'), 'b/s.yaml': service({ name: 'front' }, { app: 'orders' }) },
+      [],
+      ['relabel', 'a/a.yaml', 'x'],
+    ],
+    [
+      'a Service that gets its first workload',
+      { 's.yaml': service({ name: 'orders' }, { app: 'ordres' }) },
+      [],
+      ['write', 'a.yaml', pods('orders')],
+    ],
+    [
+      'an overlay and a patch that share a cached build',
+      { ...application('orders'), 'orders/prod/patch.yaml': labelPatch('orders', { app: 'x' }) },
+      [],
+      ['comment', 'orders/base/service.yaml'],
+    ],
+    [
+      'a base that gets its first overlay',
+      {
+        'base/a.yaml': pods('orders'),
+        'base/s.yaml': service({ name: 'orders' }, { app: 'ordres' }),
+        'base/kustomization.yaml': 'resources: [a.yaml, s.yaml]',
+      },
+      [],
+      ['write', 'prod/kustomization.yaml', overlay('ordres')],
+    ],
+  ])('%s', async (_, files, earlier, step) => {
+    const editor = await start(files);
+    for (const each of earlier) perform(editor, each);
+    await editor.settle();
+    const otherMarks = () => [...editor.marks].filter(([name]) => name !== step[1]);
+    const before = otherMarks();
+    perform(editor, step);
+    await expectMarksOfNewServer(editor);
+    expect(otherMarks()).not.toEqual(before);
+  });
+});
