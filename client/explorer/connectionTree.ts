@@ -57,13 +57,16 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
 
   /** Reads the kubeconfig again, and everything that is expanded or that a context refused. */
   async refresh(): Promise<void> {
+    await Promise.all([this.refreshRows(), this.setup.connections.contexts.find(true)]);
+  }
+
+  private async refreshRows(): Promise<void> {
     const { status } = this.setup.status;
     // If the probe fails, the rows that are read next say why.
     if (status.state === 'connected' && status.source.kind === 'context')
       await this.setup.lsp.request('etcdList/probe', null).catch(() => undefined);
     this.stored = undefined;
     this.changed.fire(undefined);
-    await this.setup.connections.contexts.find(true);
   }
 
   getTreeItem(node: ExplorerNode): TreeItem {

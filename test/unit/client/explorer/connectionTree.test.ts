@@ -191,6 +191,13 @@ it('shows the counts of a source without keys, and asks for no sizes or namespac
   expect(connections.contexts.find).toHaveBeenLastCalledWith(true);
 });
 
+it('reads the kubeconfig at Refresh even if the open context does not answer', () => {
+  const { tree, lsp, connections } = setup({ ...connected, source: eks });
+  vi.spyOn(lsp, 'request').mockReturnValue(new Promise<never>(() => undefined));
+  void tree.refresh();
+  expect(connections.contexts.find).toHaveBeenCalledWith(true);
+});
+
 it('names the kind of a context only in its tooltip and for screen readers', async () => {
   const { tree, connections } = setup(off);
   expect(tree.getTreeItem(await first(tree)).tooltip).not.toContain('context');
