@@ -74,7 +74,8 @@ export const ASK_AGAIN = 'To ask again, press Refresh in the side bar.';
 /** Says why a read of `OpenConnection.automatic` failed, and how to repeat one that was refused. */
 export function automaticFailure(error: unknown): string {
   const { sentence, status } = failureOf(error);
-  return status === 403 ? `${sentence} ${ASK_AGAIN}` : sentence;
+  const isRefused = (status ?? failureOf((error as Error).cause).status) === 403;
+  return isRefused ? `${sentence} ${ASK_AGAIN}` : sentence;
 }
 
 export function responseError(error: unknown): ResponseError<Failure> {

@@ -2,7 +2,7 @@
 import { asSentence } from '#common/text/sentences';
 import type { ServerUsage } from '#engine/scrape/serverUsage';
 import { plainMessage } from '#engine/notices/failureText';
-import { isForbidden } from '#engine/sources/readOverview';
+import { isForbidden } from '#engine/sources/apiServer/client/errors';
 import type { EtcdUsage } from '#protocol/etcdUsage';
 import { NOT_COUNTED, type UsageReport } from '#protocol/usage';
 import { etcdReport, hasOtherRoots, readCostText } from '#diagnosis/usage/etcdReport';

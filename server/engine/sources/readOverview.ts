@@ -7,7 +7,7 @@ import type { UnreadScrapes } from '#engine/scrape/model';
 import { readScrape } from '#engine/scrape/readScrape';
 import type { ServerReading } from '#engine/scrape/serverReading';
 import type { EtcdReading } from '#protocol/overview';
-import { ClusterError, StatusError } from './apiServer/client/errors';
+import { ClusterError, isForbidden } from './apiServer/client/errors';
 import { isServerFault } from './apiServer/healthMonitor';
 import type { CountOptions, Source } from './source';
 
@@ -26,9 +26,6 @@ export interface OverviewOptions extends Pick<CountOptions, 'mayCountAll'> {
   /** Gets what is known while the API servers are still watched. */
   readonly onPart?: (reading: ServerReading) => void;
 }
-
-export const isForbidden = (error: unknown): error is StatusError =>
-  error instanceof StatusError && error.status === 403;
 
 /**
  * Reads the data for the overview, from etcd's keys or from the API servers. Throws if nothing can be

@@ -6,7 +6,7 @@ import {
   type TokenPosition,
   type TokenSearch,
 } from '#engine/lists/targets/tokenOnEtcd';
-import { ASK_AGAIN, failureOf } from '../failures';
+import { automaticFailure, failureOf } from '../failures';
 import type { OpenConnection } from '../connections/openConnection';
 
 export interface CheckedRevision {
@@ -31,24 +31,20 @@ export async function checkRevision(
   cancelled: AbortSignal,
   maxWaitMs: number,
 ): Promise<CheckedRevision> {
-  const { name, source, automatic, closed } = connection;
+  const { name, closed } = connection;
+  const source = search.isAutomatic ? connection.automatic : connection.source;
   // Node.js 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` holds.
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), maxWaitMs);
   const signal = AbortSignal.any([cancelled, closed, late.signal]);
   try {
-    const result = await (search.isAutomatic ? automatic : source).checkToken(
-      token,
-      search,
-      signal,
-    );
+    const result = await source.checkToken(token, search, signal);
     const check = { kind: KINDS[result.kind], ...describeTokenOnEtcd(result, name) };
     return { check, guessed: result.kind === 'found' ? result.guessed : undefined };
   } catch (error) {
-    const { code, sentence, status } = failureOf(error);
+    const { code, sentence } = failureOf(error);
     if (code === 'internal' && !signal.aborted) throw error;
-    const isRefused = (status ?? failureOf((error as Error).cause).status) === 403;
-    const why = search.isAutomatic && isRefused ? `${sentence} ${ASK_AGAIN}` : sentence;
+    const why = search.isAutomatic ? automaticFailure(error) : sentence;
     const detail = signal.aborted ? `It did not answer within ${maxWaitMs / 1000} s.` : why;
     return { check: { kind: 'failed', title: `Not checked on ${name}`, detail } };
   } finally {

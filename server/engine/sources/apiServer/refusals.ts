@@ -1,5 +1,5 @@
 /** Remembers the paths that an API server refused, since each 403 is in the cluster's audit log. */
-import { needsLogin, StatusError } from './client/errors';
+import { isForbidden, needsLogin, type StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 
 export class Refusals {
@@ -22,7 +22,8 @@ export class Refusals {
       try {
         yield* get(url, options);
       } catch (error) {
-        if (lacksPermission(error)) byPath.set(path, error);
+        // A user who is not logged in may get a 403 too, and only another request renews the login.
+        if (isForbidden(error) && !needsLogin(error)) byPath.set(path, error);
         throw error;
       }
       // A list of all namespaces proves the permission for each, but not the other way round.
@@ -36,7 +37,3 @@ export class Refusals {
     if (paths.length > 0) this.onForgotten();
   };
 }
-
-/** False for the 403 of a user who is not logged in: only another request renews the login. */
-const lacksPermission = (error: unknown): error is StatusError =>
-  error instanceof StatusError && error.status === 403 && !needsLogin(error);

@@ -11,7 +11,7 @@ import { MAX_METADATA_BYTES, SampleBudget } from '#engine/samples/sampleBudget';
 import { sharedNamespace } from '#engine/samples/sharedNamespace';
 import { SHORT_PAGE } from '#protocol/workedOutText';
 import { getJson, requestPath } from './apiPath';
-import { ClusterError, NeedsAcceptError, StatusError } from './client/errors';
+import { ClusterError, isForbidden, NeedsAcceptError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { isShortPage, readPageEnd } from './pageEnd';
 import { resourceVersionOf } from './servedItem';
@@ -141,7 +141,7 @@ export class ServedSampler {
     try {
       return countObjects(await this.readPage({ namespace: '', continueToken: '' }, true));
     } catch (error) {
-      if (error instanceof StatusError && error.status === 403) return undefined;
+      if (isForbidden(error)) return undefined;
       throw error;
     }
   }

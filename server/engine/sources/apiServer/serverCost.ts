@@ -8,7 +8,7 @@ import { resourceLoads, type ResourceLoad } from '#engine/scrape/resourceLoads';
 import { nameResolver } from '#engine/scrape/resourceNames';
 import type { ListTarget } from '#engine/lists/targets/target';
 import type { ServerCounts } from '#protocol/served';
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, isForbidden } from './client/errors';
 import type { GetPath } from './client/kubectl';
 
 export interface ServerCost {
@@ -65,8 +65,7 @@ async function tryScrape(get: GetPath, options: ReadScrape): Promise<Scrape | Un
   } catch (error) {
     options.signal.throwIfAborted();
     if (!(error instanceof ClusterError || error instanceof ScrapeError)) throw error;
-    const isForbidden = error instanceof StatusError && error.status === 403;
-    return { unknown: isForbidden ? 'this user may not read /metrics' : error.message };
+    return { unknown: isForbidden(error) ? 'this user may not read /metrics' : error.message };
   }
 }
 

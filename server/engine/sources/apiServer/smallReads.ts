@@ -1,7 +1,7 @@
 /** Our own small reads from an API server: one object, or the names of the namespaces. */
 import { listAt, textAt } from '#engine/lists/targets/jsonFields';
 import { getJson, isGet } from './apiPath';
-import { StatusError } from './client/errors';
+import { isForbidden } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '#common/bytes';
 import { keyPrefixOf, listForTarget } from '#engine/lists/prepare';
@@ -47,7 +47,7 @@ export async function readNamespaces(get: GetPath): Promise<string[]> {
     );
     return listAt(reply, 'items').map((item) => textAt(item, 'metadata', 'name'));
   } catch (error) {
-    if (error instanceof StatusError && error.status === 403) return [];
+    if (isForbidden(error)) return [];
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 /** Checks a continue token through an API server: with lists of one name at the token's revision. */
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, isForbidden } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { utf8Lossy } from '#common/bytes';
 import { qualifiedName } from '#common/groupResource';
@@ -123,5 +123,5 @@ function splitKey(key: Uint8Array): NamedObject | undefined {
 const classifyRefusal: KeyLookup['refusal'] = (error) => {
   if (isExpiredAnswer(error)) return 'compacted';
   if (isStoreError(error, 'tooLargeResourceVersion')) return 'future';
-  return error instanceof StatusError && error.status === 403 ? 'denied' : undefined;
+  return isForbidden(error) ? 'denied' : undefined;
 };

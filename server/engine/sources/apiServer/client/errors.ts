@@ -58,6 +58,9 @@ export class StatusError extends ClusterError implements StatusFields {
 export const isRefusal = (error: unknown): boolean =>
   error instanceof StatusError && (error.status === 403 || error.status === 404);
 
+export const isForbidden = (error: unknown): error is StatusError =>
+  error instanceof StatusError && error.status === 403;
+
 /** The server does not know who we are. One that allows anonymous users says so with a 403. */
 export const needsLogin = ({ status, upstream }: StatusFields): boolean =>
   status === 401 || (status === 403 && upstream.includes('"system:anonymous"'));
