@@ -1,7 +1,8 @@
 /** What the editor lists on a context for selectors and tokens. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CodeLens, Hover } from 'vscode-languageserver/node';
 import type { SelectorField } from '#protocol/check';
+import { startCommand } from '../../fault/sweep/command';
 import { query, useServer, type StartOptions } from '../../lsp/client';
 import { startFakeCluster, type KubeJson } from '../../support/fakeCluster';
 import { waitFor } from '../../support/waitFor';
@@ -167,6 +168,27 @@ describe('a sample', () => {
   );
 });
 
+it.each([
+  [2000, true],
+  [2001, false],
+])("get's typo hint finds a label of the last of %i Pods: %s", async (count, isFound) => {
+  // A busy machine must not reach the hint's time limit.
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal);
+  onTestFinished(() => timeout.mockRestore());
+  const pods = many('Pod', count);
+  Object.assign(pods.at(-1)!.metadata, { labels: { app: 'checkout' } });
+  const { kubeconfig } = await startFakeCluster(pods, {}, ({ searchParams }) =>
+    searchParams.has('labelSelector')
+      ? [200, { kind: 'PodList', metadata: { resourceVersion: '1' }, items: [] }]
+      : undefined,
+  );
+  const args = ['get', 'pods', '-l', 'app=chekout', `--kubeconfig=${kubeconfig}`];
+  const command = startCommand(args, { isTerminal: true });
+  await command.ended;
+  expect(command.stderr()).not.toContain('could not be read');
+  expect(command.stderr().includes('checkout'), command.stderr()).toBe(isFound);
+});
+
 it.each(['continue: ', 'GET /api/v1/pods?continue='])(
   'a refused hover on "%sTOKEN" waits for Refresh, but the Token tab asks again',
   async (before) => {
@@ -199,6 +221,14 @@ describe('a token without a prefix', () => {
     expect(markdown).toContain('Still valid');
     expect(markdown).not.toContain('Only the revision');
     expect(lists).toEqual(expected);
+  });
+
+  it('names a failure that is no refusal, and tries nothing after it', async () => {
+    const { hoverToken, lists } = await connect([], { nodes: 400 });
+    const markdown = await hoverToken(`continue: ${tokenAfter('gone')}`);
+    expect(markdown).toContain('nodes fails');
+    expect(markdown).not.toContain('Refresh');
+    expect(lists).toEqual(['default/pods', '/nodes']);
   });
 
   it('has its revision checked if the user may list only Pods', async () => {
