@@ -1,30 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { TOOLS } from '#cli/mcp/tools';
 import { requestParams } from '#protocol/lsp';
-import { tokenAt } from '../../fault/sweep/contextCluster';
 import { allCommands } from '../../fault/sweep/sweep';
 import { BUDGETS } from './budgets';
-import { FakeShop } from './fakeShop';
-import { expectWithinBudget, usePerformer, type LoggedRequest } from './perform';
-import { ROLES } from './shop';
+import { testBudgets } from './testBudgets';
 
-const perform = usePerformer();
-
-describe.each(ROLES)('the %s stays within the budget', (role) => {
-  it.each(BUDGETS.map((each) => [each.action, each] as const))('%s', async (_, budget) => {
-    const shop = new FakeShop(role);
-    const log: LoggedRequest[] = [];
-    const shown = await perform(budget, {
-      token: tokenAt('db-1\0'),
-      reply({ url: uri = '', headers }, isCounted) {
-        const reply = shop.reply(new URL(uri, 'http://127.0.0.1'));
-        if (isCounted) log.push({ ...reply, uri, userAgent: headers['user-agent'] });
-        return Promise.resolve(reply);
-      },
-    });
-    expectWithinBudget(budget, role, shown, log);
-  });
-});
+// The other roles are in footprint.slow.test.ts.
+testBudgets(['tenant']);
 
 const requests = (names: string): string[] => names.split(' ').map((name) => `etcdList/${name}`);
 

@@ -1,0 +1,3 @@
+import { testBudgets } from './testBudgets';
+
+testBudgets(['viewer', 'admin']);
