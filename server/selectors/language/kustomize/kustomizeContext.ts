@@ -122,6 +122,8 @@ function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolea
 export class KustomizeContext {
   private readonly folders = new Map<string, Promise<Folder>>();
   private readonly charts = new Map<string, Promise<boolean>>();
+  /** The last result of `overlaysNear`, which costs a pass over the whole index. */
+  private near: { base: Overlays; key: string; all: Overlays } | undefined;
 
   constructor(
     private readonly signal: AbortSignal = new AbortController().signal,
@@ -140,7 +142,10 @@ export class KustomizeContext {
   }
 
   /** The kustomizations of the index, and those on the disk that may build these files. */
-  async overlaysNear(paths: readonly string[], { overlays }: ObjectIndex): Promise<Overlays> {
+  async overlaysNear(
+    paths: readonly string[],
+    { overlays, version }: ObjectIndex,
+  ): Promise<Overlays> {
     const more = new Map<string, { readonly summary: FileSummary }>();
     for (const path of new Map(paths.map((each) => [dirname(each), each])).values()) {
       const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
@@ -150,7 +155,11 @@ export class KustomizeContext {
     if (more.size === 0) return overlays;
     // The index does not know which files these kustomizations use.
     overlays.readers?.read(ANY_FILE);
-    return new Overlays(new Map([...overlays.files, ...more]), overlays.readers);
+    const key = [version, ...more.keys()].join('\0');
+    if (this.near?.base === overlays && this.near.key === key) return this.near.all;
+    const all = new Overlays(new Map([...overlays.files, ...more]), overlays.readers);
+    this.near = { base: overlays, key, all };
+    return all;
   }
 
   /** Whether the build of a folder renders a Helm chart. */

@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { parseKustomization } from '#selectors/language/kustomize/kustomization';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
+import { write } from '../../../../support/overlayTrees';
 import { analyseYaml, marks } from './support';
 
 const deployment = (selector: string, labels = '{}'): string => `apiVersion: apps/v1
@@ -176,4 +177,21 @@ it('reads the namespace and templated labels of a kustomization, and its inline 
     hasUnknownSelectors: false,
     labels: [{ key: 'env', value: undefined, isInSelectors: true, isInTemplates: true }],
   });
+});
+
+it('joins the index with outer kustomizations once, until either differs', async () => {
+  const root = write({
+    'a/.git': '',
+    'a/kustomization.yaml': 'namespace: a',
+    'b/.git': '',
+    'b/kustomization.yaml': 'namespace: b',
+  });
+  const [context, index, other] = [new KustomizeContext(), new ObjectIndex(), new ObjectIndex()];
+  const near = (name: string, of = index) => context.overlaysNear([join(root, name)], of);
+  expect(await near('a/web.yaml')).toBe(await near('a/db.yaml'));
+  expect([...(await near('b/web.yaml')).byFolder.keys()]).toEqual([join(root, 'b')]);
+  for (const [name, each] of Object.entries({ 'b/web.yaml': index, 'b/db.yaml': other })) {
+    each.set(join(root, name), { objects: [], editedKeys: ['app'] });
+    expect((await near(name, each)).files.has(join(root, name))).toBe(true);
+  }
 });
