@@ -133,7 +133,7 @@ function keyProblem(
     );
   }
   return new ConnectionConfigError(
-    `The client key cannot be read: ${tlsReason(error) ?? errorText(error)}.`,
+    `The client key cannot be read: it is damaged, or not a supported PEM key (${tlsReason(error) ?? errorText(error)}).`,
     error,
     'key',
   );

@@ -396,7 +396,19 @@ describe('TLS', () => {
       () => ({ clientKey: read(files.encryptedClientKey), passphrase: 'guess' }),
       /passphrase does not open/,
     ],
-    ['no key at all', () => ({ clientKey: utf8('nonsense') }), /key cannot be read/],
+    [
+      'no key at all',
+      () => ({ clientKey: utf8('nonsense') }),
+      /key cannot be read: it is damaged, or not a supported PEM key \([a-z ]+\)/,
+    ],
+    [
+      'a damaged certificate',
+      () => ({
+        clientKey: read(files.clientKey),
+        clientCertificate: utf8('-----BEGIN CERTIFICATE-----\n'),
+      }),
+      /cannot be used: [a-z ]+\. Check/,
+    ],
     [
       'the key of another certificate',
       () => ({ clientKey: read(files.serverKey) }),

@@ -1,6 +1,7 @@
 /** TLS with the libraries of Node.js and of Electron. Only OpenSSL runs here; BoringSSL's texts are recorded. */
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -125,6 +126,15 @@ describe('a TLS error', () => {
     expect(commandError(boringSsl('10000410', 'SSLV3_ALERT_HANDSHAKE_FAILURE'))).toMatch(
       /\(sslv3 alert handshake failure\).*--cert and --key.*or has an unsupported key/,
     );
+  });
+
+  it('is no network failure if BoringSSL cannot check a name constraint', () => {
+    expect(commandError('unsupported name constraint type')).toMatch(/TLS .*name constraint/);
+  });
+
+  it('from a plain HTTP server does not make the doctor ask for https://', async () => {
+    const address = `127.0.0.1:${await listen(createServer())}`;
+    expect(await diagnose(address, false)).toMatch(/^HTTP\/2: not supported .*Check the port/);
   });
 
   it.each(['certificate has expired', 'tlsv1 alert internal error', 'error: a:b:c:NO_SUCH_KEY'])(
