@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Page } from 'playwright-core';
 import type { CodeServer, Folder, FolderOptions } from './codeServer';
 import { killAll } from '../../support/processes';
+import { newestVSCode } from '../codeServers.mjs';
 import { OUR_PAGES } from './focus';
 import { VSCodeWindow } from './vscodeWindow';
 import { until } from './waiting';
@@ -112,6 +113,11 @@ export class Workbench extends VSCodeWindow {
     await this.palette('Developer: Reload Window');
     await loaded;
     await this.ready();
+    // An older code-server has no setting for its grace time, and may keep the old host for hours.
+    if (this.server.address.version !== newestVSCode) {
+      const hosts = this.server.processes('--type=extensionHost');
+      await killAll(hosts.filter(({ pid }) => old.includes(pid)));
+    }
     await until('the end of the old processes', () =>
       this.server.windowPids().every((pid) => !old.includes(pid)),
     );
