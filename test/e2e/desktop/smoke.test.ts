@@ -32,15 +32,16 @@ async function restart(): Promise<void> {
   app.context().setDefaultTimeout(patienceMs);
   code = new VSCodeWindow(await app.firstWindow({ timeout: patienceMs }), out);
   await code.page.setViewportSize({ width: 1280, height: 800 });
-  await code.ready();
+  await code.ready().finally(() => code.takeScreenshot('start'));
 }
 
 beforeAll(async () => {
   const settings = { ...quietSettings, ...tlsSettings(), 'files.autoSave': 'afterDelay' };
   writeFiles(home, { 'user-data/User/settings.json': JSON.stringify(settings) });
   writeFiles(join(home, 'smoke'), smokeFiles);
-  // Windows looks for this folder in each home.
-  mkdirSync(join(home, 'AppData', 'Roaming'), { recursive: true });
+  // Windows looks for these folders in each home.
+  for (const name of ['Local', 'Roaming'])
+    mkdirSync(join(home, 'AppData', name), { recursive: true });
   const install = [cli, ...profile, '--install-extension', join(out, 'extension.vsix')];
   execSync(install.map((word) => `"${word}"`).join(' '), { env });
   await restart();
