@@ -1,4 +1,5 @@
 /** Opens a connection: configuration in, the read-only interface out. */
+import { isIP } from 'node:net';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { systemClock, type Clock } from '#common/clock';
 import { silentLog, type Log } from '#common/log';
@@ -129,9 +130,25 @@ function checkAuth(
 
 /** Builds gRPC's TLS credentials. Throws a `ConnectionConfigError` that names the part at fault, never a secret. */
 function channelCredentials(tls: TlsConfig): ChannelCredentials {
-  return credentials.createFromSecureContext(secureContext(tls), {
+  const secure = credentials.createFromSecureContext(secureContext(tls), {
     rejectUnauthorized: tls.skipVerify !== true,
     // A name mismatch is reported through this callback even when authority is not checked.
     ...(tls.skipVerify === true && { checkServerIdentity: () => undefined }),
   });
+  omitAddressFromHandshake(secure);
+  return secure;
+}
+
+/**
+ * Stops grpc-js from sending an IP address as the server's name (SNI), which Node.js 26 refuses. The
+ * certificate is still checked against the address. There is no option, so this uses a private field.
+ */
+function omitAddressFromHandshake(secure: ChannelCredentials): void {
+  const create = secure._createSecureConnector.bind(secure);
+  secure._createSecureConnector = (...args) => {
+    const connector = create(...args);
+    const options = Reflect.get(connector, 'connectionOptions') as { servername?: string };
+    if (isIP(options.servername ?? '') !== 0) delete options.servername;
+    return connector;
+  };
 }

@@ -323,6 +323,17 @@ describe('TLS', () => {
     expect(error.message).toMatch(/etcd\.example/);
   });
 
+  it('checks an IP address that is given as the name', async () => {
+    const endpoint = await secureEtcd(false);
+    const tls = { rootCertificate: read(files.ca) };
+    expect(await count(endpoint, { ...tls, serverName: '127.0.0.1' })).toBe(5n);
+    const error = await failure({
+      endpoints: [endpoint],
+      tls: { ...tls, serverName: '127.0.0.2' },
+    });
+    expect(error.fault).toBe('wrongServerName');
+  });
+
   it('skips verification only with skipVerify', async () => {
     const endpoint = await secureEtcd(false);
     expect(await count(endpoint, { skipVerify: true })).toBe(5n);

@@ -145,6 +145,32 @@ describe('a TLS error', () => {
   );
 });
 
+describe("the server's name in the handshake", () => {
+  it.each([
+    [{}, []],
+    [{ serverName: '::1' }, []],
+    [{ serverName: 'etcd' }, ['etcd']],
+    [{ serverName: '10.0.0.1.example' }, ['10.0.0.1.example']],
+  ])('is never an IP address: %j', async (override, expected) => {
+    const names = new Set<string>();
+    const address = await serve('P-256', {
+      SNICallback: (name, done) => {
+        names.add(name);
+        done(null);
+      },
+    });
+    const reader = connect({
+      endpoints: [address],
+      tls: { skipVerify: true, ...override },
+      connectTimeoutMs: 60_000,
+    });
+    onTestFinished(() => reader.close());
+    // The server is no etcd.
+    await expect(reader.range({ key: Uint8Array.of(1) })).rejects.toThrow();
+    expect([...names]).toEqual(expected);
+  });
+});
+
 describe('signature algorithms', () => {
   /** The handshake passed, and the server is no etcd. */
   const PAST_TLS = /^gRPC: /;
