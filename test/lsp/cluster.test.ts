@@ -397,6 +397,9 @@ describe('hovers and counts', () => {
 
 describe('asking once', () => {
   const API = service('api', { tier: 'api' });
+  const BUDGET = object('policy/v1 PodDisruptionBudget', 'api', {
+    selector: { matchLabels: { tier: 'api' } },
+  });
   const COUNT = '3 of 5 Pods in shop';
   const tenant = () => ({ namespaces: 403, deployments: 403, services: 403 });
 
@@ -422,6 +425,17 @@ describe('asking once', () => {
     await all.open('api.yaml', API);
     return { ...all, showsLenses, later };
   }
+
+  it.each([
+    ['refused', true, { services: 403 }, API],
+    ['skipped', true, tenant(), BUDGET],
+    ['failed', false, { services: 500 }, API],
+  ])('names Refresh in the warning about a %s list: %s', async (_, isNamed, failures, manifest) => {
+    const { open, shows } = await editor(SHOP, { failures });
+    await open('api.yaml', manifest);
+    const [found] = await shows('api.yaml', 'not-checked');
+    expect(found?.message).toMatch(isNamed ? /press Refresh/ : /Cluster: prod\.$/);
+  });
 
   it('reads only Pods where Deployments and Services are refused, unless the user asks', async () => {
     const { client, lists, showsLenses, later, save } = await withService(tenant());

@@ -10,7 +10,6 @@ import { projectProblems } from '#selectors/checks/project/projectFile';
 import { localPath } from '#common/localPath';
 import type { Edit, Span } from '#common/sourceText/span';
 import { chosenLevel, type Diagnostic, type CodeAction } from '#selectors/language/diagnostics';
-import { shownMessage } from '#selectors/language/firstSentence';
 import { ignoreAction, withoutIgnored } from '#selectors/language/ignoreComments';
 import type { Builds } from '#selectors/language/kustomize/builds';
 import { similarLabelFixes } from '#selectors/language/stored/similarLabels';
@@ -18,7 +17,7 @@ import { narrowestAt } from '#selectors/language/manifest/selectorInfo';
 import type { SelectorInfo } from '#selectors/language/model';
 import { copyChoices } from '#selectors/language/selectors/copySelector';
 import { commands } from '#protocol/names';
-import { SOURCE } from './diagnosticsPublisher';
+import { editorMessage, SOURCE } from './diagnosticsPublisher';
 import { diagnosticsAt, touches } from './documentDiagnostics';
 import type { SeveritiesOf } from './projectSettings';
 import { currentResult, rangeOf } from './queryFeatures';
@@ -103,7 +102,7 @@ function fixActions(
   found: Diagnostic,
   fixes: readonly CodeAction[],
 ): LspCodeAction[] {
-  const shown = shownMessage(found, document.getText());
+  const shown = editorMessage(found, document);
   // Those of the editor's diagnostics that stand for `found`.
   const diagnostics = context.diagnostics.filter(
     ({ source, code, message }) => source === SOURCE && code === found.code && message === shown,

@@ -25,6 +25,7 @@ import {
 import { ruleOf } from '#selectors/language/rules';
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { StoredLabels } from '#selectors/language/stored/storedLabels';
+import { ASK_AGAIN } from '../failures';
 import type { AnalysisCache } from './analysisCache';
 import { documentDiagnostics, FIRST_CHARACTER } from './documentDiagnostics';
 import { locationOf } from './goToSelected';
@@ -181,6 +182,12 @@ const severityNumbers: Readonly<Record<DiagnosticLevel, DiagnosticSeverity>> = {
 
 const TAGS = { unnecessary: DiagnosticTag.Unnecessary, deprecated: DiagnosticTag.Deprecated };
 
+/** Words a diagnostic for the editor, where saving again does not repeat a refused read. */
+export function editorMessage(found: Diagnostic, document: TextDocument): string {
+  const message = shownMessage(found, document.getText());
+  return found.lacksPermission ? `${message} ${ASK_AGAIN}` : message;
+}
+
 function diagnosticOf(
   document: TextDocument,
   found: Diagnostic,
@@ -192,7 +199,7 @@ function diagnosticOf(
     severity: severityNumbers[severity],
     code: found.code,
     source: SOURCE,
-    message: shownMessage(found, document.getText()),
+    message: editorMessage(found, document),
     ...(found.related && {
       relatedInformation: found.related.map((place) => ({
         location: locationOf(place, document.uri, found.cluster),

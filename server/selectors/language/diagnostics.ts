@@ -40,6 +40,8 @@ export interface Diagnostic {
   readonly omission?: Omission;
   /** The cluster whose objects show it. */
   readonly cluster?: string;
+  /** It reports a gap that a missing permission caused. */
+  readonly lacksPermission?: boolean;
 }
 
 /** Marks a diagnostic about something missing. A patch may leave it out, and Kustomize may add labels. */

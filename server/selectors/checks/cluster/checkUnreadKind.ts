@@ -19,7 +19,8 @@ export function checkUnreadKind(stored: StoredObjects, object: ObjectSummary): D
   if (unread === undefined) return [];
   const message = `This ${kind} was not compared with the stored ${resource}, since ${WHY_UNREAD[unread.reason]}.`;
   const found = diagnostic('not-checked', message, span);
-  return [shiftDiagnostic({ ...found, severity: 'warning' }, offset)];
+  const lacksPermission = unread.reason === 'forbidden' || unread.reason === 'skipped';
+  return [shiftDiagnostic({ ...found, severity: 'warning', lacksPermission }, offset)];
 }
 
 const UNRELATED_TO_SERVICES =
