@@ -125,7 +125,7 @@ export function smokeTests({ workbench, restart, readClipboard }: Launcher): voi
     await panel.connect('Demo cluster');
     await panel.run({ labels: 'app=nginx', limit: '10' });
     await panel.totalsSay(/^10 Pods took 7 requests/);
-    await panel.region('Page sizes').locator('rect').first().waitFor();
+    await panel.region('Page sizes').locator('rect[class]:visible').first().waitFor();
   });
 
   it('opens a terminal in which etcd-list prints its help', async () => {
