@@ -77,7 +77,9 @@ const onCluster = (release: string): Options => ({
 });
 
 /** What the API server's release does not change: kubeconfigs, kustomize, our requests, and a second front end. */
-const sameOnEveryRelease = ['test/cluster/{contexts,footprint,kustomize,sourcesInEditor}.test.ts'];
+const sameOnEveryRelease = [
+  'test/cluster/{changedKubeconfig,contexts,footprint,kustomize,sourcesInEditor}.test.ts',
+];
 
 /** Needs the newest API server, for RangeStream. */
 const receipts = 'test/drill/receipts.test.ts';

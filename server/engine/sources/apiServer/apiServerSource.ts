@@ -3,7 +3,13 @@ import { definitionName } from '#engine/lists/targets/matchDefinitions';
 import { refusingFalseReplies } from './apiPath';
 import { MeasuredStore } from './apiServerStore';
 import { ContextClient, type ClientOptions } from './client/contextClient';
-import { AllNamespacesError, ClusterError, isRefusal, StatusError } from './client/errors';
+import {
+  AllNamespacesError,
+  ClusterError,
+  KubeconfigGoneError,
+  isRefusal,
+  StatusError,
+} from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { onOneServer, startCounting, type UnknownCost } from './serverCost';
 import type { Clock } from '#common/clock';
@@ -73,13 +79,7 @@ const CANNOT = {
 
 const NOT_COUNTED: UnknownCost = { unknown: 'the counters were not read' };
 
-export type ServerClient = Pick<ContextClient, 'get' | 'close'> &
-  Partial<
-    Pick<
-      ContextClient,
-      'name' | 'server' | 'namespace' | 'readContext' | 'pinned' | 'requireSameCluster'
-    >
-  >;
+export type ServerClient = Pick<ContextClient, 'get' | 'close'> & Partial<ContextClient>;
 
 export function openContextSource(name: string, options: ClientOptions): ApiServerSource {
   const onNewCredentials = (): void => source.refusals.forget();
@@ -103,7 +103,7 @@ export class ApiServerSource implements Source {
   readonly servedBuiltIns = new Set<string>();
   /** Called after each request that was not cancelled, with its error if it failed. */
   onRequestEnded: (error?: unknown) => void = () => undefined;
-  readonly refusals = new Refusals();
+  readonly refusals = new Refusals(() => this.client.checkCredentials?.());
   private readonly isAutomatic: boolean = false;
   private version: ServerDescription | undefined;
   private readonly keyCounts: CountingServer['keyCounts'] = new Map();
@@ -308,6 +308,7 @@ export class ApiServerSource implements Source {
   }
 
   isTransient(error: unknown): boolean {
+    if (error instanceof KubeconfigGoneError) return true;
     if (error instanceof StatusError) return error.status === 429 || error.status >= 500;
     if (!(error instanceof ClusterError) || error.duringLogin) return false;
     return error.kind === 'unreachable' || error.kind === 'timeout';

@@ -7,10 +7,14 @@ export class Refusals {
   onForgotten: () => void = () => undefined;
   private readonly byPath = new Map<string, StatusError>();
 
+  /** `beforeRead` may call `forget`. */
+  constructor(private readonly beforeRead?: () => Promise<void> | undefined) {}
+
   /** Wraps `get` to learn from its replies. An automatic read of a refused path fails without a request. */
   track(get: GetPath, isAutomatic: boolean): GetPath {
-    const { byPath, forget } = this;
+    const { byPath, forget, beforeRead } = this;
     return async function* (url, options) {
+      await beforeRead?.();
       // Watching and listing are separate permissions.
       if (options?.onStream) {
         yield* get(url, options);

@@ -3,6 +3,7 @@ import { decodedText } from '#common/decodedText';
 import { MIN_BUSY_BYTES } from '#common/silence';
 import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
+import { tlsFault } from '#engine/etcd/tlsErrors';
 import type { FoundContexts } from '#protocol/contexts';
 import { StartedPrograms, SharedWork, type Call, type ServerCallOptions } from './call';
 import type { ContextSettings } from './contextSettings';
@@ -10,6 +11,7 @@ import { Deadline } from './deadline';
 import {
   bothFailed,
   ClusterError,
+  KubeconfigGoneError,
   NeedsAcceptError,
   NeedsKubectlError,
   StatusError,
@@ -155,6 +157,8 @@ export class ContextClient {
   private kubectlWorks = false;
   private directWorks = false;
   private keepsKuberc = false;
+  private wasForbidden = false;
+  private credentials: string | undefined;
   private contextName: string | undefined;
   private serverUrl: string | undefined;
   private contextNamespace: string | undefined;
@@ -205,7 +209,17 @@ export class ContextClient {
 
   /** Throws `KubeconfigChangedError` if another program would not find our cluster under this name. */
   async requireSameCluster(): Promise<void> {
-    if (this.name !== undefined) await this.pinned.requireSameCluster(this.name, this.options);
+    if (this.name !== undefined) await this.pinned.check(this.name, this.options);
+  }
+
+  /** After a 403, drops the login if our user's stored credentials have changed and can be read. */
+  async checkCredentials(): Promise<void> {
+    if (!this.wasForbidden || this.name === undefined) return;
+    const now = await this.pinned.check(this.name, this.options).catch(() => undefined);
+    if (now?.credentials === undefined || now.credentials === this.credentials) return;
+    this.credentials = now.credentials;
+    this.http?.close();
+    this.options.onNewCredentials?.();
   }
 
   /** Implements `GetPath`. */
@@ -248,6 +262,7 @@ export class ContextClient {
       }
     } catch (error) {
       if (error instanceof StatusError) error.kubeconfig = this.options.kubeconfig;
+      this.wasForbidden ||= error instanceof StatusError && error.status === 403;
       const context = this.name === undefined ? 'the current context' : `context ${this.name}`;
       throw call.explain(error, cellText(`${path.replace(/\?.*/s, '')} in ${context}`));
     } finally {
@@ -269,6 +284,12 @@ export class ContextClient {
       this.directWorks = true;
       return;
     } catch (error) {
+      // A cluster that was made again fails the TLS handshake, and never answers 401.
+      if (error instanceof ClusterError && tlsFault(String(error.cause)) !== undefined) {
+        await this.requireSameCluster().catch((change: unknown) => {
+          if (!(change instanceof KubeconfigGoneError)) throw change;
+        });
+      }
       if (!(error instanceof NeedsKubectlError)) throw error;
       direct = error;
     }
@@ -296,10 +317,11 @@ export class ContextClient {
     if (config.contexts.has(CURRENT_CONTEXT)) this.contextName ??= CURRENT_CONTEXT;
     this.contextName ??= config.currentContext || undefined;
     if (this.contextName === undefined) throw missingContext(config);
-    const namespace = await this.pinned.pin(this.contextName, config, options.signal);
+    const pin = await this.pinned.pin(this.contextName, config, options.signal);
     if (!config.contexts.has(this.contextName)) throw missingContext(config, this.contextName);
-    this.contextNamespace ??= namespace;
-    const settings = contextSettings(config, this.contextName, options.env);
+    this.contextNamespace ??= pin.namespace;
+    this.credentials = pin.credentials;
+    const settings = contextSettings(config, this.contextName, options.env, pin.authority);
     this.serverUrl = settings.cluster.server;
     if (settings.user.exec && this.keepsKuberc) {
       throw new NeedsKubectlError('only kubectl can apply the credentialPluginPolicy of kuberc');
@@ -321,7 +343,7 @@ export class ContextClient {
       onStream();
     }
     const target = this.target ?? (await this.targeting.join(call));
-    await this.pinned.requireSameCluster(target.context, call.programs.options);
+    await this.pinned.check(target.context, call.programs.options);
     const { canPrompt, showLogin } = this.options;
     // We cannot see when kubectl's login ends, so only wait if somebody can cancel.
     const wait = new LoginWait(showLogin, () => {
@@ -333,7 +355,7 @@ export class ContextClient {
       for await (const piece of getRaw(target, path, options, onWarning)) {
         wait.end();
         // The file may have changed while kubectl started.
-        if (isFirst) await this.pinned.requireSameCluster(target.context, options);
+        if (isFirst) await this.pinned.check(target.context, options);
         isFirst = false;
         yield piece;
       }

@@ -1,8 +1,10 @@
 /** The cluster and user of a context. A setting that is not listed here leaves the context to kubectl. */
-import { isAbsolute, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import * as v from 'valibot';
 import { readSmallFile } from '#common/smallFile';
 import { cellText } from '#common/text/escape';
+import type { JsonValue } from '#engine/kube/decode/jsonValue';
+import { textAt } from '#engine/lists/targets/jsonFields';
 import { environmentProxy } from './environmentProxy';
 import { NeedsKubectlError } from './errors';
 import type { Entry, Kubeconfig } from './kubeconfig';
@@ -62,6 +64,8 @@ const UserFields = v.strictObject({
   extensions,
 });
 
+const CREDENTIAL_FILES = ['tokenFile', 'client-certificate', 'client-key'];
+
 export type ClusterSettings = v.InferOutput<typeof ClusterFields>;
 export type PluginSettings = v.InferOutput<typeof PluginFields>;
 export type UserSettings = v.InferOutput<typeof UserFields>;
@@ -76,11 +80,12 @@ export interface ContextSettings {
   readonly user: UserSettings;
 }
 
-/** Reads a context's cluster, user and proxy from the kubeconfig. Throws `NeedsKubectlError`. */
+/** Reads a context's cluster, user and proxy from the kubeconfig, but trusts `authority`. Throws `NeedsKubectlError`. */
 export function contextSettings(
   config: Kubeconfig,
   name: string,
   env: ProgramEnvironment,
+  authority = '',
 ): ContextSettings {
   const context = parseEntry(ContextFields, config.contexts.get(name), `context ${name}`).fields;
   const { fields, folder } = parseEntry(
@@ -88,8 +93,9 @@ export function contextSettings(
     config.clusters.get(context.cluster),
     `cluster ${context.cluster}`,
   );
-  const ca = inFolder(folder, fields['certificate-authority']);
+  const ca = authority ? '' : inFolder(folder, fields['certificate-authority']);
   const cluster = { ...fields, 'certificate-authority': ca };
+  if (authority) cluster['certificate-authority-data'] = btoa(authority);
   const proxyUrl = findProxy(cluster, env);
   const user = userSettings(config, context.user);
   // Like kubectl, send no credentials in plain text.
@@ -103,25 +109,51 @@ export function contextNamespace(config: Kubeconfig, name: string): string | und
   return result.success ? result.output.namespace : undefined;
 }
 
-/** The settings that decide who gets a context's credentials. Undefined if it has no cluster. */
-export async function clusterIdentity(
-  { contexts, clusters }: Kubeconfig,
+export interface ContextIdentity {
+  /** The address, proxy and TLS settings. */
+  readonly cluster: object;
+  /** In PEM. Empty if there is none, and undefined if its file is missing or empty. */
+  readonly authority: string | undefined;
+  readonly user: { readonly name: string; readonly path: string };
+  /** The files that define the context, its cluster and its user. */
+  readonly paths: readonly string[];
+  /** The user's settings and the content of their files. Undefined if any is missing. */
+  readonly credentials: string | undefined;
+}
+
+/** Reads whose credentials a context sends, and who gets them. Undefined if it has no cluster. */
+export async function contextIdentity(
+  { contexts, clusters, users }: Kubeconfig,
   name: string,
   signal: AbortSignal,
-): Promise<object | undefined> {
-  const context = v.safeParse(v.object({ cluster: text }), contexts.get(name)?.fields);
-  const entry = context.success ? clusters.get(context.output.cluster) : undefined;
-  const cluster = v.safeParse(IdentityFields, entry?.fields);
-  if (entry === undefined || !cluster.success) return undefined;
+): Promise<ContextIdentity | undefined> {
+  const context = contexts.get(name);
+  const names = v.safeParse(v.object({ cluster: text, user: text }), context?.fields);
+  if (context === undefined || !names.success) return undefined;
+  const entry = clusters.get(names.output.cluster);
+  const parsed = v.safeParse(IdentityFields, entry?.fields);
+  if (entry === undefined || !parsed.success) return undefined;
   const {
-    'certificate-authority': file,
+    'certificate-authority': ca,
     'certificate-authority-data': data,
-    ...others
-  } = cluster.output;
-  // Compare the content: a cluster that is made again writes its new CA to the same path.
-  const bytes = await readSmallFile(inFolder(entry.folder, file), { signal }).catch(() => file);
-  signal.throwIfAborted();
-  return { ...others, authority: data + Buffer.from(bytes).toString('base64') };
+    ...cluster
+  } = parsed.output;
+  const read = async (from: string, file: string): Promise<string | undefined> => {
+    const bytes = await readSmallFile(inFolder(dirname(from), file), { signal }).catch(() => '');
+    signal.throwIfAborted();
+    return Buffer.from(bytes).toString('latin1') || undefined;
+  };
+  const { fields, path = context.path } = users.get(names.output.user) ?? {};
+  const files = CREDENTIAL_FILES.map((key) => textAt(fields as JsonValue, key)).filter(Boolean);
+  const stored = [fields, ...(await Promise.all(files.map((file) => read(path, file))))];
+  return {
+    cluster,
+    // Read the content: a cluster that is made again writes its new CA to the same path.
+    authority: ca ? await read(entry.path, ca) : Buffer.from(data, 'base64').toString('latin1'),
+    user: { name: names.output.user, path },
+    paths: [context.path, entry.path, path],
+    credentials: stored.includes(undefined) ? undefined : JSON.stringify(stored),
+  };
 }
 
 function userSettings({ users }: Kubeconfig, name: string): UserSettings {
@@ -153,7 +185,7 @@ function parseEntry<Schema extends v.GenericSchema>(
 ): { fields: v.InferOutput<Schema>; folder: string } {
   if (entry === undefined) throw new NeedsKubectlError(`the kubeconfig has no ${cellText(what)}`);
   const result = v.safeParse(schema, entry.fields);
-  if (result.success) return { fields: result.output, folder: entry.folder };
+  if (result.success) return { fields: result.output, folder: dirname(entry.path) };
   const field = v.getDotPath(result.issues[0]) ?? 'settings';
   throw new NeedsKubectlError(cellText(`only kubectl can read the ${field} of ${what}`));
 }

@@ -79,10 +79,13 @@ export class KubeconfigFileError extends ClusterError {
   override readonly kind = 'config';
 }
 
-/** The kubeconfig no longer shows that the context has the cluster that we connected to. */
+/** The kubeconfig no longer shows that the context has the cluster and user that we connected with. */
 export class KubeconfigChangedError extends ClusterError {
   override readonly kind = 'config';
 }
+
+/** One of the context's files is missing, empty or unreadable, as it is while a program writes it. */
+export class KubeconfigGoneError extends KubeconfigChangedError {}
 
 export class LoginCancelledError extends ClusterError {}
 

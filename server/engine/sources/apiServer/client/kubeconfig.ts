@@ -3,7 +3,7 @@
  * it fails on a repeated name, starts WSL, and falls back to localhost:8080.
  */
 import { existsSync, statSync } from 'node:fs';
-import { delimiter, dirname, resolve } from 'node:path';
+import { delimiter } from 'node:path';
 import * as v from 'valibot';
 import { decodeText } from '#common/decodedText';
 import { kubeFolderPaths } from '#common/kubeFolder';
@@ -18,13 +18,15 @@ export type KubeconfigSource = Pick<KubectlOptions, 'env' | 'signal' | 'kubeconf
 
 export interface Entry {
   readonly fields: unknown;
-  /** Relative paths start here. */
-  readonly folder: string;
+  /** The file that defines it. */
+  readonly path: string;
 }
 
 export interface Kubeconfig {
   /** Where we looked. These files need not exist. */
   readonly paths: readonly string[];
+  /** The paths that have any entry. */
+  readonly filled: Set<string>;
   /** Empty if there is none. */
   currentContext: string;
   readonly contexts: Map<string, Entry>;
@@ -55,6 +57,7 @@ export async function loadKubeconfig(
 ): Promise<Kubeconfig> {
   const config: Kubeconfig = {
     paths: kubeconfigPaths(source),
+    filled: new Set(),
     currentContext: '',
     contexts: new Map(),
     clusters: new Map(),
@@ -62,12 +65,12 @@ export async function loadKubeconfig(
   };
   for (const path of config.paths.filter(existsSync)) {
     const file = await readKubeconfigFile(path, source.signal, parsed);
-    const folder = dirname(resolve(path));
     config.currentContext ||= file['current-context'];
     for (const kind of ['context', 'cluster', 'user'] as const) {
       const merged = config[`${kind}s`];
       for (const entry of file[`${kind}s`]) {
-        if (!merged.has(entry.name)) merged.set(entry.name, { fields: entry[kind] ?? {}, folder });
+        config.filled.add(path);
+        if (!merged.has(entry.name)) merged.set(entry.name, { fields: entry[kind] ?? {}, path });
       }
     }
   }

@@ -1,18 +1,22 @@
 /**
  * A kubeconfig may change while we use it. Its new credentials are then only for the cluster that
- * it names now, so each context is pinned to the cluster and namespace that it had at first.
+ * it names now, so each context is pinned to the cluster, user and namespace that it had at first.
  */
+import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { cellText } from '#common/text/escape';
-import { ClusterError, KubeconfigChangedError } from './errors';
+import type { ContextIdentity } from './contextSettings';
+import { ClusterError, KubeconfigChangedError, KubeconfigGoneError } from './errors';
 import type { Kubeconfig, KubeconfigSource, ParsedFiles } from './kubeconfig';
+
+type Pin = ContextIdentity & { readonly namespace: string | undefined };
 
 export class PinnedKubeconfig {
   private readonly files: ParsedFiles = new Map();
-  private readonly pins = new Map<string, { cluster: object; namespace: string | undefined }>();
+  private readonly pins = new Map<string, Pin>();
 
   /**
-   * Reads the files as they are now. For a pinned context, an unreadable file counts as changed:
+   * Reads the files as they are now. For a pinned context, an unreadable file counts as gone:
    * otherwise we would fall back to kubectl, which might find another cluster in it.
    */
   async load(context: string | undefined, options: KubeconfigSource): Promise<Kubeconfig> {
@@ -20,32 +24,59 @@ export class PinnedKubeconfig {
     return loadKubeconfig(options, this.files).catch((error: unknown) => {
       const isPinned = context !== undefined && this.pins.has(context);
       throw isPinned && error instanceof ClusterError
-        ? new KubeconfigChangedError(error.message)
+        ? new KubeconfigGoneError(error.message)
         : error;
     });
   }
 
-  /** Returns the context's first namespace. Throws `KubeconfigChangedError` if its cluster has changed. */
-  async pin(context: string, config: Kubeconfig, signal: AbortSignal): Promise<string | undefined> {
-    const { clusterIdentity, contextNamespace } = await import('./contextSettings');
-    const cluster = await clusterIdentity(config, context, signal);
+  /** Returns the context as it was at first, with its credentials of now. Throws `KubeconfigChangedError`. */
+  async pin(context: string, config: Kubeconfig, signal: AbortSignal): Promise<Partial<Pin>> {
+    const { contextIdentity, contextNamespace } = await import('./contextSettings');
+    const now = await contextIdentity(config, context, signal);
     const first = this.pins.get(context);
     if (first === undefined) {
       const namespace = contextNamespace(config, context);
-      if (cluster !== undefined) this.pins.set(context, { cluster, namespace });
-      return namespace;
+      if (now !== undefined) this.pins.set(context, { ...now, namespace });
+      return { ...now, namespace };
     }
-    if (isDeepStrictEqual(cluster, first.cluster)) return first.namespace;
-    const files = cellText(config.paths.join(', ') || 'the kubeconfig');
-    const change = cluster
-      ? `in ${files} may now be another cluster: its address, certificate authority, proxy or TLS settings changed`
-      : `or its cluster is no longer in ${files}`;
-    throw new KubeconfigChangedError(`context ${cellText(context)} ${change}`);
+    const change = describeChange(first, now);
+    if (change === undefined) return { ...first, credentials: now?.credentials };
+    const files = config.paths.join(', ') || 'the kubeconfig';
+    let gone = first.paths.find((path) => !config.filled.has(path));
+    if (now && !describeChange(first, { ...now, authority: now.authority ?? first.authority }))
+      gone ??= `the certificate authority of context ${context}`;
+    if (gone) throw new KubeconfigGoneError(`${cellText(gone)} is missing or empty`);
+    throw new KubeconfigChangedError(cellText(`context ${context} in ${files} ${change}`));
   }
 
-  /** Throws `KubeconfigChangedError`. A context that only kubectl knows has no pin, and passes. */
-  async requireSameCluster(context: string, options: KubeconfigSource): Promise<void> {
-    if (!this.pins.has(context)) return;
-    await this.pin(context, await this.load(context, options), options.signal);
+  /** Reads the files, and checks them as `pin` does. A context that only kubectl knows has no pin, and passes. */
+  async check(context: string, options: KubeconfigSource): Promise<Partial<Pin>> {
+    if (!this.pins.has(context)) return {};
+    return this.pin(context, await this.load(context, options), options.signal);
+  }
+
+  /** Equal for two connections to the same cluster, whoever their users are. */
+  fingerprint(context: string): string | undefined {
+    const pin = this.pins.get(context);
+    const text = pin && JSON.stringify([pin.cluster, certificates(pin)]);
+    return text && createHash('sha256').update(text).digest('hex');
   }
 }
+
+function describeChange(first: Pin, now: ContextIdentity | undefined): string | undefined {
+  if (now === undefined) return 'no longer exists, or has no cluster';
+  const isTrusted = first.authority === now.authority || trusts(now, first) || trusts(first, now);
+  if (!isTrusted || !isDeepStrictEqual(now.cluster, first.cluster))
+    return 'may now be another cluster: its address, certificate authority, proxy or TLS settings changed';
+  if (isDeepStrictEqual(now.user, first.user)) return undefined;
+  return `now has another user: "${now.user.name}" of ${now.user.path}`;
+}
+
+/** Whether the first has all authorities of the second. Sharing one, such as a company's root, proves nothing. */
+function trusts(bundle: ContextIdentity, part: ContextIdentity): boolean {
+  const all = new Set(certificates(bundle));
+  return certificates(part)?.every((each) => all.has(each)) === true;
+}
+
+const certificates = ({ authority = '' }: ContextIdentity): string[] | null =>
+  authority.replace(/\s/g, '').match(/(?<=BEGINCERTIFICATE-----)[^-]+/g);

@@ -4,6 +4,7 @@ import type { Clock } from '#common/clock';
 import { SharedWork, type Call, type StartedPrograms } from './call';
 import type { ContextSettings } from './contextSettings';
 import type { Deadline } from './deadline';
+import { KubeconfigGoneError } from './errors';
 import type { KubectlOptions } from './kubectl';
 import { logIn, sameCredentials, type Login } from './login';
 import { LoginWait, type ShowLogin } from './loginWait';
@@ -22,7 +23,7 @@ export interface SharedLoginOptions {
   readonly clock: Clock;
 }
 
-/** Reads the kubeconfig again. Throws if the context's cluster has changed. */
+/** Reads the kubeconfig again. Throws if the context's cluster or user has changed. */
 export type ReadSettings = (options: KubectlOptions) => Promise<ContextSettings>;
 
 export class SharedLogin {
@@ -100,7 +101,10 @@ export class SharedLogin {
     this.close();
     this.failure = undefined;
     this.hasMessage = false;
-    this.settings = await this.readSettings(options);
+    this.settings = await this.readSettings(options).catch((error: unknown) => {
+      if (error instanceof KubeconfigGoneError) return this.settings;
+      throw error;
+    });
     const wait = new LoginWait(showLogin, () => {
       if (this.options.limitsLogin === true) return;
       this.hasMessage = true;

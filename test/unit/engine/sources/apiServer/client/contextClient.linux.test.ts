@@ -15,6 +15,7 @@ import {
   findContexts,
   type ClientOptions,
 } from '#engine/sources/apiServer/client/contextClient';
+import { openContextSource } from '#engine/sources/apiServer/apiServerSource';
 import { Deadline } from '#engine/sources/apiServer/client/deadline';
 import type { GetOptions } from '#engine/sources/apiServer/client/kubectl';
 import {
@@ -923,8 +924,9 @@ describe('over TLS', () => {
         () => change(renewed, { 'tls-server-name': 'other.test' }),
         () => change(renewed, { 'insecure-skip-tls-verify': true }),
         () => [change(renewed), write('.kube/ca', readFileSync(certificates.wrongCa, 'utf8'))],
-        () => writeFileSync(file, 'contexts: ['),
-        () => rmSync(file),
+        () => change(renewed, { 'certificate-authority': undefined }),
+        () => change(renewed, { server: `${url}/other`, 'certificate-authority': 'missing' }),
+        () => writeFileSync(file, 'contexts: [{name: other}]'),
       ]) {
         edit();
         await expect(get()).rejects.toThrow(KubeconfigChangedError);
@@ -936,6 +938,122 @@ describe('over TLS', () => {
         extensions: [{ name: 'info', extension: { updated: 'today' } }],
       });
       expect(await get()).toBe('ok');
+    });
+
+    it.each<[string, (file: string) => unknown]>([
+      ['the file is missing', (file) => rmSync(file)],
+      ['the file is empty', (file) => writeFileSync(file, '')],
+      ['the file is half written', (file) => writeFileSync(file, 'contexts: [')],
+      ["only the authority's file is missing", () => undefined],
+    ])('logs in with its last settings if %s, but starts no new client', async (_, edit) => {
+      write('.kube/token', 'old');
+      const { file } = await start({ tokenFile: 'token' });
+      const client = connectTo('prod', options());
+      await expect(text(client.get('/api'))).rejects.toMatchObject({ status: 401 });
+      write('.kube/token', 'new');
+      rmSync(join(home, '.kube/ca'));
+      edit(file);
+      expect(await text(client.get('/api'))).toBe('ok');
+      await expect(open({ pinned: client.pinned })()).rejects.toThrow(KubeconfigChangedError);
+    });
+
+    const pem = (...paths: string[]) => paths.map((path) => readFileSync(path, 'utf8')).join('');
+    const { ca, wrongCa, clientCert } = certificates;
+
+    it.each([
+      [
+        'accepts an authority with other line ends',
+        pem(ca),
+        `# ours\n${pem(ca).replaceAll('\n', '\r\n')}`,
+        /^ok$/,
+      ],
+      ['accepts a second authority', pem(ca), pem(wrongCa, ca), /^ok$/],
+      ['accepts a bundle that lost an authority', pem(wrongCa, ca), pem(ca), /^ok$/],
+      [
+        'refuses a bundle that only shares an authority',
+        pem(ca, wrongCa),
+        pem(clientCert, wrongCa),
+        /another cluster/,
+      ],
+    ])('%s', async (_, before, after, expected) => {
+      const { change } = await start();
+      write('.kube/ca', before);
+      const get = open();
+      await expect(get()).rejects.toMatchObject({ status: 401 });
+      write('.kube/ca', after);
+      change(renewed);
+      expect(await get().catch(String)).toMatch(expected);
+    });
+
+    it("blames a changed kubeconfig for a plugin's failed handshake, but not a missing one", async () => {
+      plugin(renewed);
+      const { file, change } = await start({ exec });
+      write('.kube/ca', pem(wrongCa));
+      const get = open();
+      await expect(get()).rejects.toThrow("check the cluster's certificate-authority");
+      rmSync(file);
+      await expect(get()).rejects.toThrow("check the cluster's certificate-authority");
+      change({ exec }, { 'certificate-authority': ca });
+      await expect(get()).rejects.toThrow('may now be another cluster');
+    });
+
+    /** Reads `/api` once, and gets a 403. Each later read returns its token, or its error. */
+    async function startForbidden(user: object) {
+      const { url, requests } = await serveTls(user, ({ headers }, response, count) =>
+        response.writeHead(count === 1 ? 403 : 200).end(headers.authorization),
+      );
+      const source = openContextSource('prod', options());
+      onTestFinished(() => source.close());
+      const read = (from = source) => text(from.getter(options().signal)('/api')).catch(String);
+      expect(await read()).toContain('403');
+      expect(requests).toHaveLength(1);
+      const change = (next: object, server = url) =>
+        useConfig({ server, 'certificate-authority': ca }, next);
+      return { url, change, read, readUnasked: () => read(source.automatic()) };
+    }
+
+    it.each<[string, object, object]>([
+      ['token', old, renewed],
+      ['token in the same file', { tokenFile: 'token' }, { tokenFile: 'token' }],
+      ['plugin', old, { exec }],
+    ])('repeats a forbidden read only with a new %s', async (_, before, after) => {
+      plugin(renewed);
+      write('.kube/token', 'old');
+      const { change, readUnasked } = await startForbidden(before);
+      expect(await readUnasked()).toContain('403');
+      write('.kube/token', 'new');
+      change(after);
+      expect(await readUnasked()).toBe('Bearer new');
+    });
+
+    it('keeps its login after a 403 unless it can read a new one, and starts no plugin', async () => {
+      const logins = plugin(old);
+      const { url, change, read } = await startForbidden({ exec });
+      for (const edit of [
+        () => change({ exec }),
+        () => change({ tokenFile: 'missing' }),
+        () => change({ tokenFile: write('empty', '') }),
+        () => change(renewed, `${url}/other`),
+        () => rmSync(change(renewed)),
+      ]) {
+        edit();
+        expect(await read()).toBe('Bearer old');
+      }
+      expect(logins()).toHaveLength(1);
+    });
+
+    it('repeats a forbidden read through kubectl once for new credentials', async () => {
+      const refuse = 'echo "Error from server (Forbidden): no" >&2; exit 1';
+      const calls = script('bin/kubectl', `${CONFIG_VIEW}\n${refuse}`);
+      const { change } = await start(needsKubectl);
+      const get = openContextSource('prod', options()).automatic().getter(options().signal);
+      const counts: number[] = [];
+      for (const user of [old, old, renewed, renewed]) {
+        change({ ...needsKubectl, ...user });
+        await expect(text(get('/api'))).rejects.toMatchObject({ status: 403 });
+        counts.push(calls().filter((call) => call.includes('--raw')).length);
+      }
+      expect(counts).toEqual([1, 1, 2, 2]);
     });
 
     it("does not send another cluster's token file when its own has expired", async () => {
