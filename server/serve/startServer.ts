@@ -37,7 +37,10 @@ export async function startServer(options: ServeOptions): Promise<RunningServer>
       // The API server's text does not say which of our options helps.
       const { failure, text } = describeFailure(error, options.remedies);
       if (failure.code === 'unreadable' && failure.upstream !== undefined) reply.warn(text);
-      reply.fail(toStatusError(error, options.remedies));
+      const status = toStatusError(error, options.remedies);
+      // kubectl shows a failed discovery as "unknown", but prints each distinct warning once.
+      if (status.code === 500 && /^\/apis?(?:\?|$)/.test(message.url ?? '')) reply.warn(text);
+      reply.fail(status);
     }
   };
   const { cert, key } = createCertificate(HOST);

@@ -29,6 +29,7 @@ export type ListNotice =
   /** A field selector names the namespace of a list that may have several pages (rule N1). */
   | { readonly kind: 'namespaceField'; readonly namespace: string }
   | CostlyWalk
+  | { readonly kind: 'snapshotReplaced' }
   | { readonly kind: 'shardIgnored' }
   /** The prefix is itself a key, with none below it. */
   | { readonly kind: 'prefixIsKey' }

@@ -48,6 +48,8 @@ export interface ListConnection {
   readonly definitions: Map<string, CustomDefinition>;
   /** Optional built-in resources that this cluster serves. */
   readonly servedBuiltIns: Set<string>;
+  /** Whether another file now has the path of the open snapshot. */
+  readonly isReplaced?: (() => Promise<boolean>) | undefined;
 }
 
 export interface PrepareOptions {
@@ -76,6 +78,8 @@ export async function prepareList(
   options: PrepareOptions,
 ): Promise<PreparedList> {
   checkListRequest(request);
+  if (request.continueToken === '' && (await connection.isReplaced?.()))
+    options.notice({ kind: 'snapshotReplaced' });
   const found = await findTarget(request, connection, options);
   // A search counts the objects that it cannot decrypt, and returns none of them.
   const needsContent = options.needsContent === true && !request.contains;

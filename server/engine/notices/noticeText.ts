@@ -43,6 +43,8 @@ export function noticeText(notice: ListNotice, advice: NoticeAdvice): string {
       return namespaceFieldText(notice.namespace);
     case 'shardIgnored':
       return 'the API server did not confirm the shard, so these may be the objects of all shards: it needs the gate ShardedListAndWatch, which is on since Kubernetes 1.38';
+    case 'snapshotReplaced':
+      return 'the snapshot file was replaced after it was opened, and this list shows the old one: to read the new one, open it again, or run the command again';
     case 'costlyWalk':
       return costlyWalkText(notice, advice);
     case 'prefixIsKey':

@@ -75,7 +75,7 @@ async function openSnapshotSource(
   const reader = await openSnapshot(path, { ...how, clock });
   const features = createFeatureChecker(clock, log);
   return etcdSource(
-    { reader, root, encryption, features, snapshot: reader.health },
+    { reader, root, encryption, features, snapshot: reader.health, isReplaced: reader.isReplaced },
     {
       changes: 'a snapshot does not change',
       watchCache: 'a snapshot does not change, so it cannot be watched',

@@ -9,12 +9,12 @@ const NO_CHANGES = 'a past revision does not change';
 
 /** A view of etcd in which `revision` is the latest one. It shares the connection of `reader`. */
 export function sourceAtRevision(
-  { reader, root, encryption, features }: EtcdAccess,
+  { reader, root, encryption, features, isReplaced }: EtcdAccess,
   revision: bigint,
   cannot: Cannot,
 ): EtcdSource {
   return etcdSource(
-    { reader: readerAtRevision(reader, revision), root, encryption, features },
+    { reader: readerAtRevision(reader, revision), root, encryption, features, isReplaced },
     { ...cannot, changes: NO_CHANGES, watchCache: NO_CHANGES },
   );
 }

@@ -29,10 +29,13 @@ const OTHER_FILES = [
 
 type Unpacking = Pick<ReadState, 'signal' | 'onProgress'>;
 
-/** Opens the database in a file, folder or archive. Closing the returned descriptor also frees an unpacked copy. */
-export async function openDataFile(path: string, how: Unpacking): Promise<number> {
+export function findDataFile(path: string): string {
   if (path === '-' && !existsSync(path)) throw new BoltError(NOT_A_FILE);
-  const file = statSync(path).isDirectory() ? findInFolder(path) : path;
+  return statSync(path).isDirectory() ? findInFolder(path) : path;
+}
+
+/** Opens the database in a file or archive. Closing the returned descriptor also frees an unpacked copy. */
+export async function openDataFile(file: string, how: Unpacking): Promise<number> {
   // Opening a pipe would block until it has a writer.
   if (!statSync(file).isFile()) throw new BoltError(NOT_A_FILE);
   const head = await takeHead(createReadStream(file));

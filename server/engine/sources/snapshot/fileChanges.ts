@@ -1,5 +1,6 @@
 /** Notices that `cp` or `scp` wrote other data into an open file, which our index no longer fits. */
-import { fstatSync } from 'node:fs';
+import { fstatSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import type { BoltFile } from './boltFile';
 import { HASH_BYTES, readBytes, SECTOR_BYTES } from './findDamage';
 import { pagesFrom, revisionPages, revisionsOn, type DataFile } from './history';
@@ -14,6 +15,16 @@ export function sameFileCheck(fd: number, { pageSize, size }: BoltFile): () => b
   const tail = (): Buffer => readBytes(fd, size - HASH_BYTES, HASH_BYTES);
   const opened = { head: head(), tail: tail() };
   return () => head().equals(opened.head) && tail().equals(opened.tail);
+}
+
+/** Returns a test of whether another file has taken the path, while `fd` still has the old data. */
+export function replacementCheck(path: string, fd: number): () => Promise<boolean> {
+  const opened = statSync(path);
+  const isUnpacked = fstatSync(fd).ino !== opened.ino;
+  return async () => {
+    const { ino, size } = await stat(path).catch(() => opened);
+    return ino !== opened.ino || (isUnpacked && size !== opened.size);
+  };
 }
 
 /** Returns a test of whether a data file still has our last write. A running etcd may add to it meanwhile. */

@@ -6,9 +6,9 @@ import { UnpackLimitError } from '#common/unpackLimit';
 import { ZipError } from '#common/zipEntries';
 import type { SnapshotHealth } from '#protocol/snapshotHealth';
 import { BoltFile } from './boltFile';
-import { openDataFile } from './dataFile';
+import { findDataFile, openDataFile } from './dataFile';
 import { BoltError, SnapshotFileError, UnusableSnapshotError } from './errors';
-import { FILE_CHANGED, sameFileCheck } from './fileChanges';
+import { FILE_CHANGED, replacementCheck, sameFileCheck } from './fileChanges';
 import { findDamage, HASH_BYTES, SECTOR_BYTES, WRONG_HASH } from './findDamage';
 import { SnapshotReader } from './snapshotReader';
 import { readState, type ReadState, type StoredState } from './storedState';
@@ -29,11 +29,13 @@ export async function openSnapshot(path: string, how: OpenSnapshot): Promise<Sna
 }
 
 async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReader> {
-  const fd = await openDataFile(path, how);
+  const found = findDataFile(path);
+  const fd = await openDataFile(found, how);
   try {
     const { size: fileSize } = fstatSync(fd);
     const file = new BoltFile(fd, fileSize);
     const isSameFile = sameFileCheck(fd, file);
+    const checks = { isSameFile, isReplaced: replacementCheck(found, fd) };
     const { fileDamage, state } = await checkAndIndex(fd, file, how);
     // A file that is cut off has no hash either, but may have been a snapshot.
     const tailBytes = fileSize < file.neededBytes ? undefined : fileSize % SECTOR_BYTES;
@@ -67,7 +69,7 @@ async function indexFile(path: string, how: OpenSnapshot): Promise<SnapshotReade
     const size = fileSize > file.neededBytes + HASH_BYTES ? file.neededBytes : fileSize;
     const { byteBudget, clock } = how;
     const name = basename(path);
-    return new SnapshotReader({ fd, name, size, state, health, isSameFile, byteBudget, clock });
+    return new SnapshotReader({ fd, name, size, state, health, ...checks, byteBudget, clock });
   } catch (error) {
     closeSync(fd);
     throw error;

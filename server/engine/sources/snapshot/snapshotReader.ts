@@ -50,6 +50,7 @@ export interface SnapshotSource {
   readonly byteBudget: number;
   readonly clock: Clock;
   readonly isSameFile: () => boolean;
+  readonly isReplaced: () => Promise<boolean>;
 }
 
 export class SnapshotReader implements EtcdReader {
@@ -58,6 +59,7 @@ export class SnapshotReader implements EtcdReader {
   readonly serializable = false;
   readonly byteBudget: number;
   readonly health: SnapshotHealth;
+  readonly isReplaced = (): Promise<boolean> => this.source.isReplaced();
 
   private readonly turns: Turns;
   private readonly isSameHistory?: () => boolean;

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { systemClock } from '#common/clock';
@@ -72,6 +73,16 @@ it.each<[string, Buffer, (path: string) => void]>([
   change(path);
   expect((await reader.range(ALL)).kvs).toHaveLength(2);
   expect((await history(reader)).map(({ revision }) => revision)).toEqual([2n, 3n]);
+  expect(await reader.isReplaced()).toBe(false);
+});
+
+it('notices an overwritten archive, but not a touched one', async () => {
+  const path = temporaryFile(gzipSync(saved));
+  const reader = await open(path);
+  utimesSync(path, 1, 1);
+  expect(await reader.isReplaced()).toBe(false);
+  writeFileSync(path, gzipSync(withHash(grown)));
+  expect(await reader.isReplaced()).toBe(true);
 });
 
 it.each([
