@@ -60,6 +60,7 @@ export class WorkspaceObjects {
   setSaved(path: string, summary: FileSummary | undefined): void {
     if (isKustomization(path)) this.kustomize = new KustomizeContext();
     this.index.touchPatch(path);
+    if (summary === undefined) this.index.touchUnindexed(path);
     if (summary && !this.firstRead.has(path)) this.firstRead.set(path, labelsByObject(summary));
     const current = this.open.has(path) ? this.index.summaryOf(path) : summary;
     this.index.set(path, this.withFormerLabels(path, current));

@@ -94,7 +94,7 @@ export class ObjectIndex {
       this.readers?.write([WHOLE_INDEX]);
     }
     if (before !== undefined) this.remove(path, before);
-    if (kept !== undefined) this.add(path, kept);
+    if (kept !== undefined) this.add(path, kept, isMove ? before : undefined);
     const keys = [path, ...this.written.keys(), ...(this.knownOverlays?.forgetEdits(path) ?? [])];
     for (const [key, size] of this.written)
       if (size !== roughSize(this.groupAt(key) ?? NONE)) keys.push(`size ${key}`);
@@ -111,6 +111,13 @@ export class ObjectIndex {
     this.readers?.write(builders);
     this.version++;
     return true;
+  }
+
+  /** Call it when a file without a summary changes, since a check may have read it from the disk. */
+  touchUnindexed(path: string): void {
+    if (this.readers?.has(path) !== true) return;
+    this.readers.write([path]);
+    this.version++;
   }
 
   summaryOf(path: string): FileSummary | undefined {
@@ -205,11 +212,12 @@ export class ObjectIndex {
     }
   }
 
-  private add(path: string, summary: FileSummary): void {
+  private add(path: string, summary: FileSummary, beforeMove?: IndexedFile): void {
     const add = this.recording(addTo);
-    const entries = summary.objects.map((object) => {
+    const entries = summary.objects.map((object, i) => {
       const entry = { path, folder: this.folderOf(path, object), object };
-      const keys = this.keysOf(entry);
+      // Another label may be the rarest by now, but checks watch the group that they found it in.
+      const keys = beforeMove?.entries[i]?.[1] ?? this.keysOf(entry);
       for (const key of keys) add(this.byKey, key, entry);
       return [entry, keys] as const;
     });

@@ -33,6 +33,10 @@ export class Readers {
     cached(this.byKey, kept, () => new Set<string>()).add(this.current.reader);
   }
 
+  has(key: string): boolean {
+    return this.byKey.has(key);
+  }
+
   write(keys: readonly string[], how: 'changed' | 'moved' = 'changed'): void {
     const all = new Set([ANY_FILE, ...keys]);
     for (const key of all) {

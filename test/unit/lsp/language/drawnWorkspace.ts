@@ -43,7 +43,7 @@ const MONITORING = 'monitoring.coreos.com/v1';
 
 type Kind = (metadata: Metadata, labels: Labels) => string;
 
-const budget: Kind = (it, matchLabels) =>
+export const budget: Kind = (it, matchLabels) =>
   manifest('policy/v1', 'PodDisruptionBudget', it, { minAvailable: 1, selector: { matchLabels } });
 
 const OTHER_KINDS: readonly Kind[] = [

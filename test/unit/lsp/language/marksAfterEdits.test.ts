@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import { MAX_KEYS } from '#selectors/language/across/readers';
 import { bySize } from '../../../support/testSize';
 import {
+  budget,
   deployment,
   drawnFiles,
   drawnStep,
@@ -81,6 +82,7 @@ describe('an edit checks only the closed files that it can affect', () => {
   test.each<[Step, string[]]>([
     [['comment', 'orders/base/app.yaml'], []],
     [['comment', 'orders/prod/kustomization.yaml'], []],
+    [['write', 'orders/base/main.o'], []],
     [['comment', 'billing/base/app.yaml'], ['billing/base/service.yaml']],
     [
       ['relabel', 'orders/base/app.yaml', 'x'],
@@ -165,6 +167,25 @@ describe('an edit updates the marks of another file', () => {
       },
       [],
       ['write', 'prod/kustomization.yaml', overlay('ordres')],
+    ],
+    [
+      'a budget that overlaps with one that has moved before',
+      {
+        'a.yaml': budget({ name: 'a' }, { tier: 'front', app: 'orders', zone: 'x' }),
+        'b.yaml': budget({ name: 'b' }, { tier: 'front' }),
+        'pods.yaml': pods('orders'),
+      },
+      [['comment', 'a.yaml']],
+      ['type', 'a.yaml', budget({ name: 'a' }, { tier: 'front', app: 'orders' })],
+    ],
+    [
+      'a kustomization whose missing resource turns out to have no selector',
+      {
+        'kustomization.yaml':
+          'resources: [a.yaml]\ncommonLabels: {app.kubernetes.io/version: 1.2.3}',
+      },
+      [],
+      ['write', 'a.yaml', yamlOf({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } })],
     ],
   ])('%s', async (_, files, earlier, step) => {
     const editor = await start(files);
