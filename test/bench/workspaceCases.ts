@@ -17,7 +17,8 @@ export const WORKSPACE_HEAD = [
   'case',
   'start',
   'letter in a comment',
-  'letter in a label',
+  'first letter in a label',
+  'later letter',
   'new `main.o`',
   'checkout',
   'peak MB',
@@ -131,6 +132,7 @@ async function measureServer(build: string, root: string, paths: string[]): Prom
     const start = await costOf(() => open(typedIn), 1);
     const comment = await costOf(() => typeAfter('# note'));
     if (marked.size > 0) throw new Error('a correct file has a mark');
+    const first = await costOf(() => typeAfter('team: shop'), 1);
     const label = await costOf(() => typeAfter('team: shop'));
     if (!marked.has(uriOf(selecting))) throw new Error('the closed Service has no mark');
     const event = await costOf(() => addLine([join(root, 'main.o')], FileChangeType.Created));
@@ -140,7 +142,7 @@ async function measureServer(build: string, root: string, paths: string[]): Prom
     const checked = await rpc.sendRequest<CheckedWorkspace>('etcdList/checkWorkspace', null);
     if (checked.files !== paths.length || checked.skipped.length > 0)
       throw new Error('the server has not checked all files');
-    const small = [comment, label, event].map((seconds) => seconds.toFixed(3));
+    const small = [comment, first, label, event].map((seconds) => seconds.toFixed(3));
     return [start.toFixed(1), ...small, checkout.toFixed(1), ((peakKiB * 1024) / 1e6).toFixed(0)];
   } finally {
     stop();
