@@ -96,7 +96,7 @@ export function activate(context: ExtensionContext): void {
   const access = editorAccess(status);
   const comparison = new WaysComparison(extension, { lsp, access });
   const recent = new RecentTree(context.workspaceState);
-  const largeReads = new LargeReads(status);
+  const largeReads = new LargeReads();
   const panel = new ListPanel(extension, {
     lsp,
     status,

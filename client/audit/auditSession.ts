@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { window, type Uri } from 'vscode';
 import { auditTitle } from '#common/auditNames';
 import { readPageFiles, savedPageHtml } from '#common/savedPage';
+import { takeHandle } from '#protocol/handle';
 import {
   AuditAction,
   TimeRange,
@@ -20,7 +21,7 @@ import { DEMO } from '../connections/knownSource';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { ListPanel } from '../panel/listPanel';
-import { canRun, type EditorAccess } from '../queries/access';
+import { askForHandle, type EditorAccess } from '../queries/access';
 import type { ResultDocuments } from '../queries/resultDocuments';
 import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab, type ReportWork } from '../reports/reportSession';
@@ -127,7 +128,8 @@ export class AuditSession extends ReportSession<AuditPageReport> {
   ): Promise<AuditPageReport> {
     const { lsp, connections } = this.setup;
     const open = source !== null && connections.isOpen(source) ? source : null;
-    const params = { paths: this.logs, range, source: open, anonymize };
+    const handle = open ? takeHandle(this.setup.access.facts().status) : undefined;
+    const params = { paths: this.logs, range, source: open, anonymize, handle };
     return followRun(
       lsp.auditProgress,
       ({ text }) => progress(text),
@@ -185,7 +187,8 @@ export class AuditSession extends ReportSession<AuditPageReport> {
     const { connections, access, panel } = this.setup;
     const source = this.cluster();
     if (source !== null) await connections.ensureOpen(source);
-    if (await canRun(access)) panel.runQuery({ query, follow: false, onEnd: () => undefined });
+    const handle = await askForHandle(access);
+    if (handle) panel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
   }
 
   private async export(shown: AuditPageReport): Promise<void> {

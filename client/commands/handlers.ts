@@ -1,5 +1,6 @@
 /** Command handlers. Each delegates to one service. */
 import { env, window } from 'vscode';
+import { takeHandle } from '#protocol/handle';
 import { HistoryEntry } from '#protocol/model';
 import * as names from '#protocol/names';
 import { fits } from '#protocol/schema';
@@ -56,11 +57,12 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.revealValues]: (argument) => objects.reveal(argument),
     [commands.toggleManagedFields]: (argument) => objects.toggleManagedFields(argument),
     [commands.followLink]: (document, name) => {
-      const query = objects.linkedQuery(document, name, status.status);
-      panel.runQuery({ query, follow: false, isLink: true, onEnd: () => undefined });
+      const link = objects.linkedQuery(document, name);
+      panel.runQuery({ ...link, follow: false, isLink: true, onEnd: () => undefined });
     },
     [commands.showHistory]: (argument) => historyView.show(objects.historySubject(argument)),
-    [commands.showRecovery]: (argument) => showRecovery(lsp, objects, argument),
+    [commands.showRecovery]: (argument) =>
+      showRecovery(lsp, objects, argument, takeHandle(status.status)),
     [commands.openChange]: (row) => historyView.open(row),
     [commands.copySelector]: async (text) => {
       if (typeof text === 'string') await copyToClipboard(text, 'the selector');

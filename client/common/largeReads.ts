@@ -1,15 +1,17 @@
-import type { StatusStore } from '../status/statusStore';
+import type { ConnectionHandle } from '#protocol/handle';
 import { confirmed } from './notices';
 
 /** Asks before a large read of the panel or a query file, once for each connection and resource. */
 export class LargeReads {
   private readonly agreed = new Set<string>();
 
-  constructor(private readonly store: Pick<StatusStore, 'status'>) {}
-
-  async confirm(text: string, resource: string, afterDialog?: () => void): Promise<boolean> {
-    const { status } = this.store;
-    const key = `${status.state === 'connected' ? status.connectionNumber : ''} ${resource.trim()}`;
+  async confirm(
+    text: string,
+    resource: string,
+    { number }: ConnectionHandle,
+    afterDialog?: () => void,
+  ): Promise<boolean> {
+    const key = `${number} ${resource.trim()}`;
     if (this.agreed.has(key)) return true;
     const question = `${text} If you agree, you will not be asked again for ${resource.trim()} on this connection.`;
     const isAgreed = await confirmed(question, 'Read everything').finally(afterDialog);

@@ -2,6 +2,7 @@
 import { arrivingText } from '#common/text/arrivingText';
 import { plainText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
+import { isStillOpen, type ConnectionHandle } from '#protocol/handle';
 import {
   CompareAction,
   wayTitles,
@@ -15,7 +16,7 @@ import { queryText } from '#protocol/queryText';
 import { fits } from '#protocol/schema';
 import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
-import { canRun, type EditorAccess } from '../queries/access';
+import { askForHandle, type EditorAccess } from '../queries/access';
 import { followRun } from '../reports/followRun';
 import { ReportSession, type ReportTab } from '../reports/reportSession';
 
@@ -25,8 +26,7 @@ export interface CompareSetup {
 }
 
 export class CompareSession extends ReportSession<CompareReport> {
-  /** Identifies the connection that the estimate is about. */
-  private estimatedOn = '';
+  private estimatedOn: ConnectionHandle | undefined;
 
   constructor(
     private readonly params: CompareParams,
@@ -40,43 +40,38 @@ export class CompareSession extends ReportSession<CompareReport> {
 
   refresh(): Promise<void> {
     return this.run('Estimating what the comparison would read…', async ({ token, show }) => {
-      const open = (await canRun(this.setup.access)) ? this.connectionId() : undefined;
-      if (open === undefined) throw refused('Connect to etcd, then compare again.');
+      const handle = await askForHandle(this.setup.access);
+      if (!handle) throw refused('Connect to etcd, then compare again.');
       show(null);
-      const forecast = await this.setup.lsp.request('etcdList/forecastWays', this.params, token);
+      const params = { ...this.params, handle };
+      const forecast = await this.setup.lsp.request('etcdList/forecastWays', params, token);
       if (token.isCancellationRequested) return;
-      this.estimatedOn = open;
+      this.estimatedOn = handle;
       show({ forecast });
     });
   }
 
   protected async act(message: unknown): Promise<void> {
     if (!fits(CompareAction, message)) return;
-    const { report } = this;
+    const { report, estimatedOn: handle } = this;
     if (message.kind === 'decline') this.tab.close();
     // The user agreed to read the etcd that the page names, and no other.
-    else if (this.connectionId() !== this.estimatedOn) await this.refresh();
-    else if (report !== null && report.result === undefined) await this.compare(report);
+    else if (!handle || !isStillOpen(handle, this.setup.access.facts().status))
+      await this.refresh();
+    else if (report !== null && report.result === undefined) await this.compare(report, handle);
   }
 
-  private compare(question: CompareReport): Promise<void> {
+  private compare(question: CompareReport, handle: ConnectionHandle): Promise<void> {
     const { lsp } = this.setup;
     return this.run('Comparing…', async ({ token, progress, show }) => {
       const result = await followRun(
         lsp.compareProgress,
         (step) => progress(progressText(step, question.forecast)),
-        (runId) => lsp.request('etcdList/compareWays', { ...this.params, runId }, token),
+        (runId) => lsp.request('etcdList/compareWays', { ...this.params, runId, handle }, token),
       );
       show({ ...question, result });
       if (result.failure !== undefined) throw new FailureError(result.failure);
     });
-  }
-
-  private connectionId(): string | undefined {
-    const { status } = this.setup.access.facts();
-    if (status.state !== 'connected') return undefined;
-    // The numbers start again when the language server restarts.
-    return `${status.connectionNumber} ${status.name}`;
   }
 }
 

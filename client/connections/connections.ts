@@ -1,6 +1,7 @@
 /** Connects, disconnects and remembers; the language server holds the connection itself. */
 import type { CancellationToken } from 'vscode';
 import { plainText } from '#common/text/escape';
+import { takeHandle, type ConnectionHandle } from '#protocol/handle';
 import { FailureError, type Failure } from '#protocol/errors';
 import type { DiagnosedEndpoint } from '#protocol/connections';
 import type { ConnectionStatus } from '#protocol/status';
@@ -169,8 +170,8 @@ export class Connections {
    * For an action that needs this source. Asks before it stops work on another one. Throws a failure
    * if it does not connect, with the code `cancelled` if the user declines.
    */
-  async ensureOpen(source: SourceId, token?: CancellationToken): Promise<void> {
-    if (this.isOpen(source)) return;
+  async ensureOpen(source: SourceId, token?: CancellationToken): Promise<ConnectionHandle> {
+    if (this.isOpen(source)) return takeHandle(this.status);
     await this.requireKnown(source);
     const { status } = this;
     const isBusy =
@@ -180,7 +181,8 @@ export class Connections {
       if (!agreed) throw cancelledFailure(`Still connected to "${plainText(status.name)}".`);
     }
     const opened = await this.open(source, undefined, token);
-    if (opened.state === 'connected' && sameSource(opened.source, source)) return;
+    if (opened.state === 'connected' && sameSource(opened.source, source))
+      return takeHandle(opened);
     const failure = opened.state === 'disconnected' ? opened.failure : undefined;
     throw failure ? new FailureError(failure) : cancelledFailure('Not connected.');
   }
@@ -315,7 +317,7 @@ export class Connections {
   }
 
   probe(): Promise<ConnectionStatus> {
-    return this.setup.lsp.request('etcdList/probe', null);
+    return this.setup.lsp.request('etcdList/probe', { handle: takeHandle(this.status) });
   }
 
   /** Reconnects after a server restart, if the user was connected. */

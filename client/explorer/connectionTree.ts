@@ -1,5 +1,6 @@
 /** The tree of connections. It never connects, and reads only the open source, while its rows are shown. */
 import { EventEmitter, type TreeDataProvider, type TreeItem } from 'vscode';
+import { isStillOpen, takeHandle, type ConnectionHandle } from '#protocol/handle';
 import { sameSource } from '#protocol/sources';
 import { disposeAll, type Subscription } from '../common/emitter';
 import type { Connections } from '../connections/connections';
@@ -28,7 +29,7 @@ export interface ConnectionTreeSetup {
 
 /** What a connection stores. While the read runs, `rows` is replaced as more is found. */
 interface StoredRead {
-  readonly connectionNumber: number | undefined;
+  readonly handle: ConnectionHandle;
   rows: Promise<ExplorerNode[]>;
   /** For the connection's tooltip. */
   note?: string;
@@ -64,7 +65,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const { status } = this.setup.status;
     // If the probe fails, the rows that are read next say why.
     if (status.state === 'connected' && status.source.kind === 'context')
-      await this.setup.lsp.request('etcdList/probe', null).catch(() => undefined);
+      await this.setup.lsp
+        .request('etcdList/probe', { handle: this.handle })
+        .catch(() => undefined);
     this.stored = undefined;
     this.changed.fire(undefined);
   }
@@ -75,7 +78,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
         return connectionItem(
           node,
           this.setup.connections.contexts.isPinned(node.source),
-          this.note,
+          this.current?.note,
         );
       case 'connect':
         return connectItem(node);
@@ -113,13 +116,13 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     disposeAll(this.subscriptions);
   }
 
-  private get connectionNumber(): number | undefined {
-    const { status } = this.setup.status;
-    return status.state === 'connected' ? status.connectionNumber : undefined;
+  private get handle(): ConnectionHandle {
+    return takeHandle(this.setup.status.status);
   }
 
-  private get note(): string | undefined {
-    return this.stored?.connectionNumber === this.connectionNumber ? this.stored?.note : undefined;
+  /** The last read, unless it is of an earlier connection. */
+  private get current(): StoredRead | undefined {
+    return isStillOpen(this.stored?.handle, this.setup.status.status) ? this.stored : undefined;
   }
 
   /** Waits for the contexts only where the welcome view would flash. */
@@ -139,7 +142,7 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     const { status, connections } = this.setup;
     const nodes = this.connectionNodes();
     const pinned = nodes.map(({ source }) => connections.contexts.isPinned(source));
-    const state = [this.connectionNumber, this.failure, status.current.trusted];
+    const state = [this.handle.number, this.failure, status.current.trusted];
     const roots = JSON.stringify([nodes, pinned, state]);
     if (roots === this.roots) return;
     this.roots = roots;
@@ -167,7 +170,10 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
       const rows = await read.rows;
       const isPartial = rows.some((row) => row.kind === 'message' && row.isBusy);
       if (!isPartial)
-        this.measure(rows.filter((row): row is StoredNode => row.kind === 'resource'));
+        this.measure(
+          rows.filter((row): row is StoredNode => row.kind === 'resource'),
+          read,
+        );
       return rows;
     } catch (error) {
       // Read again the next time the node is expanded.
@@ -178,11 +184,11 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
 
   /** Reads the stored resources once for each connection, until the view is refreshed. */
   private readStored(hasKeys: boolean): StoredRead {
-    const { connectionNumber, stored } = this;
-    if (stored && stored.connectionNumber === connectionNumber) return stored;
+    const { handle, current } = this;
+    if (current) return current;
     // VS Code draws nothing new until it has its first answer.
     let answer: ((rows: Promise<ExplorerNode[]>) => void) | undefined;
-    const read: StoredRead = { connectionNumber, rows: new Promise((done) => (answer = done)) };
+    const read: StoredRead = { handle, rows: new Promise((done) => (answer = done)) };
     const show = (rows: Promise<ExplorerNode[]>): void => {
       if (answer) answer(rows);
       else {
@@ -205,8 +211,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   }
 
   private async requestStored(read: StoredRead, hasKeys: boolean): Promise<ExplorerNode[]> {
-    const stored = await this.setup.lsp.request('etcdList/storedResources', null);
-    if (hasKeys && stored.length === 0) return this.keysBelow('');
+    const { handle } = read;
+    const stored = await this.setup.lsp.request('etcdList/storedResources', { handle });
+    if (hasKeys && stored.length === 0) return this.keysBelow('', handle);
     if (isUncounted(stored)) {
       read.note =
         "No counts: the API server's /metrics cannot be read, or has none yet. Refresh asks again.";
@@ -216,26 +223,26 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
     return hasKeys ? [...nodes, { kind: 'otherKeys' }] : nodes;
   }
 
-  private keysBelow(prefix: string): Promise<ExplorerNode[]> {
+  private keysBelow(prefix: string, handle = this.handle): Promise<ExplorerNode[]> {
     const { status } = this.setup.status;
     const isDamaged = status.state === 'connected' && status.damage !== undefined;
-    return this.setup.lsp.request('etcdList/keyLevel', { prefix }).then(
+    return this.setup.lsp.request('etcdList/keyLevel', { prefix, handle }).then(
       (level) => keyNodes(level, isDamaged),
       (error: unknown) => [{ kind: 'message', text: failureOfRequest(error).sentence }],
     );
   }
 
   /** Estimates the sizes of these rows from the top, and shows each. Ends with a refresh. */
-  private measure(nodes: readonly StoredNode[]): void {
-    const { stored } = this;
+  private measure(nodes: readonly StoredNode[], stored = this.stored): void {
+    const handle = stored?.handle ?? this.handle;
     const unsized = nodes.filter((node) => node.prefix !== '' && !this.measured.has(node));
     for (const node of unsized) this.measured.add(node);
     const waiting = unsized.values();
     const measureNext = async (): Promise<void> => {
       for (const node of waiting) {
         const { prefix } = node;
-        const { bytes } = await this.setup.lsp.request('etcdList/storedSize', { prefix });
-        if (this.stored !== stored || this.connectionNumber !== stored?.connectionNumber) return;
+        const { bytes } = await this.setup.lsp.request('etcdList/storedSize', { prefix, handle });
+        if (this.current !== stored) return;
         node.bytes = bytes;
         this.changed.fire(node);
       }
@@ -245,8 +252,9 @@ export class ConnectionTree implements TreeDataProvider<ExplorerNode> {
   }
 
   private async namespacesOf({ resource, prefix }: StoredNode): Promise<ExplorerNode[]> {
+    const { handle } = this;
     try {
-      const found = await this.setup.lsp.request('etcdList/storedNamespaces', { prefix });
+      const found = await this.setup.lsp.request('etcdList/storedNamespaces', { prefix, handle });
       const nodes = found.namespaces.map(({ namespace, keys }): StoredNode => ({
         kind: 'namespace',
         resource,

@@ -1,5 +1,6 @@
 /** The explorer in the activity bar: its views, and what their menus do. */
-import { env, window } from 'vscode';
+import { window } from 'vscode';
+import { takeHandle, type ConnectionHandle } from '#protocol/handle';
 import { SelectedObjects } from '#protocol/explorer';
 import { HistoryEntry, type ListQuery } from '#protocol/model';
 import { commands, views } from '#protocol/names';
@@ -11,7 +12,7 @@ import { refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 import type { HistoryView } from '../objects/historyView';
 import type { ListPanel } from '../panel/listPanel';
-import { canRun, type EditorAccess } from '../queries/access';
+import { askForHandle, type EditorAccess } from '../queries/access';
 import { copyText } from '../queries/copies';
 import { editorAccess } from '../queries/editorAccess';
 import type { StatusStore } from '../status/statusStore';
@@ -73,6 +74,7 @@ export class Explorer {
   handlers() {
     const row = (node: unknown): StoredNode =>
       withContextNamespace(storedNode(node), this.setup.status.status);
+    const handle = () => takeHandle(this.setup.status.status);
     return {
       [commands.refreshExplorer]: () => this.tree.refresh(),
       [commands.listStored]: (node: unknown) => this.list(row(node)),
@@ -86,13 +88,13 @@ export class Explorer {
       },
       [commands.copyStoredAsKubectl]: async (node: unknown) => {
         const request = { query: listOfNode(row(node)), continueOf: null, follow: true };
-        const text = await copyText(this.setup.lsp, request.query, request, 'kubectl', env.shell);
+        const text = await copyText(this.setup.lsp, request.query, request, 'kubectl', handle());
         await copyToClipboard(text, 'kubectl');
       },
       [commands.showDeleted]: (node: unknown) => {
         // A resource leaves the tree with its last object, so a connection's row searches all.
         const { resource = '', namespace = '' } = (node ?? {}) as Partial<StoredNode>;
-        return this.setup.historyView.show({ resource, namespace });
+        return this.setup.historyView.show({ resource, namespace, handle: handle() });
       },
       [commands.copyKeyPrefix]: (node: unknown) =>
         copyToClipboard(storedNode(node).prefix, 'the key prefix'),
@@ -103,9 +105,9 @@ export class Explorer {
     };
   }
 
-  private async run(query: ListQuery, follow = false): Promise<void> {
-    if (!(await canRun(this.access))) return;
-    this.setup.panel.runQuery({ query, follow, onEnd: () => undefined });
+  private async run(query: ListQuery, follow = false, opened?: ConnectionHandle): Promise<void> {
+    const handle = opened ?? (await askForHandle(this.access));
+    if (handle) this.setup.panel.runQuery({ handle, query, follow, onEnd: () => undefined });
   }
 
   /** Lists the resource of the object at the cursor, in its namespace. */
@@ -122,14 +124,13 @@ export class Explorer {
   private async runAgain(entry: HistoryEntry): Promise<void> {
     const { connections } = this.setup;
     const source = recordedSource(entry, connections.all());
-    if (source) await connections.ensureOpen(source);
-    await this.run(entry.query, entry.follow);
+    await this.run(entry.query, entry.follow, source && (await connections.ensureOpen(source)));
   }
 
   /** With a selector, only a list without a limit is streamed. */
   private async runDemoList(streams: boolean): Promise<void> {
-    await this.setup.connections.ensureOpen(DEMO.source);
-    await this.run(streams ? { ...DEMO_LIST, limit: '' } : DEMO_LIST);
+    const handle = await this.setup.connections.ensureOpen(DEMO.source);
+    await this.run(streams ? { ...DEMO_LIST, limit: '' } : DEMO_LIST, false, handle);
   }
 }
 

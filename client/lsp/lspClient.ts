@@ -9,6 +9,7 @@ import type {
   LspNotifications,
   LspRequest,
   LspRequests,
+  SentParams,
 } from '#protocol/lsp';
 import { Emitter } from '../common/emitter';
 import { failureOfRequest } from './failure';
@@ -25,7 +26,7 @@ export interface ServerGone {
 export interface LspCaller {
   request<M extends LspRequest>(
     method: M,
-    params: LspRequests[M]['params'],
+    params: SentParams<M>,
     token?: CancellationToken,
   ): Promise<LspRequests[M]['result']>;
 }
@@ -117,7 +118,7 @@ export class LspClient implements LspCaller {
    */
   async request<M extends LspRequest>(
     method: M,
-    params: LspRequests[M]['params'],
+    params: SentParams<M>,
     token?: CancellationToken,
   ): Promise<LspRequests[M]['result']> {
     const life = this.need();

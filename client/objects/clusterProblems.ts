@@ -13,9 +13,11 @@ import { groupBy } from '#common/groupBy';
 import { cellText } from '#common/text/escape';
 import { counted, thousands } from '#common/text/numbers';
 import { asSentence } from '#common/text/sentences';
+import { isStillOpen, takeHandle, type ConnectionHandle } from '#protocol/handle';
 import type { CheckedCluster, StoredProblem } from '#protocol/check';
 import { confirmed, showInformation, showWarning } from '../common/notices';
 import { withRuleLink } from '../language/ruleLink';
+import { refused } from '../lsp/failure';
 import type { LspCaller } from '../lsp/lspClient';
 import type { StatusStore } from '../status/statusStore';
 
@@ -24,33 +26,35 @@ const ALL = 'All namespaces';
 export class ClusterProblems {
   private readonly problems = languages.createDiagnosticCollection('etcd LIST cluster');
   private readonly subscription;
-  private checkedConnection: number | undefined;
+  private checkedOn: ConnectionHandle | undefined;
 
   constructor(
     private readonly lsp: LspCaller,
     private readonly store: Pick<StatusStore, 'status' | 'changed'>,
   ) {
     this.subscription = store.changed.on(() => {
-      if (this.connectionNumber !== this.checkedConnection) this.problems.clear();
+      if (!isStillOpen(this.checkedOn, store.status)) this.problems.clear();
     });
   }
 
   async check(): Promise<void> {
+    const { status } = this.store;
+    const handle = takeHandle(status);
     const namespace = await this.chooseNamespace();
     if (namespace === undefined) return;
-    const { connectionNumber } = this;
-    const { status } = this.store;
     const damage = status.state === 'connected' ? status.damage : undefined;
     const ask = (isConfirmed: boolean) =>
-      this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed });
+      this.lsp.request('etcdList/checkCluster', { namespace, isConfirmed, handle });
     let result = await ask(false);
-    if ('toRead' in result && this.connectionNumber === connectionNumber) {
+    if ('toRead' in result) {
       const question = `Read all namespaces? They have ${thousands(result.toRead)} objects.`;
-      if ((await confirmed(question, 'Read')) && this.connectionNumber === connectionNumber)
-        result = await ask(true);
+      if (await confirmed(question, 'Read')) result = await ask(true);
     }
-    if ('toRead' in result || this.connectionNumber !== connectionNumber) return;
-    this.checkedConnection = connectionNumber;
+    if ('toRead' in result) return;
+    // These problems would be shown as those of the open cluster.
+    if (!isStillOpen(handle, this.store.status))
+      throw refused('The connection changed during the check. Start it again.');
+    this.checkedOn = handle;
     this.problems.clear();
     for (const [uri, all] of groupBy(result.problems, (each) => each.uri))
       this.problems.set(Uri.parse(uri), all.map(diagnosticOf));
@@ -63,11 +67,6 @@ export class ClusterProblems {
   dispose(): void {
     this.subscription.dispose();
     this.problems.dispose();
-  }
-
-  private get connectionNumber(): number | undefined {
-    const { status } = this.store;
-    return status.state === 'connected' ? status.connectionNumber : undefined;
   }
 
   /** Empty for all. The user of a context may have rights only in its namespace. */

@@ -4,6 +4,7 @@ import { ThemeIcon, TreeItem, TreeItemCollapsibleState, window } from 'vscode';
 import type { TreeDataProvider, TreeView } from 'vscode';
 import { cellText, plainText } from '#common/text/escape';
 import { asSentence } from '#common/text/sentences';
+import type { ConnectionHandle, WithHandle } from '#protocol/handle';
 import {
   DEFAULT_CHANGES,
   fieldsText,
@@ -26,14 +27,14 @@ import type { ObjectDocuments } from './objectDocuments';
 interface HistoryRow extends Pick<TreeItem, 'label' | 'description' | 'tooltip' | 'iconPath'> {
   readonly open?: () => Promise<void>;
   /** What `showRecovery` reads. */
-  readonly recovery?: RecoverySubject;
+  readonly recovery?: WithHandle<RecoverySubject>;
   /** The revisions that this row folds. */
   readonly children?: HistoryRow[];
 }
 
 interface Cluster {
-  readonly name: string;
-  readonly damage?: string;
+  readonly handle: ConnectionHandle;
+  readonly damage: string | undefined;
 }
 
 const ICONS = { created: 'diff-added', changed: 'diff-modified', deleted: 'diff-removed' };
@@ -74,11 +75,13 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     await rows.find((each) => each === row)?.open?.();
   }
 
-  async show(asked: HistorySubject): Promise<void> {
+  async show({ handle, ...subject }: WithHandle<HistorySubject>): Promise<void> {
     const { status } = this.store;
     if (status.state !== 'connected') throw refused('Connect to an etcd or a snapshot first.');
-    const subject = { connectionNumber: status.connectionNumber, ...asked };
-    await this.read({ subject, limit: DEFAULT_CHANGES, confirmed: false }, status);
+    await this.read(
+      { subject, limit: DEFAULT_CHANGES, confirmed: false },
+      { handle, damage: status.damage },
+    );
     // The view's own focus command misses the tree if its rows have not arrived yet.
     const [first] = this.rows;
     const revealed = first && this.view?.reveal(first, { focus: true, select: false });
@@ -95,9 +98,10 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
     this.reading?.cancel();
     this.reading = new CancellationTokenSource();
     const { token } = this.reading;
-    const history = await this.lsp.request('etcdList/history', params, token);
+    const { handle, damage } = cluster;
+    const history = await this.lsp.request('etcdList/history', { ...params, handle }, token);
     if (token.isCancellationRequested) return;
-    const { subject } = params;
+    const subject = { ...params.subject, handle };
     const rows = foldedRows(history, (change) => ({
       ...changeItem(change, subject),
       ...(history.hasKubernetes && deletedObject(change, subject)),
@@ -109,8 +113,7 @@ export class HistoryView implements TreeDataProvider<HistoryRow> {
       return this.read({ ...params, limit: MAX_SHOWN_CHANGES }, cluster);
     this.rows = [...rows, lastRow(history, params, (next) => this.read(next, cluster))];
     this.view ??= window.createTreeView(views.history, { treeDataProvider: this });
-    const { name, damage } = cluster;
-    const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(name)}`;
+    const place = `${damage === undefined ? 'on' : 'in what is left of'} ${plainText(handle.name)}`;
     const notes = [`${heading(history, subject)} ${place}`, ...historyNotes(history)];
     if (damage !== undefined) notes.unshift(damage);
     if (history.unsearched) notes.push(unsearchedText(history.unsearched));
@@ -174,10 +177,10 @@ function changeItem(change: Change, { key }: HistorySubject): HistoryRow {
  */
 function deletedObject(
   { type, keyHex: key, before }: Change,
-  { connectionNumber = 0 }: HistorySubject,
+  { handle }: WithHandle,
 ): Pick<HistoryRow, 'recovery'> {
   if (type !== 'deleted' || before === undefined) return {};
-  return { recovery: { key, revision: Number(before), connectionNumber } };
+  return { recovery: { key, revision: Number(before), handle } };
 }
 
 /** The row that ends an object's history. It offers older changes, or else to read again. */

@@ -13,13 +13,13 @@ import {
 import type { CancellationToken, CodeLensProvider, TextDocumentContentProvider } from 'vscode';
 import type { TextDocumentShowOptions } from 'vscode';
 import { cellText } from '#common/text/escape';
+import { takeHandle, type WithHandle } from '#protocol/handle';
 import type { Change } from '#protocol/history';
 import type { HistorySubject, RecoverySubject } from '#protocol/historyParams';
 import { linkTitles, type LinkName } from '#protocol/links';
 import type { ListQuery, OpenedObject, OpenObjectParams } from '#protocol/model';
 import { commands } from '#protocol/names';
 import { fits } from '#protocol/schema';
-import type { ConnectionStatus } from '#protocol/status';
 import { addressIn, ObjectAddress, objectScheme, objectUri } from '#protocol/storedObject';
 import { isMaskedContext } from '../commands/contextKeys';
 import { showError, showInformation, whileBusy } from '../common/notices';
@@ -33,11 +33,13 @@ const reveal = 'Reveal values';
 
 const OPENING = 'Opening the stored object…';
 
+type ObjectRequest = WithHandle<OpenObjectParams>;
+
 /** What an open document shows, and how it was asked for. */
 interface Shown {
   readonly uri: Uri;
   readonly object: OpenedObject;
-  readonly params: OpenObjectParams;
+  readonly params: ObjectRequest;
   /** The document shows `managedFields`. */
   readonly isWhole?: boolean;
 }
@@ -53,11 +55,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   readonly onDidChangeCodeLenses = this.lensesChanged.event;
   private readonly shown = new Map<string, Shown>();
   /** By URI, for the documents that offer a history. */
-  private readonly subjects = new Map<string, HistorySubject>();
+  private readonly subjects = new Map<string, WithHandle<HistorySubject>>();
   /** By URI, for those of them that show a Kubernetes object. */
-  private readonly recoveries = new Map<string, RecoverySubject>();
+  private readonly recoveries = new Map<string, WithHandle<RecoverySubject>>();
   /** By URI, also for the documents that were opened by name. */
-  private readonly linked = new Map<string, Pick<OpenedObject, 'links' | 'connectionNumber'>>();
+  private readonly linked = new Map<string, WithHandle<Pick<OpenedObject, 'links'>>>();
   private readonly subscriptions;
 
   constructor(
@@ -86,16 +88,17 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   provideTextDocumentContent(uri: Uri): string | Promise<string> {
     const address = addressIn(uri.query);
-    if (address !== undefined) return this.namedText(uri, address);
+    if (address !== undefined)
+      return this.namedText(uri, { ...address, handle: takeHandle(this.store.status) });
     const shown = this.shown.get(uri.toString());
     if (shown !== undefined) return shownText(shown);
     return '# This object was read in an earlier session. Open it again from the list.\n';
   }
 
-  private namedText(uri: Uri, address: ObjectAddress): Promise<string> {
+  private namedText(uri: Uri, address: WithHandle<ObjectAddress>): Promise<string> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openNamedObject', address)).then(
       (object) => {
-        this.offerLenses(uri, object, { resource: address.resource, revision: '' });
+        this.offerLenses(uri, object, { ...address, revision: '' });
         return objectText(object);
       },
       (error: unknown) =>
@@ -144,31 +147,29 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     });
   }
 
-  /** The query of a lens. Throws unless the connection that read the object is still open. */
-  linkedQuery(argument: unknown, name: unknown, status: ConnectionStatus): ListQuery {
+  /** The query of a lens, for the connection that read the object. */
+  linkedQuery(argument: unknown, name: unknown): WithHandle<{ query: ListQuery }> {
     const document = documentName(argument);
     const link = this.queriesOf(document).find((each) => each.name === name);
-    if (!link) throw refused('Open an object from a list first.');
-    const readBy = this.linked.get(document)?.connectionNumber;
-    if (status.state !== 'connected' || status.connectionNumber !== readBy)
-      throw refused('The connection has changed since this object was read. Open it again.');
-    return link.query;
+    const handle = this.linked.get(document)?.handle;
+    if (!link || !handle) throw refused('Open an object from a list first.');
+    return { query: link.query, handle };
   }
 
   private offerLenses(
     uri: Uri,
     object: OpenedObject,
-    { resource, revision }: Pick<OpenObjectParams, 'resource' | 'revision'>,
+    { resource, revision, handle }: Pick<ObjectRequest, 'resource' | 'revision' | 'handle'>,
   ): void {
-    const { historyKey: key, links, connectionNumber } = object;
-    if (links) this.linked.set(uri.toString(), { links, connectionNumber });
+    const { historyKey: key, links } = object;
+    if (links) this.linked.set(uri.toString(), { links, handle });
     if (key === undefined) return;
-    this.subjects.set(uri.toString(), { resource, key, connectionNumber });
+    this.subjects.set(uri.toString(), { resource, key, handle });
     if (findKind(object.text))
-      this.recoveries.set(uri.toString(), toRecovery(key, revision, object));
+      this.recoveries.set(uri.toString(), toRecovery({ key, revision, handle }, object));
   }
 
-  recoverySubject(argument: unknown): RecoverySubject {
+  recoverySubject(argument: unknown): WithHandle<RecoverySubject> {
     const subject = this.recoveries.get(documentName(argument));
     if (subject === undefined) throw refused('Open an object of an etcd or a snapshot first.');
     return subject;
@@ -176,13 +177,13 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   /** The state that opening the row would show. */
   async recoveryOfRow(
-    params: OpenObjectParams,
+    params: ObjectRequest,
     token: CancellationToken,
-  ): Promise<RecoverySubject> {
-    return toRecovery(params.key, params.revision, await this.read(params, token));
+  ): Promise<WithHandle<RecoverySubject>> {
+    return toRecovery(params, await this.read(params, token));
   }
 
-  historySubject(argument: unknown): HistorySubject {
+  historySubject(argument: unknown): WithHandle<HistorySubject> {
     const subject = this.subjects.get(documentName(argument));
     if (subject === undefined)
       throw refused('Open an object of an etcd or a snapshot first: a context has no history.');
@@ -212,7 +213,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 
   /** Shows the object beside the panel, which stays visible; nothing once the token is cancelled. */
-  async open(params: OpenObjectParams, token: CancellationToken): Promise<void> {
+  async open(params: ObjectRequest, token: CancellationToken): Promise<void> {
     const object = await this.read(params, token);
     if (isCancelled(token)) return;
     const shown = this.keep(object, params, object.found?.isWhole);
@@ -234,7 +235,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
 
   /** Shows two revisions in the diff editor, the older one first. Rejects if one is compacted. */
   async compare(
-    params: OpenObjectParams,
+    params: ObjectRequest,
     revisions: readonly [string, string],
     token: CancellationToken,
   ): Promise<void> {
@@ -255,7 +256,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   /** Shows the texts that came with the change, which outlast a compaction. */
   async showChange(
     change: Change,
-    { resource, connectionNumber = 0 }: HistorySubject,
+    { resource, handle }: WithHandle<HistorySubject>,
   ): Promise<void> {
     const { texts, keyHex: key } = change;
     const title = `${change.key.split('/').slice(-2).join('/')}.yaml`;
@@ -266,8 +267,8 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     const sides = (['before', 'after'] as const).flatMap((side) => {
       const revision = change[side];
       if (revision === undefined || !texts?.[side]) return [];
-      const object = { title, text: texts[side], warning, masked: texts.masked, connectionNumber };
-      const params = { key, revision, resource, reveal: false, needsRevision: true };
+      const object = { title, text: texts[side], warning, masked: texts.masked };
+      const params = { key, revision, resource, reveal: false, needsRevision: true, handle };
       return [this.keep({ ...object, historyKey: key }, params)];
     });
     if (sides.length === 0)
@@ -280,10 +281,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     sides: readonly Shown[],
     options: TextDocumentShowOptions,
   ): Promise<void> {
-    const object = sides[0]?.object;
-    const name = tabName(object?.title ?? '');
+    const [first] = sides;
+    const name = tabName(first?.object.title ?? '');
     const revisions = sides.map(({ params }) => params.revision).join(' ↔ ');
-    const title = `${name} (${cellText(this.sourceName(object?.connectionNumber))}, revision ${revisions})`;
+    const title = `${name} (${cellText(first?.params.handle.name ?? '')}, revision ${revisions})`;
     const [left, right] = sides.map(({ uri }) => uri);
     const [before = '', after = ''] = sides.map(shownText);
     const line = firstChangedLine(before, after);
@@ -294,17 +295,10 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
     if (sides.some((side) => side.object.masked)) void this.offerToReveal(name, sides);
   }
 
-  /** The history's rows outlast their connection. */
-  private sourceName(readBy: number | undefined): string {
-    const { status } = this.store;
-    const isOpen = status.state === 'connected' && status.connectionNumber === readBy;
-    return isOpen ? status.name : 'earlier connection';
-  }
-
-  private keep(object: OpenedObject, params: OpenObjectParams, isWhole = false): Shown {
+  private keep(object: OpenedObject, params: ObjectRequest, isWhole = false): Shown {
     // Keeps the URI distinct from documents restored from an earlier session.
     const query = randomUUID();
-    const path = objectPath(object.title, this.sourceName(object.connectionNumber));
+    const path = objectPath(object.title, params.handle.name);
     const uri = Uri.from({ scheme: objectScheme, path, query });
     const shown = { uri, object, params, isWhole };
     this.shown.set(uri.toString(), shown);
@@ -313,7 +307,7 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 
   /** An etcd that does not answer is waited for as long as any other call. */
-  private read(params: OpenObjectParams, token?: CancellationToken): Promise<OpenedObject> {
+  private read(params: ObjectRequest, token?: CancellationToken): Promise<OpenedObject> {
     return whileBusy(OPENING, () => this.lsp.request('etcdList/openObject', params, token));
   }
 
@@ -334,12 +328,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 
   /** Shows the masked values. Does nothing if the document is closed or already shows them. */
-  private async revealed({ uri, object, params }: Shown): Promise<void> {
+  private async revealed({ uri, params }: Shown): Promise<void> {
     const name = uri.toString();
     const isMasked = (): boolean => this.shown.get(name)?.object.masked === true;
     if (!isMasked()) return;
-    // The user may have switched connections since the object was opened.
-    const again = { ...params, connectionNumber: object.connectionNumber, reveal: true };
+    const again = { ...params, reveal: true };
     const open = await this.read(again);
     if (!isMasked()) return;
     const isWhole = this.shown.get(name)?.isWhole ?? false;
@@ -350,9 +343,11 @@ export class ObjectDocuments implements TextDocumentContentProvider, CodeLensPro
   }
 }
 
-function toRecovery(key: string, revision: string, object: OpenedObject): RecoverySubject {
-  const { isCompacted, connectionNumber } = object;
-  return { key, revision: isCompacted ? 0 : Number(revision), connectionNumber };
+function toRecovery(
+  { key, revision, handle }: Pick<ObjectRequest, 'key' | 'revision' | 'handle'>,
+  { isCompacted }: OpenedObject,
+): WithHandle<RecoverySubject> {
+  return { key, revision: isCompacted ? 0 : Number(revision), handle };
 }
 
 function shownText({ object, params, isWhole }: Shown): string {

@@ -1,5 +1,6 @@
 /** Opens the manifests for recovery in an unsaved editor. */
 import { window, workspace } from 'vscode';
+import type { ConnectionHandle, WithHandle } from '#protocol/handle';
 import { replayQuestion } from '#protocol/history';
 import { RecoverySubject } from '#protocol/historyParams';
 import { fits } from '#protocol/schema';
@@ -19,32 +20,32 @@ const SECRET_CHOICES = [
 
 /**
  * Opens the manifests that would restore an object or a namespace. `argument` is a row with a
- * `recovery` or a `namespace`, a lens's document, or nothing for the active one.
+ * `recovery` or a `namespace`, a lens's document, or nothing for the active one. A namespace is
+ * read on the `open` connection.
  */
 export async function showRecovery(
   lsp: LspCaller,
   objects: Pick<ObjectDocuments, 'recoverySubject'>,
   argument: unknown,
+  open: ConnectionHandle,
 ): Promise<void> {
   const row =
     typeof argument === 'object' ? argument : { recovery: objects.recoverySubject(argument) };
-  const { recovery, namespace } = (row ?? {}) as { recovery?: unknown; namespace?: unknown };
-  const subject = recovery ?? { namespace };
+  const { recovery, namespace } = (row ?? {}) as { recovery?: WithHandle; namespace?: unknown };
+  const { handle, ...subject } = recovery ?? { namespace, handle: open };
   if (!fits(RecoverySubject, subject)) throw refused('Choose an object or a namespace.');
-  const params = { subject, confirmed: false, showSecrets: false };
+  let params = { handle, subject, confirmed: false, showSecrets: false };
   let result = await lsp.request('etcdList/recover', params);
-  // The answers must not apply to a connection that was opened in the meantime.
-  const again = { ...params, subject: { ...subject, connectionNumber: result.connectionNumber } };
   if (result.toReplay && (await confirmed(replayQuestion(result.toReplay), 'Search'))) {
-    again.confirmed = true;
-    result = await lsp.request('etcdList/recover', again);
+    params = { ...params, confirmed: true };
+    result = await lsp.request('etcdList/recover', params);
   }
   if (result.lacksSecrets) {
     const options = { title: 'Include Secrets in the manifests?', ignoreFocusOut: true };
     const choice = await window.showQuickPick(SECRET_CHOICES, options);
     if (choice === undefined) return;
     if (choice.isShown)
-      result = await lsp.request('etcdList/recover', { ...again, showSecrets: true });
+      result = await lsp.request('etcdList/recover', { ...params, showSecrets: true });
   }
   const document = await workspace.openTextDocument({ language: 'yaml', content: result.text });
   await window.showTextDocument(document);

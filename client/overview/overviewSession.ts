@@ -51,14 +51,14 @@ export class OverviewSession extends ReportSession<OverviewPageReport> {
       this.measurement = undefined;
       this.usage = undefined;
       if (this.report === null) showAnswers({ about: [], health: [], parts: [], blindSpots: [] });
-      await connections.ensureOpen(this.source, token);
+      const handle = await connections.ensureOpen(this.source, token);
       progress('Reading…');
       const onStep = (step: OverviewProgress): void => {
         if ('text' in step) progress(plainText(step.text));
         else if ('usage' in step) this.usage = { report: step.usage, readAt: Date.now() };
         else showAnswers(step.overview);
       };
-      const params = { seconds: DEFAULT_OVERVIEW_SECONDS, mayCountAll };
+      const params = { seconds: DEFAULT_OVERVIEW_SECONDS, mayCountAll, handle };
       const { metrics, usage, ...overview } = await followRun(
         lsp.overviewProgress,
         onStep,

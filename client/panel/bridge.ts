@@ -1,10 +1,11 @@
 /** Answers the page's requests over the language server and VS Code, and tells it what changes. */
 import type { CancellationToken } from 'vscode';
 import 'vscode-jsonrpc/node';
+import type { ConnectionHandle } from '#protocol/handle';
 import { ADVICE_PAGES } from '#protocol/errorAdvice';
 import type { Failure } from '#protocol/errors';
-import type { HistoryEntry, ListDone, ListParams, ListQuery } from '#protocol/model';
-import type { LspRequest, LspRequests } from '#protocol/lsp';
+import type { HistoryEntry, ListDone, ListQuery } from '#protocol/model';
+import type { LspRequest, SentParams } from '#protocol/lsp';
 import { commands, type Command } from '#protocol/names';
 import type { PanelNotifications, PanelRequests } from '#protocol/panel';
 import { isMessage, PanelServer, type Message, type PanelHandlers } from '#protocol/panelRpc';
@@ -51,6 +52,7 @@ export interface Workbench {
 
 /** A query for the page to run, as if the user had typed it. */
 export interface GivenQuery {
+  readonly handle: ConnectionHandle;
   readonly query: ListQuery;
   readonly follow: boolean;
   /** Back returns to the list that this one replaces. */
@@ -95,11 +97,7 @@ export class Bridge {
     const { lsp, status, connections, memory } = setup;
     this.history = new History(memory);
     this.columnChoices = new ColumnChoices(setup.everywhere);
-    this.runs = new Runs(
-      lsp,
-      { connection: () => this.openConnection(), record: (entry) => void this.record(entry) },
-      Date.now,
-    );
+    this.runs = new Runs(lsp, (entry) => void this.record(entry), Date.now);
     this.subscriptions = [
       status.changed.on((facts) => {
         this.page?.notify('status', facts.status);
@@ -149,9 +147,9 @@ export class Bridge {
   }
 
   runQuery(given: GivenQuery): void {
-    const { query, follow, isLink } = given;
+    const { handle, query, follow, isLink } = given;
     this.given = given;
-    this.whenReady('runQuery', { query, follow, ...(isLink && { isLink }) });
+    this.whenReady('runQuery', { handle, query, follow, ...(isLink && { isLink }) });
   }
 
   explainQuery(given: QueryToExplain): void {
@@ -186,7 +184,7 @@ export class Bridge {
     const { connections, workbench, lsp, memory } = this.setup;
     const ask =
       <M extends LspRequest>(method: M) =>
-      (params: LspRequests[M]['params'], token: CancellationToken) =>
+      (params: SentParams<M>, token: CancellationToken) =>
         lsp.request(method, params, token);
     const summary: PanelHandlers['summary'] = ({ row, ...params }, token) => {
       const object = { ...params, key: row.key, reveal: false, summaryOnly: true };
@@ -290,7 +288,7 @@ export class Bridge {
     for (const send of waiting) send();
   }
 
-  private async list(params: ListParams, token: CancellationToken): Promise<ListDone> {
+  private async list(params: Params<'list'>, token: CancellationToken): Promise<ListDone> {
     const { given } = this;
     const onEnd = given && runsGivenQuery(given, params) ? given.onEnd : undefined;
     try {
@@ -302,12 +300,6 @@ export class Bridge {
       onEnd?.({ failure: failureOfRequest(error) });
       throw error;
     }
-  }
-
-  private openConnection(): Pick<HistoryEntry, 'connection' | 'source'> {
-    const { status } = this.setup.status;
-    if (status.state === 'connected') return { connection: status.name, source: status.source };
-    return { connection: status.state === 'connecting' ? status.name : '' };
   }
 
   private async record(entry: HistoryEntry): Promise<void> {
@@ -323,7 +315,11 @@ export class Bridge {
 
 const nothing = (): null => null;
 
-/** Whether a list request runs the given query. A later page does not count. */
-function runsGivenQuery(given: GivenQuery, { query, follow, position }: ListParams): boolean {
-  return !position && given.follow === follow && sameQuery(given.query, query);
+/** Whether a list request runs the given query. A later page or another connection does not count. */
+function runsGivenQuery(
+  given: GivenQuery,
+  { handle, query, follow, position }: Params<'list'>,
+): boolean {
+  if (position || handle.number !== given.handle.number) return false;
+  return given.follow === follow && sameQuery(given.query, query);
 }

@@ -1,5 +1,6 @@
 /** Runs the panel's lists and records them in the history. */
 import type { CancellationToken } from 'vscode';
+import type { WithHandle } from '#protocol/handle';
 import type {
   HistoryEntry,
   KindNames,
@@ -34,27 +35,23 @@ export class Runs {
 
   constructor(
     private readonly lsp: LspCaller,
-    /** `connection` is called at the start of a list, `record` at the end. */
-    private readonly history: {
-      readonly connection: () => Pick<HistoryEntry, 'connection' | 'source'>;
-      readonly record: (entry: HistoryEntry) => void;
-    },
+    private readonly record: (entry: HistoryEntry) => void,
     private readonly now: () => number,
   ) {}
 
-  async list(params: ListParams, token: CancellationToken): Promise<ListDone> {
+  async list(params: WithHandle<ListParams>, token: CancellationToken): Promise<ListDone> {
     const { listId } = params;
     if (this.running.has(listId)) throw refused('This list is already running.');
     const run = this.begin(params);
     const { before } = run;
     this.running.set(listId, run);
     const at = before?.at ?? this.now();
-    const connection = this.history.connection();
+    const { name: connection, source } = params.handle;
     try {
       const done = await this.lsp.request('etcdList/list', params, token);
-      const entry = { at, ...connection, ...entryOf(params, run, done) };
+      const entry = { at, connection, ...(source && { source }), ...entryOf(params, run, done) };
       this.last = { listId, entry };
-      this.history.record(entry);
+      this.record(entry);
       return done;
     } catch (error) {
       // A refused list read nothing, so a retry continues the same entry.
@@ -68,7 +65,7 @@ export class Runs {
   /** Also adds it to the list's entry in the history, unless a later list has ended. */
   async etcdCost(listId: string): Promise<EtcdCost> {
     const etcdCost = await this.lsp.request('etcdList/etcdCost', { listId });
-    if (this.last?.listId === listId) this.history.record({ ...this.last.entry, etcdCost });
+    if (this.last?.listId === listId) this.record({ ...this.last.entry, etcdCost });
     return etcdCost;
   }
 

@@ -40,10 +40,10 @@ export function createWorkbench(
     runCommand: async (command) => {
       await commands.executeCommand(command);
     },
-    confirm: ({ text, resource, fillsCache }, afterDialog) =>
+    confirm: ({ text, resource, fillsCache, handle }, afterDialog) =>
       fillsCache
         ? confirmed(text, 'Fill the watch cache').finally(afterDialog)
-        : largeReads.confirm(text, resource, afterDialog),
+        : largeReads.confirm(text, resource, handle, afterDialog),
     openObject: ({ row, ...params }, token) =>
       objects.open(
         { ...params, key: row.key, reveal: false, ...(row.foundIn && { field: row.foundIn }) },

@@ -1,4 +1,5 @@
 /** Whether lists can be run now; a user who is not connected may connect first. */
+import { takeHandle, type ConnectionHandle } from '#protocol/handle';
 import { untrusted } from '../connections/connections';
 import { refused } from '../lsp/failure';
 import type { StatusFacts } from '../status/statusText';
@@ -39,4 +40,9 @@ export async function canRun(access: EditorAccess): Promise<boolean> {
   if (chosen === undefined) return false;
   await access.connect(chosen);
   return access.facts().status.state === 'connected';
+}
+
+/** Like `canRun`, for a job that begins now. Undefined if the user did not connect. */
+export async function askForHandle(access: EditorAccess): Promise<ConnectionHandle | undefined> {
+  return (await canRun(access)) ? takeHandle(access.facts().status) : undefined;
 }

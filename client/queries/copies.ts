@@ -1,6 +1,5 @@
 /** A query of a file as the command of another tool. */
-import { programWord } from '#common/shellWord';
-import { terminalShell } from '#common/userShell';
+import type { ConnectionHandle } from '#protocol/handle';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { FileRequest } from '#protocol/queryFiles';
 import { refused } from '../lsp/failure';
@@ -17,30 +16,23 @@ export const copyForms: Readonly<Record<CopyForm, string>> = {
   etcdList: 'etcd-list',
 };
 
-function withContext(
-  command: string,
-  { context, kubeconfig }: FileRequest,
-  shell?: string,
-): string {
-  const flags = Object.entries({ kubeconfig, context }).flatMap(([name, value]) =>
-    value === undefined ? [] : [` --${name} ${programWord(value, terminalShell(shell))}`],
-  );
-  return command + flags.join('');
-}
-
 /** Writes a query in the form to copy, such as a kubectl command. Throws if it has no such equivalent. */
 export async function copyText(
   lsp: LspCaller,
   query: ListQuery,
   request: FileRequest,
   form: CopyForm,
-  shell?: string,
+  handle: ConnectionHandle,
 ): Promise<string> {
-  const isKubectl = form.startsWith('kubectl');
-  const own = isKubectl && request.context !== undefined && { namesContext: true };
-  const params = { ...query, follow: request.follow, ...own };
-  const commands = await lsp.request('etcdList/commands', params);
+  const { context, kubeconfig, follow, usesContextNamespace } = request;
+  const source =
+    context === undefined || form === 'etcdctl' || form === 'etcdList'
+      ? { handle }
+      : { handle: undefined, cluster: { context, kubeconfig }, usesContextNamespace };
+  const commands = await lsp.request('etcdList/commands', { ...query, follow, ...source });
   const text = commands[form] ?? '';
-  if (text !== '') return isKubectl ? withContext(text, request, shell) : text;
+  if (text !== '') return text;
+  if (commands.etcdList === '')
+    throw refused("The namespace of this query's context is unknown. Add -n or -A to the query.");
   throw refused(`This query has no ${copyForms[form]} equivalent. Copy it as etcd-list instead.`);
 }

@@ -1,19 +1,18 @@
 /** Runs one list of a query file through the language server, as the panel's Run does. */
 import { randomUUID } from 'node:crypto';
 import type { CancellationToken } from 'vscode';
-import { checkThenList, CONNECTION_CHANGED } from '#protocol/checkThenList';
+import type { ConnectionHandle, WithHandle } from '#protocol/handle';
+import { checkThenList } from '#protocol/checkThenList';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { EtcdCost } from '#protocol/etcdCost';
 import { isServed } from '#protocol/served';
 import { cancelledFailure, refused } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
 
-export interface QueryListOptions extends Pick<ListParams, 'connectionNumber'> {
+export interface QueryListOptions extends WithHandle {
   readonly query: ListQuery;
   /** Follow all tokens to the end. */
   readonly follow: boolean;
-  /** Whether the list's connection is still the open one. */
-  readonly isHere: () => boolean;
 }
 
 export interface QueryDone extends ListDone {
@@ -33,7 +32,11 @@ export class Lists {
   constructor(
     private readonly server: ListServer,
     /** Asks before a read of everything. */
-    private readonly confirm: (text: string, resource: string) => Promise<boolean>,
+    private readonly confirm: (
+      text: string,
+      resource: string,
+      handle: ConnectionHandle,
+    ) => Promise<boolean>,
   ) {}
 
   /**
@@ -41,7 +44,7 @@ export class Lists {
    * is in the result. Rejects with `FailureError` when nothing could be begun.
    */
   async run(
-    { query, isHere, ...params }: QueryListOptions,
+    { query, handle, follow }: QueryListOptions,
     hear: ListListener,
     token: CancellationToken,
   ): Promise<QueryDone> {
@@ -49,10 +52,10 @@ export class Lists {
     const listId = `${this.session}-query-${++this.count}`;
     const ended = await checkThenList(query, {
       check: () => server.request('etcdList/check', query, token),
-      measure: () => server.request('etcdList/measure', query, token),
-      confirm: (text) => this.confirm(text, query.resource),
-      isWanted: isHere,
-      list: (clearance) => this.list({ listId, query, ...params, ...clearance }, hear, token),
+      measure: () => server.request('etcdList/measure', { ...query, handle }, token),
+      confirm: (text) => this.confirm(text, query.resource, handle),
+      isWanted: () => true,
+      list: (clearance) => this.list({ listId, query, handle, follow, ...clearance }, hear, token),
     });
     if (ended.end === 'listed') {
       const { done } = ended;
@@ -61,13 +64,11 @@ export class Lists {
       return { ...done, workOut: () => server.request('etcdList/etcdCost', cost) };
     }
     if (ended.end === 'invalid') throw refused(ended.error.message);
-    throw ended.end === 'declined'
-      ? cancelledFailure('List canceled.')
-      : refused(CONNECTION_CHANGED);
+    throw cancelledFailure('List canceled.');
   }
 
   private async list(
-    params: ListParams,
+    params: WithHandle<ListParams>,
     hear: ListListener,
     token: CancellationToken,
   ): Promise<ListDone> {

@@ -1,5 +1,6 @@
 /** Commands for query files. */
-import { CancellationTokenSource, env, window } from 'vscode';
+import { CancellationTokenSource, window } from 'vscode';
+import { takeHandle } from '#protocol/handle';
 import { chooseForm } from '../commands/choices';
 import type { LargeReads } from '../common/largeReads';
 import { showError, showProgress } from '../common/notices';
@@ -25,7 +26,7 @@ import { QueryRunner } from './runner';
 export interface QueriesSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
-  readonly connections: Pick<Connections, 'ensureOpen' | 'isOpen'>;
+  readonly connections: Pick<Connections, 'ensureOpen'>;
   readonly panel: Pick<ListPanel, 'runQuery' | 'explainQuery'>;
   readonly comparison: Pick<WaysComparison, 'run'>;
   readonly largeReads: LargeReads;
@@ -47,7 +48,7 @@ export class Queries {
     const lenses = new ReceiptLenses(lsp, this.runs);
     this.files = new QueryFiles(lsp, cursor);
     this.runner = new QueryRunner({
-      lists: new Lists(lsp, (text, resource) => setup.largeReads.confirm(text, resource)),
+      lists: new Lists(lsp, (...question) => setup.largeReads.confirm(...question)),
       runs: this.runs,
       files: this.files,
       contexts: this.contexts,
@@ -57,11 +58,6 @@ export class Queries {
       tell: (sentence) => void showError(sentence),
       progress: (title, work) => showProgress(`etcd LIST: ${title}`, work),
       access: editorAccess(status),
-      connection: () => {
-        const { status: now } = status;
-        if (now.state !== 'connected') return { name: '', number: null };
-        return { name: now.name, number: now.connectionNumber };
-      },
       makeSource: () => new CancellationTokenSource(),
       now: Date.now,
     });
@@ -101,13 +97,14 @@ export class Queries {
 
   /** Without a form the user is asked for it. */
   async copy(argument: unknown, form?: CopyForm): Promise<void> {
+    const handle = takeHandle(this.setup.status.status);
     const one = runnable(await this.files.chosen(argument));
-    const query = continuedAlone(one, this.runner.lastOf(one.file));
+    const query = continuedAlone(one, this.runner.lastOf(one.file, handle));
     const chosen = form ?? (await chooseForm());
     if (chosen === undefined) return;
     // These commands address the open connection.
-    if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request);
-    const text = await copyText(this.setup.lsp, query, one.request, chosen, env.shell);
+    if (chosen === 'etcdctl' || chosen === 'etcdList') this.contexts.require(one.request, handle);
+    const text = await copyText(this.setup.lsp, query, one.request, chosen, handle);
     await copyToClipboard(text, `query as ${copyForms[chosen]}`);
   }
 

@@ -1,10 +1,11 @@
 /** Runs queries of files: in the panel, with results beside, all in order. */
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
+import { isStillOpen, takeHandle, type WithHandle } from '#protocol/handle';
 import type { FileRequest } from '#protocol/queryFiles';
 import { queryText } from '#protocol/queryText';
 import type { Shown } from '../common/notices';
 import type { GivenQuery } from '../panel/bridge';
-import { canRun, type EditorAccess } from './access';
+import { askForHandle, type EditorAccess } from './access';
 import { continuedAlone, type ContinuedOutcome } from './continued';
 import type { LastRuns } from './lastRuns';
 import type { Lists } from './lists';
@@ -20,7 +21,7 @@ import type { ResultDocuments } from './resultDocuments';
 import type { RunMarks } from './runMarks';
 import { Sheet, type SheetParts } from './sheet';
 
-export interface RunnerParts extends Pick<SheetParts, 'connection' | 'now'> {
+export interface RunnerParts extends Pick<SheetParts, 'now'> {
   readonly access: EditorAccess;
   readonly contexts: Pick<NamedContexts, 'open' | 'require'>;
   readonly files: Pick<QueryFiles, 'current'>;
@@ -36,6 +37,8 @@ export interface RunnerParts extends Pick<SheetParts, 'connection' | 'now'> {
   readonly makeSource: () => AbstractCancellationTokenSource;
 }
 
+type FileJob = Pick<SheetParts, 'file' | 'handle'>;
+
 export class QueryRunner {
   /** The running queries of each file; a new run cancels them. */
   private readonly running = new Map<string, AbstractCancellationTokenSource>();
@@ -47,16 +50,15 @@ export class QueryRunner {
     const { runs, marks, panel, now } = this.parts;
     const one = await this.connectFor(chosen);
     if (one === undefined) return;
-    const { file, request } = one;
-    const query = continuedAlone(one, this.lastOf(file));
-    const { number: connection, name: connectionName } = this.parts.connection();
+    const { file, request, handle } = one;
+    const query = continuedAlone(one, this.lastOf(file, handle));
+    const { number: connection, name: connectionName } = handle;
     marks.clear(file);
     panel.runQuery({
+      handle,
       query,
       follow: follow || request.follow,
       onEnd: (ended) => {
-        // The user can switch to another connection, and run the query again in the panel.
-        if (this.parts.connection().number !== connection) return;
         runs.put(file.uri, request, { at: now(), connection, connectionName, ...ended });
       },
     });
@@ -65,11 +67,11 @@ export class QueryRunner {
   async beside(chosen: ChosenQuery): Promise<void> {
     const one = await this.connectFor(chosen);
     if (one === undefined) return;
-    const { file, request } = one;
-    const outcomeOf = this.lastOf(file);
+    const { file, request, handle } = one;
+    const outcomeOf = this.lastOf(file, handle);
     // Throw any refusal now, before a document opens.
     continuedAlone(one, outcomeOf);
-    await this.onSheet(file, queryText(request.query), async (sheet) => {
+    await this.onSheet(one, queryText(request.query), async (sheet) => {
       await sheet.step(chosen.index, outcomeOf);
     });
   }
@@ -77,14 +79,13 @@ export class QueryRunner {
   /** Tokens are taken from the results of this run. Stops at the first query that fails. */
   async all(given: EditorQueryFile): Promise<void> {
     const requests = given.queries.flatMap(({ request }) => request ?? []);
-    const file = await this.connect(given, requests);
-    if (file === undefined) return;
-    await this.onSheet(file, `${file.queries.length} queries`, async (sheet) => {
+    const job = await this.connect(given, requests);
+    if (job === undefined) return;
+    const { file } = job;
+    await this.onSheet(job, `${file.queries.length} queries`, async (sheet) => {
       const outcomes = new Map<number, ContinuedOutcome>();
       for (const index of file.queries.keys()) {
-        const outcome = await sheet.step(index, (earlier) =>
-          this.onThisConnection(outcomes.get(earlier)),
-        );
+        const outcome = await sheet.step(index, (earlier) => outcomes.get(earlier));
         if (outcome === 'failed') {
           sheet.notRun(index + 1);
           return;
@@ -98,31 +99,34 @@ export class QueryRunner {
   private async connect(
     file: EditorQueryFile,
     requests: readonly FileRequest[],
-  ): Promise<EditorQueryFile | undefined> {
-    const { contexts, access, connection, files } = this.parts;
-    const before = connection().number;
+  ): Promise<FileJob | undefined> {
+    const { contexts, access, files } = this.parts;
+    const before = access.facts().status;
     await contexts.open(requests);
-    if (!(await canRun(access))) return undefined;
-    return connection().number === before ? file : files.current(file);
+    const handle = await askForHandle(access);
+    if (handle === undefined) return undefined;
+    return { handle, file: isStillOpen(handle, before) ? file : await files.current(file) };
   }
 
-  private async connectFor(chosen: ChosenQuery): Promise<Runnable | undefined> {
-    const file = await this.connect(chosen.file, [runnable(chosen).request]);
-    return file && runnable({ file, index: chosen.index });
+  private async connectFor(chosen: ChosenQuery): Promise<WithHandle<Runnable> | undefined> {
+    const { request } = runnable(chosen);
+    const job = await this.connect(chosen.file, [request]);
+    if (job === undefined) return undefined;
+    this.parts.contexts.require(request, job.handle);
+    return { ...job, ...runnable({ file: job.file, index: chosen.index }) };
   }
 
   /** Looks up the last run of each query, for its continue token. */
-  lastOf({ uri, queries }: EditorQueryFile): (index: number) => ContinuedOutcome | undefined {
+  lastOf(
+    { uri, queries }: EditorQueryFile,
+    handle = takeHandle(this.parts.access.facts().status),
+  ): (index: number) => ContinuedOutcome | undefined {
     return (index) => {
       const request = queries[index]?.request;
-      return this.onThisConnection(request ? this.parts.runs.of(uri, request) : undefined);
+      const run = request ? this.parts.runs.of(uri, request) : undefined;
+      // A token of one etcd means nothing to another.
+      return run && run.connection !== handle.number ? 'elsewhere' : run;
     };
-  }
-
-  /** A token of one etcd means nothing to another. */
-  private onThisConnection(outcome: ContinuedOutcome | undefined): ContinuedOutcome | undefined {
-    if (typeof outcome !== 'object') return outcome;
-    return outcome.connection === this.parts.connection().number ? outcome : 'elsewhere';
   }
 
   dispose(): void {
@@ -130,7 +134,7 @@ export class QueryRunner {
   }
 
   private async onSheet(
-    file: EditorQueryFile,
+    { file, handle }: FileJob,
     title: string,
     work: (sheet: Sheet) => Promise<void>,
   ): Promise<void> {
@@ -148,7 +152,7 @@ export class QueryRunner {
         const show = (text: string): void => {
           if (isNewest()) page.show(text);
         };
-        const sheet = new Sheet({ ...parts, file, show, report, token: source.token });
+        const sheet = new Sheet({ ...parts, file, handle, show, report, token: source.token });
         await work(sheet);
         sheet.finish();
         // The results may be hidden.

@@ -1,5 +1,6 @@
 /** Runs the queries of one file and writes their results as they arrive. */
 import { joined } from '#common/text/sentences';
+import type { ConnectionHandle } from '#protocol/handle';
 import type { ListDone } from '#protocol/model';
 import { queryText } from '#protocol/queryText';
 import type { Shown } from '../common/notices';
@@ -16,19 +17,14 @@ import type { RunMarks } from './runMarks';
 /** Milliseconds between two writes at least. */
 const PAUSE_MS = 100;
 
-/** The connection that is open; an empty name and no number without one. */
-export interface SheetConnection {
-  readonly name: string;
-  readonly number: number | null;
-}
-
 export interface SheetParts extends Shown {
   readonly file: EditorQueryFile;
   readonly contexts: Pick<NamedContexts, 'require'>;
   readonly lists: Pick<Lists, 'run'>;
   readonly runs: Pick<LastRuns, 'put'>;
   readonly marks: Pick<RunMarks, 'mark'>;
-  readonly connection: () => SheetConnection;
+  /** All queries run on this connection, or fail: tokens and confirmations do not carry over. */
+  readonly handle: ConnectionHandle;
   readonly now: () => number;
   readonly show: (text: string) => void;
 }
@@ -39,12 +35,8 @@ export class Sheet {
   /** A sentence about the queries that were not run; empty for none. */
   private rest = '';
   private failure: { readonly index: number; readonly sentence: string } | undefined;
-  /** All queries run on this connection, or fail: tokens and confirmations do not carry over. */
-  private readonly connection: SheetConnection;
 
-  constructor(private readonly parts: SheetParts) {
-    this.connection = { ...parts.connection() };
-  }
+  constructor(private readonly parts: SheetParts) {}
 
   /** Never rejects: a failure goes into the results and is marked on its query. */
   async step(
@@ -58,7 +50,7 @@ export class Sheet {
     this.results.push(collected);
     try {
       const one = runnable({ file, index });
-      this.parts.contexts.require(one.request);
+      this.parts.contexts.require(one.request, this.parts.handle);
       const next = continued(one, outcomeOf);
       if (next.kind === 'query') {
         const { follow } = one.request;
@@ -81,14 +73,11 @@ export class Sheet {
     options: Pick<QueryListOptions, 'query' | 'follow'>,
     collected: Collected,
   ): Promise<ListDone> {
-    const { lists, token, report, connection } = this.parts;
-    const { number } = this.connection;
-    // The server may have opened another source since the last status that it sent.
-    const origin = number !== null && { connectionNumber: number };
+    const { lists, token, report, handle } = this.parts;
     collected.start(options.query);
     this.write();
     const done = await lists.run(
-      { ...options, ...origin, isHere: () => connection().number === number },
+      { ...options, handle },
       (body) => {
         collected.take(body);
         if (this.write()) report(collected.progress);
@@ -106,7 +95,7 @@ export class Sheet {
   }
 
   private ended(): LastRun {
-    const { number, name } = this.connection;
+    const { number, name } = this.parts.handle;
     return { at: this.parts.now(), connection: number, connectionName: name };
   }
 
@@ -130,7 +119,11 @@ export class Sheet {
     const text = request
       ? `${queryText(request.query)}${request.follow ? ' (all pages)' : ''}`
       : '';
-    return joined([headOf(this.parts.file, index), text, request?.context ?? this.connection.name]);
+    return joined([
+      headOf(this.parts.file, index),
+      text,
+      request?.context ?? this.parts.handle.name,
+    ]);
   }
 
   /** The error of the failed query and the queries skipped after it, if any. */

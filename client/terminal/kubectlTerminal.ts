@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { CancellationTokenSource, window, type Terminal } from 'vscode';
 import { plainText } from '#common/text/escape';
+import { takeHandle, type WithHandle } from '#protocol/handle';
 import { FailureError } from '#protocol/errors';
 import type { ServeParams } from '#protocol/serve';
 import { disposeAll } from '../common/emitter';
@@ -35,16 +36,12 @@ export async function openKubectlTerminal(lsp: Server, access: EditorAccess): Pr
   const placeHolder = 'May programs in this terminal read the content of Secrets?';
   const secrets = await window.showQuickPick(SECRET_CHOICES, { title, placeHolder });
   if (!secrets) return;
-  const { connectionNumber } = status;
-  await serve(lsp, title, {
-    serveId: randomUUID(),
-    showSecrets: secrets.isShown,
-    connectionNumber,
-  });
+  const handle = takeHandle(status);
+  await serve(lsp, title, { serveId: randomUUID(), showSecrets: secrets.isShown, handle });
 }
 
 /** Serves the connection as a Kubernetes API, and opens a terminal for kubectl. Resolves once that is open. */
-function serve(lsp: Server, name: string, params: ServeParams): Promise<void> {
+function serve(lsp: Server, name: string, params: WithHandle<ServeParams>): Promise<void> {
   return new Promise((resolve, reject) => {
     const stop = new CancellationTokenSource();
     let terminal: Terminal | undefined;

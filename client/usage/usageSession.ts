@@ -98,13 +98,13 @@ export class UsageSession extends ReportSession<UsageReport> {
     { token, progress }: ReportWork<UsageReport>,
   ): Promise<UsageReport> {
     const { lsp, connections } = this.setup;
-    await connections.ensureOpen(this.source, token);
+    const handle = await connections.ensureOpen(this.source, token);
     const onStep = ({ resource, keys, readBytes }: UsageProgress): void => {
       const read = keys === 0 ? '' : `, ${counted(keys, 'object')} so far`;
       progress(`Measuring ${plainText(resource)}${read} (${bytesText(readBytes)} read in all)…`);
     };
     return followRun(lsp.usageProgress, onStep, (runId) =>
-      lsp.request('etcdList/usage', { runId, ...params }, token),
+      lsp.request('etcdList/usage', { runId, handle, ...params }, token),
     );
   }
 
@@ -138,9 +138,13 @@ export class UsageSession extends ReportSession<UsageReport> {
       // The page opens the blamed row by itself, and a reload must not read a cluster.
       if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list))
         throw refused('Refresh the page to read these objects.');
-      await this.setup.connections.ensureOpen(this.source, token);
+      const handle = await this.setup.connections.ensureOpen(this.source, token);
       const params = { runId: randomUUID(), isExact: this.isExact, scope: list, wholeBytes };
-      const { objects } = await this.setup.lsp.request('etcdList/usage', params, token);
+      const { objects } = await this.setup.lsp.request(
+        'etcdList/usage',
+        { ...params, handle },
+        token,
+      );
       row = { list, objects };
     } catch (error) {
       row = { list, objects: [], failure: failureOfRequest(error).sentence };
@@ -159,12 +163,13 @@ export class UsageSession extends ReportSession<UsageReport> {
     if (object === undefined) return;
     const { connections, objects } = this.setup;
     const { token } = this.rowWork;
-    await connections.ensureOpen(this.source, token);
+    const handle = await connections.ensureOpen(this.source, token);
     const params = {
       key: Buffer.from(key).toString('hex'),
       resource: object.resource,
       revision: '',
       reveal: false,
+      handle,
     };
     const { revisions } = object;
     await (revisions ? objects.compare(params, revisions, token) : objects.open(params, token));

@@ -17,23 +17,18 @@ import { createStore } from '#engine/store/list/list';
 import { isUnfiltered } from '#engine/store/items/predicate';
 import { engineGates } from './engineGates';
 import { failureOf, badRequest } from './failures';
-import { onConnection } from './connections/onConnection';
 import type { OpenConnection } from './connections/openConnection';
 import { toListRequest } from './lists/query';
 import type { Router } from './router';
 import type { Notify, Services } from './services';
 
 export function registerCompare(router: Router, services: Services, notify: Notify): void {
-  const { holder, clock } = services;
-  router.handle('etcdList/forecastWays', (params, call) =>
-    onConnection(holder.required(), call.signal, (signal, connection) =>
-      forecast(params, connection, signal),
-    ),
+  const { clock } = services;
+  router.handle('etcdList/forecastWays', (params, { signal, connection }) =>
+    forecast(params, connection, signal),
   );
-  router.handle('etcdList/compareWays', (params, call) =>
-    onConnection(holder.required(), call.signal, (signal, connection) =>
-      compare(params, connection, services, { signal, ...progressHooks(params, clock, notify) }),
-    ),
+  router.handle('etcdList/compareWays', (params, { signal, connection }) =>
+    compare(params, connection, services, { signal, ...progressHooks(params, clock, notify) }),
   );
 }
 

@@ -41,7 +41,7 @@ export function registerExplainList(router: Router, services: Services): void {
         )
       : parseGivenKeys(params);
     // Measuring looks up the resource and the API server.
-    const asked = parseRequest(params, holder.current);
+    const asked = parseRequest(params, call.connection);
     const known = connectionFacts(holder, settings.current, params.inLog);
     const explanation = explain(asked, known);
     const estimate = stored && estimateOf(asked, explanation, stored);

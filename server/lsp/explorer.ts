@@ -7,51 +7,41 @@ import { cellText } from '#common/text/escape';
 import { countNamespaces } from '#engine/sources/usage/namespaces';
 import { sampleSize } from '#engine/sources/usage/sampleSize';
 import type { StoredResource } from '#protocol/explorer';
-import type { ConnectionHolder } from './connections/connectionHolder';
-import { onConnection } from './connections/onConnection';
 import { unlessAborted } from './failures';
 import { withPartialResults } from './partialResults';
 import type { Router } from './router';
 import type { Notify } from './services';
 
-export function registerExplorer(router: Router, holder: ConnectionHolder, notify: Notify): void {
+export function registerExplorer(router: Router, notify: Notify): void {
   const send = (soFar: StoredResource[]): void => notify('etcdList/storedSoFar', soFar);
   // Without resources the tree asks for the first level of keys, which explains a refusal.
-  router.handle('etcdList/storedResources', (_, call) =>
-    onConnection(holder.required(), call.signal, (signal, { automatic, scraped }) =>
-      withPartialResults(send, (onPartial) =>
-        automatic.resources(signal, {
-          onPartial,
-          scraped: scraped && unlessAborted(scraped, signal),
-        }),
-      ).catch(noneIfDenied),
-    ),
+  router.handle('etcdList/storedResources', (_, { signal, connection: { automatic, scraped } }) =>
+    withPartialResults(send, (onPartial) =>
+      automatic.resources(signal, {
+        onPartial,
+        scraped: scraped && unlessAborted(scraped, signal),
+      }),
+    ).catch(noneIfDenied),
   );
-  router.handle('etcdList/storedNamespaces', ({ prefix }, call) =>
-    onConnection(holder.required(), call.signal, async (signal, connection) => {
-      const { reader } = connection.requireEtcd('keys');
-      const { namespaces, truncated } = await countNamespaces(reader, utf8(prefix), signal);
-      return {
-        namespaces: namespaces.map(({ namespace, keys }) => ({
-          namespace: cellText(namespace),
-          keys,
-        })),
-        truncated,
-      };
-    }),
-  );
-  router.handle('etcdList/keyLevel', ({ prefix }, call) =>
-    onConnection(holder.required(), call.signal, (signal, connection) => {
-      const { reader: etcd, root } = connection.requireEtcd('keys');
-      return readKeyLevel({ etcd, root, signal }, parseRawPrefix(prefix) ?? utf8(prefix));
-    }),
-  );
-  router.handle('etcdList/storedSize', ({ prefix }, call) =>
-    onConnection(holder.required(), call.signal, (signal, connection) => {
-      const { reader: etcd } = connection.requireEtcd('keys');
-      const start = utf8(prefix);
-      const end = prefix.endsWith('/') ? prefixEnd(start) : nextKey(start);
-      return sampleSize({ etcd, start, end, signal });
-    }),
-  );
+  router.handle('etcdList/storedNamespaces', async ({ prefix }, { signal, connection }) => {
+    const { reader } = connection.requireEtcd('keys');
+    const { namespaces, truncated } = await countNamespaces(reader, utf8(prefix), signal);
+    return {
+      namespaces: namespaces.map(({ namespace, keys }) => ({
+        namespace: cellText(namespace),
+        keys,
+      })),
+      truncated,
+    };
+  });
+  router.handle('etcdList/keyLevel', ({ prefix }, { signal, connection }) => {
+    const { reader: etcd, root } = connection.requireEtcd('keys');
+    return readKeyLevel({ etcd, root, signal }, parseRawPrefix(prefix) ?? utf8(prefix));
+  });
+  router.handle('etcdList/storedSize', ({ prefix }, { signal, connection }) => {
+    const { reader: etcd } = connection.requireEtcd('keys');
+    const start = utf8(prefix);
+    const end = prefix.endsWith('/') ? prefixEnd(start) : nextKey(start);
+    return sampleSize({ etcd, start, end, signal });
+  });
 }

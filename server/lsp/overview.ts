@@ -6,54 +6,50 @@ import { overviewReport } from '#diagnosis/overview/overviewReport';
 import { sampleLoad } from '#diagnosis/overview/sampleLoad';
 import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
 import { readOverview, type OverviewReading } from '#engine/sources/readOverview';
-import type { ConnectionHolder } from './connections/connectionHolder';
-import { onConnection } from './connections/onConnection';
 import { metricsRead } from './metrics/readMetrics';
 import type { Router } from './router';
 import { etcdUsagePage, serverUsagePage } from './usage';
 
 export function registerOverview(
   router: Router,
-  { holder, clock }: { readonly holder: ConnectionHolder; readonly clock: Clock },
+  { clock }: { readonly clock: Clock },
   sendProgress: (progress: OverviewProgress) => Promise<void>,
 ): void {
   // Fails only if the client is gone.
   const send = (progress: OverviewProgress): void => {
     sendProgress(progress).catch(() => undefined);
   };
-  router.handle('etcdList/overview', ({ runId, seconds, mayCountAll = false }, call) => {
-    const connection = holder.required();
+  router.handle('etcdList/overview', async ({ runId, seconds, mayCountAll = false }, call) => {
+    const { signal, connection } = call;
     const { source, name, turns } = connection;
-    return onConnection(connection, call.signal, async (signal) => {
-      let hasSentUsage = false;
-      const read = () =>
-        readOverview(source, {
-          name,
-          seconds,
-          mayCountAll,
-          // As on the command line: reading all of a file loads no etcd.
-          isExact: connection.id.kind === 'snapshot',
-          clock,
-          signal,
-          onProgress: (text) => send({ runId, text: `${upperFirst(text)}…` }),
-          onPart: (reading) => {
-            if (reading.serverUsage && !hasSentUsage)
-              send({ runId, usage: serverUsagePage(reading.serverUsage) });
-            hasSentUsage = reading.serverUsage !== undefined;
-            send({ runId, overview: overviewReport(reading) });
-          },
-        });
-      // Our label samples wait, since the API server would count them as load.
-      const reading = await (turns?.list(read, signal) ?? read());
-      const isDemo = connection.id.kind === 'demo';
-      const load = isDemo ? await sampleLoad({ stdin: sampleLogStream, clock, signal }) : undefined;
-      signal.throwIfAborted();
-      const { damage } = connection;
-      return {
-        ...overviewRead(reading, overviewReport(reading, load)),
-        ...(damage && { damage }),
-      };
-    });
+    let hasSentUsage = false;
+    const read = () =>
+      readOverview(source, {
+        name,
+        seconds,
+        mayCountAll,
+        // As on the command line: reading all of a file loads no etcd.
+        isExact: connection.id.kind === 'snapshot',
+        clock,
+        signal,
+        onProgress: (text) => send({ runId, text: `${upperFirst(text)}…` }),
+        onPart: (reading) => {
+          if (reading.serverUsage && !hasSentUsage)
+            send({ runId, usage: serverUsagePage(reading.serverUsage) });
+          hasSentUsage = reading.serverUsage !== undefined;
+          send({ runId, overview: overviewReport(reading) });
+        },
+      });
+    // Our label samples wait, since the API server would count them as load.
+    const reading = await (turns?.list(read, signal) ?? read());
+    const isDemo = connection.id.kind === 'demo';
+    const load = isDemo ? await sampleLoad({ stdin: sampleLogStream, clock, signal }) : undefined;
+    signal.throwIfAborted();
+    const { damage } = connection;
+    return {
+      ...overviewRead(reading, overviewReport(reading, load)),
+      ...(damage && { damage }),
+    };
   });
 }
 

@@ -5,15 +5,13 @@ import { BUILT_IN, type Resource } from '#engine/kube/resources/resources';
 import type { ResourceNames } from '#engine/sources/source';
 import type { ResourceEntry } from '#protocol/model';
 import { MAX_DEFINITIONS } from '#engine/lists/targets/definitions';
-import type { ConnectionHolder } from './connections/connectionHolder';
 import type { OpenConnection } from './connections/openConnection';
 import { withPartialResults } from './partialResults';
 import type { Router } from './router';
 import type { Notify } from './services';
 
-export function registerResources(router: Router, holder: ConnectionHolder, notify: Notify): void {
-  router.handle('etcdList/resources', async (_, { signal }) => {
-    const connection = holder.current;
+export function registerResources(router: Router, notify: Notify): void {
+  router.handle('etcdList/resources', async (_, { signal, connection }) => {
     if (connection === undefined) return BUILT_IN.map((resource) => builtInEntry(resource, false));
     const names = await withPartialResults(
       (soFar: ResourceNames) => notify('etcdList/resourcesSoFar', toEntries(connection, soFar)),
@@ -21,10 +19,9 @@ export function registerResources(router: Router, holder: ConnectionHolder, noti
     );
     return toEntries(connection, names);
   });
-  router.handle('etcdList/namespaces', async (_, { signal }) => {
-    const connection = holder.required();
-    return connection.automatic.namespaces(AbortSignal.any([signal, connection.closed]));
-  });
+  router.handle('etcdList/namespaces', (_, { signal, connection }) =>
+    connection.automatic.namespaces(signal),
+  );
 }
 
 /**

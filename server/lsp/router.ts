@@ -1,21 +1,36 @@
 /** Registers typed request handlers, validates parameters and turns failures into responses. */
 import type { CancellationToken } from 'vscode-languageserver/node';
-import { requestParams, type LspRequest, type LspRequests } from '#protocol/lsp';
-import { check } from '#protocol/schema';
-import { failureOf, InvalidParamsError, isEtcdFailure, responseError } from './failures';
+import type * as v from 'valibot';
+import { cellText } from '#common/text/escape';
+import { ConnectionHandle } from '#protocol/handle';
+import { connectionParams, requestParams } from '#protocol/lsp';
+import type { ConnectionRequest, LspRequest, LspRequests } from '#protocol/lsp';
+import { check, type TypeOf } from '#protocol/schema';
+import type { ConnectionHolder } from './connections/connectionHolder';
+import { onConnection } from './connections/onConnection';
+import type { OpenConnection } from './connections/openConnection';
+import {
+  badRequest,
+  failureOf,
+  InvalidParamsError,
+  isEtcdFailure,
+  responseError,
+} from './failures';
 
-export interface RequestCall {
-  /** Aborts when the client cancels the request. */
+export interface RequestCall<M extends LspRequest = LspRequest> {
+  /** Aborts when the client cancels the request, or a connection that it needs closes. */
   readonly signal: AbortSignal;
+  readonly connection: M extends ConnectionRequest ? OpenConnection : OpenConnection | undefined;
 }
 
+type Holder = Pick<ConnectionHolder, 'current' | 'required' | 'connectionNumber'>;
 type Params<M extends LspRequest> = LspRequests[M]['params'];
 type Result<M extends LspRequest> = LspRequests[M]['result'];
 
 export interface Router {
   handle<M extends LspRequest>(
     method: M,
-    handler: (params: Params<M>, call: RequestCall) => Result<M> | Promise<Result<M>>,
+    handler: (params: Params<M>, call: RequestCall<M>) => Result<M> | Promise<Result<M>>,
   ): void;
 }
 
@@ -30,7 +45,7 @@ export interface Reports {
   failure(text: string): void;
 }
 
-export function createRouter(port: RequestPort, reports: Reports): Router {
+export function createRouter(port: RequestPort, reports: Reports, holder: Holder): Router {
   return {
     handle(method, handler) {
       port.onRequest(method, async (...args) => {
@@ -39,9 +54,14 @@ export function createRouter(port: RequestPort, reports: Reports): Router {
         const subscription = token.onCancellationRequested(() => stop.abort());
         if (token.isCancellationRequested) stop.abort();
         try {
-          return await handler(parseParams(method, args.length > 1 ? args[0] : null), {
-            signal: stop.signal,
-          });
+          const sent = args.length > 1 ? args[0] : null;
+          const params: Params<typeof method> = parse(requestParams[method], sent);
+          checkHandle(sent, holder);
+          const run = async (signal: AbortSignal, connection?: OpenConnection) =>
+            handler(params, { signal, connection } as RequestCall<typeof method>);
+          return await (method in connectionParams
+            ? onConnection(holder.required(), stop.signal, run)
+            : run(stop.signal, holder.current));
         } catch (error) {
           const failure = failureOf(error);
           if (failure.code === 'internal') reports.fault(`${method}: ${stackOf(error)}`);
@@ -55,9 +75,21 @@ export function createRouter(port: RequestPort, reports: Reports): Router {
   };
 }
 
-/** Throws `InvalidParamsError` if the parameters do not match the schema. */
-function parseParams<M extends LspRequest>(method: M, value: unknown): Params<M> {
-  const checked = check(requestParams[method], value);
+/** Throws if the request has a handle, and that is not the open connection's. */
+function checkHandle(params: unknown, holder: Holder): void {
+  const { handle } = (params ?? {}) as { handle?: unknown };
+  if (handle === undefined) return;
+  const { number, name } = parse(ConnectionHandle, handle);
+  if (number === holder.connectionNumber) return;
+  // If nothing is open, that is the reason to give.
+  holder.required();
+  const place = number === null ? '' : ` on "${cellText(name)}"`;
+  throw badRequest(`The connection changed after this began${place}. Start it again.`);
+}
+
+/** Throws `InvalidParamsError` if the value does not match the schema. */
+function parse<S extends v.GenericSchema>(schema: S, value: unknown): TypeOf<S> {
+  const checked = check(schema, value);
   if ('problem' in checked) throw new InvalidParamsError(checked.problem);
   return checked.value;
 }

@@ -7,28 +7,24 @@ import type { EtcdUsage } from '#protocol/etcdUsage';
 import { NOT_COUNTED, type UsageReport } from '#protocol/usage';
 import { etcdReport, hasOtherRoots, readCostText } from '#diagnosis/usage/etcdReport';
 import { serverReport } from '#diagnosis/usage/serverReport';
-import type { ConnectionHolder } from './connections/connectionHolder';
-import { onConnection } from './connections/onConnection';
 import type { Router } from './router';
 import type { Notify } from './services';
 
 const NO_USAGE = { findings: [], tables: [], notes: [], objects: [], databases: [] } as const;
 
-export function registerUsage(router: Router, holder: ConnectionHolder, notify: Notify): void {
-  router.handle('etcdList/usage', async (params, call) => {
+export function registerUsage(router: Router, notify: Notify): void {
+  router.handle('etcdList/usage', async (params, { signal, connection: { source } }) => {
     const { runId, isExact, scope, wholeBytes, mayCountAll = false } = params;
     const onProgress = (resource: string, keys: number, readBytes: number): void =>
       notify('etcdList/usageProgress', { runId, resource, keys, readBytes });
-    return onConnection(holder.required(), call.signal, async (signal, { source }) => {
-      const reported = isExact ? undefined : source.reportedUsage?.(signal, { mayCountAll });
-      if (reported !== undefined)
-        return reported.then(serverUsagePage, (error: unknown) => {
-          if (mayCountAll || !isForbidden(error)) throw error;
-          return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
-        });
-      const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
-      return etcdUsagePage(usage, wholeBytes);
-    });
+    const reported = isExact ? undefined : source.reportedUsage?.(signal, { mayCountAll });
+    if (reported !== undefined)
+      return reported.then(serverUsagePage, (error: unknown) => {
+        if (mayCountAll || !isForbidden(error)) throw error;
+        return { ...NO_USAGE, verdict: [NOT_COUNTED], hasAlarm: false, offersCount: true };
+      });
+    const usage = await source.measureUsage({ signal, isExact, scope, onProgress });
+    return etcdUsagePage(usage, wholeBytes);
   });
 }
 

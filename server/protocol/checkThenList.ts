@@ -4,8 +4,6 @@ import { failureIn } from './errors';
 import type { ListParams, ListQuery, Measure } from './model';
 import { fillsCacheText, readsAll, weightOf } from './unlimited';
 
-export const CONNECTION_CHANGED = 'The connection changed before the list ran. Run it again.';
-
 export type Clearance = Required<Pick<ListParams, 'confirmed' | 'measured'>>;
 
 export interface ListSteps<Done> {
@@ -13,7 +11,7 @@ export interface ListSteps<Done> {
   check(): Promise<CheckResult | undefined>;
   measure(): Promise<Measure>;
   confirm(text: string, fillsCache: boolean): Promise<boolean>;
-  /** Asked after each wait. False if the list was replaced, or the connection changed. */
+  /** Asked after each wait. False if the panel has moved on to another list or connection. */
   isWanted(): boolean;
   list(clearance: Clearance): Promise<Done>;
 }

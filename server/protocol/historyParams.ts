@@ -5,16 +5,12 @@ import { flag, MAX_NAME_LENGTH, record, text, whole, type TypeOf } from './schem
 /** Each change brings the YAML of two states, which may take megabytes. */
 export const MAX_SHOWN_CHANGES = 100;
 
-/** The connection that listed the object. Any other refuses the request. */
-const connectionNumber = v.exactOptional(whole(0, Number.MAX_SAFE_INTEGER));
-
 export const HistorySubject = record({
   /** Empty for all. */
   resource: text(MAX_NAME_LENGTH),
   namespace: v.exactOptional(text(MAX_NAME_LENGTH)),
   /** One object's key in hex. Without it, the subject is the resource's deleted objects. */
   key: v.exactOptional(text(8192)),
-  connectionNumber,
 });
 export type HistorySubject = TypeOf<typeof HistorySubject>;
 
@@ -28,8 +24,8 @@ export type HistoryParams = TypeOf<typeof HistoryParams>;
 
 /** A whole namespace, or a key in hex with a revision at which it existed; 0 is the latest. */
 export const RecoverySubject = v.union([
-  record({ namespace: text(MAX_NAME_LENGTH), connectionNumber }),
-  record({ key: text(8192), revision: whole(0, Number.MAX_SAFE_INTEGER), connectionNumber }),
+  record({ namespace: text(MAX_NAME_LENGTH) }),
+  record({ key: text(8192), revision: whole(0, Number.MAX_SAFE_INTEGER) }),
 ]);
 export type RecoverySubject = TypeOf<typeof RecoverySubject>;
 
@@ -44,5 +40,4 @@ export interface RecoveryDocument {
   readonly lacksSecrets: boolean;
   /** The revisions that etcd would replay if the user agreed. 0 if there is nothing to ask. */
   readonly toReplay: number;
-  readonly connectionNumber: number;
 }

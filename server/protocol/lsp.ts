@@ -4,6 +4,7 @@
  * `Failure`.
  */
 import * as v from 'valibot';
+import type { ConnectionHandle, WithHandle } from './handle';
 import {
   AuditParams,
   AuditQueryParams,
@@ -77,8 +78,32 @@ import { UsageParams, type UsageProgress, type UsageReport } from './usage';
 import { WatchId, WatchParams, type WatchUpdate } from './watch';
 import type { WatchCacheInfo } from './watchCache';
 
+/** The parameters of the requests that need a connection, and end with it. */
+export const connectionParams = {
+  'etcdList/probe': nothing,
+  'etcdList/namespaces': nothing,
+  'etcdList/storedResources': nothing,
+  'etcdList/keyLevel': PrefixParams,
+  'etcdList/storedNamespaces': PrefixParams,
+  'etcdList/storedSize': PrefixParams,
+  'etcdList/usage': UsageParams,
+  'etcdList/overview': OverviewParams,
+  'etcdList/checkCluster': CheckClusterParams,
+  'etcdList/measure': ListQuery,
+  'etcdList/list': ListParams,
+  'etcdList/watch': WatchParams,
+  'etcdList/serve': ServeParams,
+  'etcdList/forecastWays': CompareParams,
+  'etcdList/compareWays': CompareParams,
+  'etcdList/openObject': OpenObjectParams,
+  'etcdList/openNamedObject': ObjectAddress,
+  'etcdList/history': HistoryParams,
+  'etcdList/recover': RecoverParams,
+};
+
 /** The parameters of each request. */
 export const requestParams = {
+  ...connectionParams,
   'etcdList/connect': ConnectParams,
   'etcdList/connectDemo': record({ pods: whole(1, 1_000_000) }),
   'etcdList/connectContext': ConnectContextParams,
@@ -88,42 +113,23 @@ export const requestParams = {
   'etcdList/disconnect': nothing,
   'etcdList/status': nothing,
   'etcdList/accessVariables': nothing,
-  'etcdList/probe': nothing,
   'etcdList/setRangeStreamGate': record({ on: flag }),
   'etcdList/resources': nothing,
-  'etcdList/namespaces': nothing,
-  'etcdList/storedResources': nothing,
-  'etcdList/keyLevel': PrefixParams,
-  'etcdList/storedNamespaces': PrefixParams,
-  'etcdList/storedSize': PrefixParams,
-  'etcdList/usage': UsageParams,
-  'etcdList/overview': OverviewParams,
   'etcdList/contexts': ContextsParams,
   'etcdList/contextMetrics': ContextMetricsParams,
   'etcdList/objectAt': HoverPlace,
   'etcdList/check': ListQuery,
   'etcdList/checkMatches': ListQuery,
   'etcdList/checkWorkspace': nothing,
-  'etcdList/checkCluster': CheckClusterParams,
   'etcdList/completeSelector': SelectorPosition,
-  'etcdList/measure': ListQuery,
-  'etcdList/list': ListParams,
   'etcdList/etcdCost': record({ listId: text(200), hasChart: v.exactOptional(flag) }),
-  'etcdList/watch': WatchParams,
   'etcdList/watchUpdate': WatchId,
-  'etcdList/serve': ServeParams,
-  'etcdList/forecastWays': CompareParams,
-  'etcdList/compareWays': CompareParams,
   'etcdList/stopWatchCache': record({ resource: text(1000) }),
   'etcdList/commands': CommandsParams,
   'etcdList/queries': record({ uri: text() }),
   'etcdList/pastedRequest': record({ text: text(MAX_PASTE_LENGTH) }),
   'etcdList/explain': QueryPlace,
   'etcdList/explainList': ExplainParams,
-  'etcdList/openObject': OpenObjectParams,
-  'etcdList/openNamedObject': ObjectAddress,
-  'etcdList/history': HistoryParams,
-  'etcdList/recover': RecoverParams,
   'etcdList/decodeToken': DecodeTokenParams,
   'etcdList/encodeToken': EncodeTokenParams,
   'etcdList/hoverToken': HoverTokenParams,
@@ -233,6 +239,15 @@ export type LspRequest = keyof typeof requestParams;
 export type LspRequests = {
   [M in LspRequest]: { params: TypeOf<(typeof requestParams)[M]>; result: Results[M] };
 };
+
+export type ConnectionRequest = keyof typeof connectionParams;
+
+/** What the extension must send. Three requests use a connection only for some parameters. */
+export type SentParams<M extends LspRequest> = M extends ConnectionRequest
+  ? WithHandle<LspRequests[M]['params']>
+  : M extends 'etcdList/audit' | 'etcdList/commands' | 'etcdList/explainList'
+    ? LspRequests[M]['params'] & { readonly handle: ConnectionHandle | undefined }
+    : LspRequests[M]['params'];
 
 /** Server to client. */
 export interface LspNotifications {

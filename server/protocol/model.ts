@@ -109,8 +109,6 @@ export const ListParams = record({
   query: ListQuery,
   /** Absent for a list that begins as its query says. */
   position: v.optional(ListPosition),
-  /** The connection that the run names. The list is refused if another one is open now. */
-  connectionNumber: v.exactOptional(whole(0, Number.MAX_SAFE_INTEGER)),
   /** Follow all tokens to the end. */
   follow: flag,
   /** Allows an unlimited read that was just counted and, if large, confirmed by the user. */
@@ -334,8 +332,10 @@ export const CommandsParams = record({
   ...queryMembers,
   /** Whether the query follows its tokens to the end. */
   follow: v.exactOptional(flag),
-  /** The query names its own context, so the commands get no flags of the open connection. */
-  namesContext: v.exactOptional(flag),
+  /** The query's own `--context` and `--kubeconfig`, which replace the open connection. */
+  cluster: v.exactOptional(record({ context: text(), kubeconfig: v.optional(text()) })),
+  /** The query reads that context's namespace, in place of `namespace`. */
+  usesContextNamespace: v.optional(flag),
 });
 export type CommandsParams = TypeOf<typeof CommandsParams>;
 
@@ -365,8 +365,6 @@ export const OpenObjectParams = record({
   summaryOnly: v.exactOptional(flag),
   /** Fail if the revision is compacted, rather than return the latest state. */
   needsRevision: v.exactOptional(flag),
-  /** The connection that listed the row. Any other refuses the request. */
-  connectionNumber: v.exactOptional(whole(0, Number.MAX_SAFE_INTEGER)),
 });
 export type OpenObjectParams = TypeOf<typeof OpenObjectParams>;
 
@@ -400,8 +398,6 @@ export interface OpenedObject extends ObjectSummary {
   readonly masked: boolean;
   /** The object's key in hex; absent if the source has no history. */
   readonly historyKey?: string;
-  /** Identifies the connection that read the object. */
-  readonly connectionNumber: number;
 }
 
 /** One past run, kept without values. */

@@ -1,10 +1,12 @@
 /** Messages between the panel's page and the extension host, which `panelRpc.ts` carries. */
+import type { ConnectionHandle, WithHandle } from './handle';
+import type { SentParams } from './lsp';
 import type { HistorySubject } from './historyParams';
 import type { KeyLevel, PrefixParams } from './explorer';
 import type { TextFindings } from './errorAdvice';
 import type { Failure } from './errors';
 import type { EtcdCost } from './etcdCost';
-import type { ExplainedList, ExplainParams } from './explain';
+import type { ExplainedList } from './explain';
 import type { CheckResult, QueryProblem, SelectorCompletions, SelectorPosition } from './check';
 import type { KeptQuery } from './keptQuery';
 import type {
@@ -82,8 +84,8 @@ export interface PanelRequests {
   addConnection: { params: null; result: ConnectionStatus };
   disconnect: { params: null; result: ConnectionStatus };
   resources: { params: null; result: readonly ResourceEntry[] };
-  keyLevel: { params: PrefixParams; result: KeyLevel };
-  namespaces: { params: null; result: readonly string[] };
+  keyLevel: { params: WithHandle<PrefixParams>; result: KeyLevel };
+  namespaces: { params: WithHandle; result: readonly string[] };
   pastedRequest: { params: { readonly text: string }; result: PastedRequest };
   examineText: { params: { readonly text: string }; result: TextFindings };
   /** Follows a link in the advice for an error. */
@@ -95,16 +97,16 @@ export interface PanelRequests {
   /** Keeps the query for the next panel of this workspace. */
   keepQuery: { params: KeptQuery; result: null };
   /** Before a read without a limit: count, then ask. */
-  measure: { params: ListQuery; result: Measure };
+  measure: { params: WithHandle<ListQuery>; result: Measure };
   /** Reads from etcd only when the user selects Measure. */
-  explain: { params: ExplainParams; result: ExplainedList };
+  explain: { params: SentParams<'etcdList/explainList'>; result: ExplainedList };
   /** If cancelled, returns the totals so far. */
-  list: { params: ListParams; result: ListDone };
+  list: { params: WithHandle<ListParams>; result: ListDone };
   /** After a list through an API server has succeeded. */
   etcdCost: { params: { readonly listId: string }; result: EtcdCost };
   /** Answers a batch of `listEvents`, so that a list never runs ahead of what the page can show. */
   taken: { params: Taken; result: null };
-  watch: { params: WatchParams; result: null };
+  watch: { params: WithHandle<WatchParams>; result: null };
   watchUpdate: { params: WatchId; result: WatchUpdate | null };
   /** Ends the watch of a watch cache, or its filling. */
   stopWatchCache: { params: { readonly resource: string }; result: null };
@@ -113,14 +115,13 @@ export interface PanelRequests {
     params: { readonly resource: string; readonly choice: ColumnChoice | null };
     result: null;
   };
-  commands: { params: CommandsParams; result: QueryCommands };
+  commands: { params: WithHandle<CommandsParams>; result: QueryCommands };
   openObject: {
     params: {
       readonly row: ListRow;
       readonly revision: string;
       readonly resource: string;
-      /** The connection that listed the row. Any other refuses the request. */
-      readonly connectionNumber?: number;
+      readonly handle: ConnectionHandle;
     };
     result: null;
   };
@@ -128,7 +129,7 @@ export interface PanelRequests {
   links: { params: PanelRequests['openObject']['params']; result: ObjectLinks };
   summary: { params: PanelRequests['openObject']['params']; result: ObjectSummary };
   showRecovery: PanelRequests['openObject'];
-  showHistory: { params: HistorySubject; result: null };
+  showHistory: { params: WithHandle<HistorySubject>; result: null };
   decodeToken: { params: DecodeTokenParams; result: TokenFacts };
   encodeToken: { params: EncodeTokenParams; result: TokenFacts };
   copy: {
@@ -160,7 +161,7 @@ export interface PanelRequests {
   compare: { params: ListQuery; result: null };
   /** Asks the user before a read of everything, or before a watch cache is filled. */
   confirmUnlimited: {
-    params: { readonly text: string; readonly resource: string; readonly fillsCache?: boolean };
+    params: WithHandle<{ text: string; resource: string; fillsCache?: boolean }>;
     result: { readonly yes: boolean };
   };
 }
@@ -184,6 +185,7 @@ export interface PanelNotifications {
   explainText: { readonly text: string };
   /** Puts this into the query bar and runs it, as the user's own Run would. */
   runQuery: {
+    readonly handle: ConnectionHandle;
     readonly query: ListQuery;
     readonly follow: boolean;
     /** Back returns to the list that this one replaces. */

@@ -14,6 +14,8 @@ export interface FileRequest {
   readonly context?: string;
   /** The value of `--kubeconfig`, if it is given with `--context`. */
   readonly kubeconfig?: string;
+  /** The query has no `-n` and its context is not open, so its namespace is only a guess. */
+  readonly usesContextNamespace?: true;
 }
 
 /** A context of another kubeconfig may be another cluster than ours of the same name. */

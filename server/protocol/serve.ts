@@ -1,7 +1,7 @@
 /** The Kubernetes API behind a kubectl terminal: one request keeps it open. */
 import { thousands } from '#common/text/numbers';
 import type { HistoryEntry } from './model';
-import { flag, record, text, whole, type TypeOf } from './schema';
+import { flag, record, text, type TypeOf } from './schema';
 
 /** The side bar keeps this many rows of clients' lists. */
 export const MAX_CLIENT_LISTS = 50;
@@ -9,8 +9,6 @@ export const MAX_CLIENT_LISTS = 50;
 export const ServeParams = record({
   serveId: text(200),
   showSecrets: flag,
-  /** The connection that the user chose `showSecrets` for. Any other refuses the request. */
-  connectionNumber: whole(0, Number.MAX_SAFE_INTEGER),
 });
 export type ServeParams = TypeOf<typeof ServeParams>;
 

@@ -58,6 +58,8 @@ export type ConnectionStatus =
       readonly cannot: Cannot;
       /** An API server's version, such as `v1.34.3`. Absent if unknown. */
       readonly kubernetesVersion?: string;
+      /** Equal for two connections to a context if the kubeconfig described the same cluster. */
+      readonly fingerprint?: string | undefined;
       /** The namespace that a kubeconfig context sets. */
       readonly contextNamespace?: string;
       readonly probing: boolean;

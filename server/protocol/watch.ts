@@ -1,7 +1,7 @@
 /** The panel's watch: one request keeps it open, and the page fetches its updates one by one. */
 import * as v from 'valibot';
 import { ListQuery, type ListRow } from './model';
-import { record, text, whole, type TypeOf } from './schema';
+import { record, text, type TypeOf } from './schema';
 
 export const WatchId = record({ watchId: text(200) });
 export type WatchId = TypeOf<typeof WatchId>;
@@ -11,8 +11,6 @@ export const WatchParams = record({
   query: ListQuery,
   /** The rows have all changes up to this revision. With 0, the watch begins with a new list. */
   revision: v.pipe(text(), v.regex(/^\d{1,19}$/, 'must be a revision in digits')),
-  /** The connection that listed the rows. Any other refuses the request. */
-  connectionNumber: whole(0, Number.MAX_SAFE_INTEGER),
 });
 export type WatchParams = TypeOf<typeof WatchParams>;
 

@@ -127,7 +127,6 @@ describe.skipIf(under === undefined)('a context in the language server', () => {
     expect(opened).toEqual({
       ...expected,
       historyKey: undefined,
-      connectionNumber: opened.connectionNumber,
     });
   });
 

@@ -92,7 +92,9 @@ describeVSCode(
       await code.palette('etcd LIST: Copy query as…');
       await code.quickInput.getByText('etcd LIST: Copy query as', { exact: true }).waitFor();
       await code.choose(/^kubectl/);
-      await until('the other copy', async () => (await copied()).startsWith('kubectl get nodes'));
+      await until('the other copy', async () =>
+        /^etcd-list serve .* -- kubectl get nodes/.test(await copied()),
+      );
       expect(code.panelErrors).toEqual([]);
     });
   },

@@ -129,8 +129,8 @@ it('reads the open cluster only when asked to, and then names it', async () => {
   const sized = await audit(client, { paths: [log], source });
   expect(sized.cluster).toBe('acme-prod');
   expect(sized.programs[0]?.sentBytes).toBeGreaterThan(10_000_000);
-  const other = audit(client, { source: { ...source, id: 'staging' } });
-  expect(JSON.stringify(await refusalOf(other))).toContain('Another cluster is connected');
+  const earlier = { source, handle: { number: 0, name: 'staging', source } };
+  await expect(audit(client, earlier)).rejects.toThrow('The connection changed');
 });
 
 it('names skipped files, but neither files nor the cluster in an anonymized report', async () => {

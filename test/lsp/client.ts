@@ -14,8 +14,9 @@ import {
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { demoStarter } from '#lsp/connections/demoProcess';
 import { workerStarter } from '#lsp/language/workerThread';
+import type { WithHandle } from '#protocol/handle';
 import type { Failure } from '#protocol/errors';
-import type { InitializationOptions, LspRequest, LspRequests } from '#protocol/lsp';
+import type { InitializationOptions, LspRequest, LspRequests, SentParams } from '#protocol/lsp';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListDone, ListEvent, ListParams, ListQuery, TotalEntry } from '#protocol/model';
 import { startServer } from '#lsp/server';
@@ -40,7 +41,7 @@ export interface Client {
   readonly logged: string[];
   request<M extends LspRequest>(
     method: M,
-    params: LspRequests[M]['params'],
+    params: LspRequests[M]['params'] | SentParams<M>,
     token?: CancellationToken,
   ): Promise<LspRequests[M]['result']>;
   notify(method: string, params: unknown): Promise<void>;
@@ -189,7 +190,7 @@ export function useServer(): TestServer {
 export const listOnAnySource = (
   client: Client,
   extra: Partial<ListQuery> = {},
-  how: Partial<ListParams> = {},
+  how: Partial<WithHandle<ListParams>> = {},
   token?: CancellationToken,
 ) =>
   client.request(

@@ -371,7 +371,7 @@ list pods -l 'app in (web'
     const names = ['list', 'next'].flatMap((id) => rowsOf(client, id).map(({ name }) => name));
     expect(new Set(names).size).toBe(6);
     const commands = await client.request('etcdList/commands', { ...first!.query, follow: true });
-    expect(commands.kubectl).toBe('kubectl get pods -A -l app=nginx --chunk-size=3');
+    expect(commands.kubectl).toContain(' -- kubectl get pods -A -l app=nginx --chunk-size=3');
   });
 
   it('get a hover and an explanation that uses what is known about etcd', async () => {

@@ -8,6 +8,7 @@ import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
+import { takeHandle } from '#protocol/handle';
 import type { ListEvent, ListQuery } from '#protocol/model';
 import type { PanelClient } from '#protocol/panelRpc';
 import type { ConnectionStatus } from '#protocol/status';
@@ -63,7 +64,7 @@ async function inQueryFile(client: Client, asked: ListQuery, follow: boolean) {
   const collected = new Collected('pods', 0);
   collected.start(asked);
   const done = await lists.run(
-    { query: asked, follow, isHere: () => true },
+    { query: asked, follow, handle: takeHandle(await client.request('etcdList/status', null)) },
     (body) => {
       collected.take(body);
     },

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { takeHandle } from '#protocol/handle';
 import type { ServeStarted } from '#protocol/serve';
 import { connectTo, useServer } from './client';
 
@@ -11,8 +12,8 @@ it('removes the kubeconfig when VS Code goes away without a word', async () => {
   server.after(() => etcd.stop());
   const client = await server.startProcess();
   const status = await connectTo(client, etcd.endpoint);
-  const connectionNumber = status.state === 'connected' ? status.connectionNumber : 0;
-  const params = { serveId: 's', showSecrets: false, connectionNumber };
+  const handle = takeHandle(status);
+  const params = { serveId: 's', showSecrets: false, handle };
   client.request('etcdList/serve', params).catch(() => undefined);
   const { variables } = await new Promise<ServeStarted>((resolve) => {
     client.rpc.onNotification('etcdList/serveStarted', resolve);

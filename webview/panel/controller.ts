@@ -1,5 +1,6 @@
 /** Turns user actions into requests to the host and changes of the state. */
 import { CancellationTokenSource } from 'vscode-jsonrpc';
+import { isStillOpen, takeHandle, type ConnectionHandle, type WithHandle } from '#protocol/handle';
 import type { CheckResult } from '#protocol/check';
 import { checkThenList, type Clearance } from '#protocol/checkThenList';
 import type { LinkName } from '#protocol/links';
@@ -27,6 +28,7 @@ import { Latest } from './latest';
 import { NameSuggestions } from './query/names';
 import { Outputs } from './export/outputs';
 import {
+  handleOfRun,
   canResume,
   indexOfRow,
   isRunning,
@@ -233,22 +235,21 @@ export class Controller {
   private async checkThenList(start: Start): Promise<void> {
     this.endCounting();
     const { store, runs } = this;
-    const { connectionNumber } = store.state;
+    const handle = takeHandle(store.state.status);
     const isNewest = (): boolean => runs === this.runs;
-    const isWanted = (): boolean => isNewest() && connectionNumber === store.state.connectionNumber;
+    const isWanted = (): boolean => isNewest() && isStillOpen(handle, store.state.status);
     try {
       const ended = await checkThenList(start.query, {
         check: () => this.check(start, isNewest),
-        measure: () => this.measure(start.query),
-        confirm: (text, fillsCache) => this.confirm(start.query, text, fillsCache),
+        measure: () => this.measure({ ...start.query, handle }),
+        confirm: (text, fillsCache) => this.confirm({ ...start.query, handle }, text, fillsCache),
         isWanted,
-        list: (clearance) => this.list(start, clearance),
+        list: (clearance) => this.list(start, clearance, handle),
       });
       if (ended.end === 'invalid') this.refuse(start, ended.check);
       else if (ended.end !== 'listed' && isNewest()) {
         this.endCounting();
-        if (connectionNumber !== store.state.connectionNumber)
-          store.dispatch({ type: 'trouble', failure: connectionChanged });
+        if (!isWanted()) store.dispatch({ type: 'trouble', failure: connectionChanged });
       }
     } catch (error) {
       if (!isNewest()) return;
@@ -278,18 +279,18 @@ export class Controller {
     this.focus(check);
   }
 
-  private measure(query: ListQuery): Promise<Measure> {
+  private measure(query: WithHandle<ListQuery>): Promise<Measure> {
     this.store.dispatch({ type: 'counting', on: true });
     this.counting = new CancellationTokenSource();
     return this.rpc.call('measure', query, this.counting.token);
   }
 
   private async confirm(
-    { resource }: ListQuery,
+    { resource, handle }: WithHandle<ListQuery>,
     text: string,
     fillsCache = false,
   ): Promise<boolean> {
-    return (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache })).yes;
+    return (await this.rpc.call('confirmUnlimited', { text, resource, fillsCache, handle })).yes;
   }
 
   private begin(start: Start): string {
@@ -304,7 +305,7 @@ export class Controller {
     return listId;
   }
 
-  private async list(start: Start, clearance: Clearance): Promise<void> {
+  private async list(start: Start, clearance: Clearance, handle: ConnectionHandle): Promise<void> {
     const before = this.store.state.run?.listId ?? '';
     const listId = this.begin(start);
     const { query, follow, continueToken, serverCounters } = start;
@@ -312,10 +313,7 @@ export class Controller {
     const position = continueToken === '' ? undefined : { continueToken, listId: before, rows };
     try {
       const how = { ...clearance, acknowledged: true, cells: true, serverCounters };
-      const connectionNumber = this.store.state.run?.connectionNumber ?? null;
-      // The server may have opened another source since the last status that the page saw.
-      const origin = connectionNumber !== null && { connectionNumber };
-      const params = { listId, query, position, follow, ...how, ...origin };
+      const params = { listId, query, position, follow, handle, ...how };
       const done = await this.rpc.call('list', params, this.listing.token);
       this.store.dispatch({ type: 'done', listId, done });
       if (isServed(done.total) && !done.failure) void this.workOut(listId);
@@ -379,15 +377,16 @@ export class Controller {
     if (!run) return;
     this.endCounting();
     const { runs } = this;
+    const query = { ...run.query, handle: handleOfRun(run) };
     let rest = estimateRest(run);
     // An API server does not count the rest of a list with a selector. If it counts nothing, we go on.
-    if (!rest && run.served) rest = await this.measure(run.query).catch(() => undefined);
+    if (!rest && run.served) rest = await this.measure(query).catch(() => undefined);
     if (runs !== this.runs) return;
     this.store.dispatch({ type: 'counting', on: false });
     if (!this.requireConnection() || reportOtherConnection(this.store)) return;
     if (rest && weightOf({ ...rest, budget: -1 }) === 'heavy') {
       const text = readsRest(run.query, rest, !run.served);
-      if (!(await this.attempt(() => this.confirm(run.query, text)))) return;
+      if (!(await this.attempt(() => this.confirm(query, text)))) return;
     }
     const token = run.total?.continue;
     if (token && runs === this.runs) await this.continueList('nextPage', true, token);
@@ -484,14 +483,14 @@ export class Controller {
         ? row.version
         : (watch.listRevision ?? revisionAt(run, indexOfRow(run, row))),
       resource: run.query.resource,
-      ...(run.connectionNumber !== null && { connectionNumber: run.connectionNumber }),
+      handle: handleOfRun(run),
     };
   }
 
   showHistory({ key }: WatchedRow): void {
     const { run } = this.store.state;
     if (!run || reportOtherConnection(this.store)) return;
-    this.send('showHistory', { resource: run.query.resource, key });
+    this.send('showHistory', { resource: run.query.resource, key, handle: handleOfRun(run) });
   }
 
   /** The host opens the comparison's page, which asks before it reads. */

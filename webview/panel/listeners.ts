@@ -1,8 +1,10 @@
 /** What the page does with each notification of the host. */
+import { isStillOpen } from '#protocol/handle';
 import type { PanelClient, PanelListeners } from '#protocol/panelRpc';
 import type { Controller } from './controller';
 import { explainText } from './query/paste';
 import type { Store } from './store';
+import { connectionChanged } from './texts';
 
 export function listeners(
   store: Store,
@@ -20,8 +22,12 @@ export function listeners(
     history: (history) => store.dispatch({ type: 'history', history }),
     inspectToken: (given) => controller().inspector.inspect(given),
     shown: () => controller().inspector.checkAgain(),
-    runQuery: ({ query, follow, isLink }) =>
-      isLink ? controller().trail.goTo(query) : controller().runGiven(query, follow),
+    runQuery: ({ handle, query, follow, isLink }) => {
+      if (!isStillOpen(handle, store.state.status))
+        store.dispatch({ type: 'trouble', failure: connectionChanged });
+      else if (isLink) controller().trail.goTo(query);
+      else controller().runGiven(query, follow);
+    },
     showPast: (entry) => controller().showPast(entry),
     explainQuery: (given) => controller().explainGiven(given),
     explainText: ({ text }) => void explainText(controller(), rpc(), text),

@@ -18,7 +18,15 @@ import type { WatchCacheInfo } from '#protocol/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
 import { canPin, figuresOf } from './run/pinnedRun';
 import { emptyQuery, sameSelection } from './query/query';
-import { continuedRun, freshRun, isRunning, pastRun, type Continuation, type Run } from './run/run';
+import {
+  clusterKey,
+  continuedRun,
+  freshRun,
+  isRunning,
+  pastRun,
+  type Continuation,
+  type Run,
+} from './run/run';
 import { afterDone, afterEvents, afterRefusal } from './run/runEvents';
 import { restoredRuns, type SavedState } from './savedState';
 import { afterRecovery, afterServer } from './serverState';
@@ -293,7 +301,8 @@ function started({ run, status }: PanelState, message: Begin): Run {
     if (status.state !== 'connected') return fresh;
     const { connectionNumber, source, cannot, damage, writeTime } = status;
     const served = cannot.receipt !== undefined;
-    return { ...fresh, connectionNumber, source, served, damage, writeTime };
+    const cluster = clusterKey(status);
+    return { ...fresh, connectionNumber, source, cluster, served, damage, writeTime };
   }
   return continuedRun(run, message);
 }

@@ -1,7 +1,6 @@
 /** Messages that depend on the state. */
 import { truncate } from '#common/text/escape';
 import type { QueryProblem } from '#protocol/check';
-import { CONNECTION_CHANGED } from '#protocol/checkThenList';
 import type { Failure } from '#protocol/errors';
 import type { ListQuery } from '#protocol/model';
 import type { Run } from './run/run';
@@ -54,11 +53,6 @@ export function connectFirst({ connection }: Run): Failure {
   return { code: 'notConnected', sentence };
 }
 
-export const commandOutdated: Failure = {
-  code: 'notConnected',
-  sentence: 'The connection changed, so nothing was copied or saved.',
-};
-
 export const tokenNotStored: Failure = {
   code: 'badRequest',
   sentence: 'This run began at a continue token, which was not stored. Run the list again first.',
@@ -93,7 +87,7 @@ export function whyNoRun({ status, server, trusted }: PanelState): string {
 
 export const connectionChanged: Failure = {
   code: 'cancelled',
-  sentence: CONNECTION_CHANGED,
+  sentence: 'The connection changed before the list ran. Run it again.',
 };
 
 /** The message without its closing "Did you mean…?", if a button beside it asks the same. */

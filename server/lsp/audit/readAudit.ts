@@ -10,7 +10,6 @@ import { describeFailure } from '#engine/notices/describeFailure';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
 import { METRICS_UNREAD } from '#engine/notices/serverWarnings';
 import type { AuditPageReport, AuditParams, AuditRequestsParams } from '#protocol/auditPage';
-import { sameSource, type SourceId } from '#protocol/sources';
 import type { FactSources } from '#diagnosis/audit/askFacts';
 import { auditLogs, isEmpty, logNamer, type AuditOfLogs } from '#diagnosis/audit/auditLogs';
 import { pageReport } from '#diagnosis/audit/layOutAudit';
@@ -29,7 +28,6 @@ import { gatherFacts } from '#explain/facts/gatherFacts';
 import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
 import { countStored } from '#engine/sources/usage/countStored';
 import { connectionEvidence, settingsEvidence } from '../connectionFacts';
-import type { ConnectionHolder } from '../connections/connectionHolder';
 import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { badRequest, cancelled } from '../failures';
@@ -48,9 +46,9 @@ export async function readAudit(
   params: AuditParams,
   parts: Services,
   work: Work,
+  connection: OpenConnection | undefined,
 ): Promise<AuditPageReport> {
-  const { range, source, anonymize } = params;
-  const connection = source === null ? undefined : requireOpen(parts.holder, source);
+  const { range, anonymize } = params;
   const given = settingsEvidence(parts.settings.current);
   const warnings = new Set<string>();
   // Without a connection, nothing of the open cluster is used: the log may be from another one.
@@ -151,14 +149,6 @@ function readFailure(error: unknown, { signal }: Work): unknown {
   if (!(error instanceof UnreadableLog)) return error;
   const why = whyUnreadable(error.cause, Infinity);
   return badRequest(`${fileName(error.path)} cannot be read: ${why}.`);
-}
-
-function requireOpen(holder: ConnectionHolder, source: SourceId): OpenConnection {
-  const { status } = holder;
-  if (status.state === 'connected' && !sameSource(status.source, source)) {
-    throw badRequest('Another cluster is connected now. Add the sizes again.');
-  }
-  return holder.required();
 }
 
 function clusterSources(

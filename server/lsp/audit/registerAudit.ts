@@ -7,8 +7,9 @@ export function registerAudit(router: Router, services: Services, notify: Notify
     (text: string): void =>
       notify('etcdList/auditProgress', { runId, text });
   router.handle('etcdList/audit', async (params, { signal }) => {
+    const connection = params.source === null ? undefined : services.holder.required();
     const { readAudit } = await import('./readAudit');
-    return readAudit(params, services, { signal, progress: progressOf(params.runId) });
+    return readAudit(params, services, { signal, progress: progressOf(params.runId) }, connection);
   });
   router.handle('etcdList/auditRequests', async (params, { signal }) => {
     const { readRequests } = await import('./readAudit');

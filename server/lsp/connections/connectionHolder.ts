@@ -57,9 +57,8 @@ export class ConnectionHolder {
     return { ...open.status(this.gate), connectionNumber: openNumber };
   }
 
-  /** The number of the open connection, or else of the latest one. */
-  get connectionNumber(): number {
-    return this.open === undefined ? this.number : this.openNumber;
+  get connectionNumber(): number | null {
+    return this.open === undefined ? null : this.openNumber;
   }
 
   get rangeStreamGate(): boolean {

@@ -90,6 +90,7 @@ export class ContextConnection extends OpenConnection {
     const { server } = this.server.client;
     return {
       endpoints: server === undefined ? [] : [server],
+      fingerprint: this.pinned?.fingerprint(this.access.context),
       probing: this.probes > 0,
       members: [],
       rangeStream,

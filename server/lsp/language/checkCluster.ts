@@ -15,7 +15,6 @@ import { chosenLevel, type Severities } from '#selectors/language/diagnostics';
 import { shownMessage } from '#selectors/language/firstSentence';
 import type { CheckedCluster, StoredProblem } from '#protocol/check';
 import { objectUri } from '#protocol/storedObject';
-import { onConnection } from '../connections/onConnection';
 import { badRequest } from '../failures';
 import { openReader } from '../labelIndexes/openReader';
 import type { StartProgress } from '../progress';
@@ -24,13 +23,13 @@ import type { Services } from '../services';
 
 export function registerCheckCluster(
   router: Router,
-  { holder, settings, startProgress }: Services & { readonly startProgress: StartProgress },
+  { settings, startProgress }: Services & { readonly startProgress: StartProgress },
 ): void {
-  router.handle('etcdList/checkCluster', ({ namespace, isConfirmed }, call) => {
-    const connection = holder.required();
+  router.handle('etcdList/checkCluster', async ({ namespace, isConfirmed }, call) => {
+    const { connection } = call;
     const progress = startProgress('Checking selectors in the cluster');
-    const stop = AbortSignal.any([call.signal, progress.signal]);
-    return onConnection(connection, stop, async (signal) => {
+    const signal = AbortSignal.any([call.signal, progress.signal]);
+    try {
       const reader = openReader(connection, {
         signal,
         onProgress: (resource, { objects }) =>
@@ -40,8 +39,10 @@ export function registerCheckCluster(
       const isFree = namespace !== ALL || isConfirmed || connection.id.kind === 'snapshot';
       const toRead = isFree ? 0 : await reader.countAll();
       if (toRead > CLUSTER_LIMITS.withoutAsking) return { toRead };
-      return checkStored(reader, namespace, settings.current['diagnostics.severity'], signal);
-    }).finally(() => progress.end());
+      return await checkStored(reader, namespace, settings.current['diagnostics.severity'], signal);
+    } finally {
+      progress.end();
+    }
   });
 }
 

@@ -57,6 +57,7 @@ export function fileRequestOf(request: QueryRequest): FileRequest {
     named,
     mayBeMissing = false,
     cluster,
+    usesContextNamespace,
     watch,
     ...same
   } = request;
@@ -68,5 +69,6 @@ export function fileRequestOf(request: QueryRequest): FileRequest {
     ...(named && !mayBeMissing ? { named } : {}),
   };
   const continueOf = from.kind === 'query' ? from.index : null;
-  return { query, continueOf, follow: paging === 'toEnd', ...cluster };
+  const namespace = usesContextNamespace && { usesContextNamespace };
+  return { query, continueOf, follow: paging === 'toEnd', ...cluster, ...namespace };
 }

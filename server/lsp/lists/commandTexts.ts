@@ -21,29 +21,28 @@ import {
 } from '../connections/accessFlags';
 import { queriedObjectName, parseLimit, toListRequest } from './query';
 
-export interface CommandParts {
+interface CommandParts {
   readonly query: ListQuery;
   readonly target: ListTarget;
-  readonly options: ListOptions;
   readonly connection: SourceAccess | undefined;
   /** All tokens are followed to the end. */
   readonly follow: boolean;
 }
+
+type ParsedParts = CommandParts & { readonly options: ListOptions };
 
 type Quote = (text: string) => string;
 
 /** Quotes a word for a query file, which has one syntax whatever the user's shell is. */
 const fileWord: Quote = (text) => programWord(text, 'posix');
 
-export function commandTexts(parts: CommandParts): QueryCommands {
+export function commandTexts(parts: ParsedParts): QueryCommands {
   const apiPath = buildApiPath(parts.query, parts.target);
   const { connection } = parts;
-  const inContext = (command: string): string =>
-    command && keepSlashes([command, ...contextFlags(connection, programWord)].join(' '));
   const isEtcd = connection === undefined || 'reader' in connection;
   return {
-    kubectl: inContext(kubectlCommand(parts, apiPath)),
-    kubectlRaw: inContext(kubectlRawCommand(apiPath)),
+    kubectl: apiPath && kubectlCommand(parts, needsRaw(parts.query) ? apiPath : undefined),
+    kubectlRaw: apiPath && kubectlCommand(parts, apiPath),
     apiPath,
     ...(isEtcd && {
       etcdctl: keepSlashes(emptyIfRefused(() => etcdctlCommand(parts, connection))),
@@ -51,6 +50,16 @@ export function commandTexts(parts: CommandParts): QueryCommands {
     etcdList: keepSlashes(etcdListCommand(parts)),
     queryFile: queryFileBlock(parts),
   };
+}
+
+/** For a query whose namespace only kubectl can find out. All forms but `kubectl get` are empty. */
+export function withoutNamespace(parts: CommandParts): QueryCommands {
+  const { query, target } = parts;
+  const hasGet = buildApiPath(query, target) !== '' && !needsRaw(query);
+  const kubectl = hasGet
+    ? kubectlCommand({ ...parts, target: { ...target, namespaced: false } })
+    : '';
+  return { kubectl, kubectlRaw: '', apiPath: '', etcdList: '', queryFile: '' };
 }
 
 function contextFlags(connection: SourceAccess | undefined, word: Quote): string[] {
@@ -106,22 +115,32 @@ function buildApiPath(query: ListQuery, target: ListTarget): string {
   return `${base}${scope}/${resource}${pairs.length > 0 ? `?${pairs.join('&')}` : ''}`;
 }
 
-const kubectlRawCommand = (apiPath: string): string =>
-  apiPath === '' ? '' : `kubectl get --raw ${programWord(apiPath)}`;
+/** `kubectl get` has no flags for a version, token or shard. */
+const needsRaw = (query: ListQuery): boolean =>
+  query.resourceVersion !== '' ||
+  query.continueToken !== '' ||
+  findOtherFilter(query) !== undefined;
 
-/** The query as `kubectl get`. That has no flags for a version, token or shard, so those requests use `--raw`. */
-function kubectlCommand({ query, target, follow }: CommandParts, apiPath: string): string {
-  if (apiPath === '') return '';
-  if (query.resourceVersion !== '' || query.continueToken !== '' || findOtherFilter(query))
-    return kubectlRawCommand(apiPath);
+/** kubectl reads an etcd or a backup through `serve`. On its own, it would read its default cluster. */
+function kubectlCommand(parts: CommandParts, rawPath?: string): string {
+  const { query, connection } = parts;
+  const isDirect = connection === undefined || 'context' in connection;
+  const word = isDirect ? programWord : untrustedShellWord;
+  const get = ['kubectl get', ...(rawPath ? ['--raw', word(rawPath)] : getArgs(parts, word))];
+  if (isDirect) return keepSlashes([...get, ...contextFlags(connection, word)].join(' '));
+  const serve = query.skipUnreadable ? 'etcd-list serve --skip-unreadable' : 'etcd-list serve';
+  return keepSlashes(withSource([serve], parts, ['--', ...get]));
+}
+
+function getArgs({ query, target, follow }: CommandParts, word: Quote): string[] {
   const name = queriedObjectName(query);
-  const word = programWord;
-  const start = ['kubectl get', word(target.name)];
   if (name !== undefined)
-    return [...start, word(name), ...namespaceFlag(query, target, word)].join(' ');
-  return [...start, ...selectionFlags(query, target, word), ...chunkSizeFlag(query, follow)].join(
-    ' ',
-  );
+    return [word(target.name), word(name), ...namespaceFlag(query, target, word)];
+  return [
+    word(target.name),
+    ...selectionFlags(query, target, word),
+    ...chunkSizeFlag(query, follow),
+  ];
 }
 
 /**
@@ -172,21 +191,26 @@ function queryFileBlock(parts: CommandParts): string {
 }
 
 function etcdListCommand(parts: CommandParts): string {
-  const { query, target, connection } = parts;
+  const { query, target } = parts;
   const word = untrustedShellWord;
   const flags = requestFlags(parts, word);
   if ((parseLimit(query.limit) ?? 0n) <= 0n) flags.push('--chunk-size=0');
   if (query.serveFrom !== undefined) flags.push('--serve-from=watch-cache');
-  if (target.kind === 'objects' && target.root !== DEFAULT_ROOT) {
-    flags.push(`--root=${word(target.root)}`);
-  }
-  const words = ['etcd-list get', word(target.name), ...flags];
+  return withSource(['etcd-list get', word(target.name), ...flags], parts);
+}
+
+/** Writes a command of etcd-list, with the flags of its source between `start` and `end`. */
+function withSource(start: string[], parts: CommandParts, end: string[] = []): string {
+  const { query, target, connection } = parts;
+  const word = untrustedShellWord;
+  const hasOwnRoot = target.kind === 'objects' && target.root !== DEFAULT_ROOT;
+  const words = hasOwnRoot ? [...start, `--root=${word(target.root)}`] : [...start];
   if (connection === undefined) return words.join(' ');
   if ('context' in connection) return [...words, ...contextFlags(connection, word)].join(' ');
   if ('snapshot' in connection) {
     const snapshot = `--snapshot=${word(connection.snapshot)}`;
     if (connection.skipsDamage && !query.skipUnreadable) words.push('--skip-unreadable');
-    return [...words, ...encryptionFlag(connection), snapshot].join(' ');
+    return [...words, ...encryptionFlag(connection), snapshot, ...end].join(' ');
   }
   const serializable = connection.reader.serializable ? ['--serializable'] : [];
   const access = [
@@ -194,7 +218,7 @@ function etcdListCommand(parts: CommandParts): string {
     ...serializable,
     ...accessFlags(connection, word),
   ];
-  return [...words, ...access].join(' ') + accessNote(connection);
+  return [...words, ...access, ...end].join(' ') + accessNote(connection);
 }
 
 function encryptionFlag({
@@ -216,7 +240,7 @@ function positionFlags(query: ListQuery, word: Quote): string[] {
 
 /** The etcdctl command that reads the first page. */
 function etcdctlCommand(
-  { target, options }: CommandParts,
+  { target, options }: ParsedParts,
   connection: NamedConnection | undefined,
 ): string {
   const hasAnyBytes = options.isRaw === true || options.isOutsideRoot === true;

@@ -3,41 +3,33 @@ import { systemClock } from '#common/clock';
 import { bytesText } from '#common/text/numbers';
 import { defaultQuery } from '#protocol/model';
 import type { HistoryOptions } from '#engine/sources/history/search';
-import type { ConnectionHolder } from '../connections/connectionHolder';
-import { onConnection } from '../connections/onConnection';
-import type { OpenConnection } from '../connections/openConnection';
 import type { StartProgress } from '../progress';
 import type { Router } from '../router';
-import { listingConnection, parseKey } from './openObject';
+import { parseKey } from './openObject';
 import { toListRequest } from './query';
 
 const ALL_KEYS = '""';
 const PROGRESS_DELAY_MS = 500;
 
-export function registerHistory(
-  router: Router,
-  holder: ConnectionHolder,
-  startProgress: StartProgress,
-): void {
+export function registerHistory(router: Router, startProgress: StartProgress): void {
   /** Shows progress that the user can cancel. */
   function withProgress<T>(
-    connection: OpenConnection,
     requestSignal: AbortSignal,
     read: (options: Omit<HistoryOptions, 'confirmed'>) => Promise<T>,
   ): Promise<T> {
     const progress = startProgress('Reading the history', true, PROGRESS_DELAY_MS);
-    return onConnection(connection, AbortSignal.any([requestSignal, progress.signal]), (signal) =>
-      read({ signal, onProgress: ({ bytes }) => progress.report(bytesText(bytes)) }),
-    ).finally(() => progress.end());
+    const signal = AbortSignal.any([requestSignal, progress.signal]);
+    return read({ signal, onProgress: ({ bytes }) => progress.report(bytesText(bytes)) }).finally(
+      () => progress.end(),
+    );
   }
 
   router.handle('etcdList/history', ({ subject, limit, confirmed }, call) => {
-    const connection = listingConnection(holder, subject.connectionNumber);
     const key = subject.key === undefined ? undefined : parseKey(subject.key);
     const resource = subject.resource || ALL_KEYS;
     const query = { ...defaultQuery, resource, namespace: subject.namespace ?? '' };
-    const { source } = connection;
-    return withProgress(connection, call.signal, async ({ signal, ...progress }) => {
+    const { source } = call.connection;
+    return withProgress(call.signal, async ({ signal, ...progress }) => {
       const { readHistory } = await import('#engine/sources/history/readHistory');
       const list = await source.prepare(toListRequest(query), { signal, notice: () => undefined });
       return readHistory(
@@ -49,12 +41,10 @@ export function registerHistory(
   });
 
   router.handle('etcdList/recover', ({ subject, confirmed, showSecrets }, call) => {
-    const connection = listingConnection(holder, subject.connectionNumber);
-    const { connectionNumber } = holder;
-    return withProgress(connection, call.signal, async (reading) => {
+    return withProgress(call.signal, async (reading) => {
       const { recoveryDocument } = await import('./recoveryDocument');
       const options = { ...reading, confirmed, showSecrets, clock: systemClock };
-      return { ...(await recoveryDocument(connection, subject, options)), connectionNumber };
+      return recoveryDocument(call.connection, subject, options);
     });
   });
 }

@@ -14,7 +14,6 @@ import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import { emptyRootSentence } from '#engine/notices/requestFailures';
 import { showWarningsOnce } from '#engine/notices/serverWarnings';
 import { unreadableReason } from '#engine/notices/storeFailures';
-import { CONNECTION_CHANGED } from '#protocol/checkThenList';
 import type { Failure } from '#protocol/errors';
 import type { ListDone, ListParams, ListTotal, Taken, UnreadableEntry } from '#protocol/model';
 import { isServed } from '#protocol/served';
@@ -29,7 +28,6 @@ import { EtcdCosts } from './etcdCosts';
 import { withFoundIn } from './foundIn';
 import { kindNames, createCellReader, gridColumns, toRow, wideHeaders } from './rows';
 import { ListEventSender, type SendEvents } from './listEventSender';
-import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { PausableClock } from './pausableClock';
 import type { Progress, StartProgress } from '../progress';
@@ -62,11 +60,7 @@ export function registerList(router: Router, deps: ListDeps): void {
   const costs = new EtcdCosts();
   router.handle('etcdList/etcdCost', ({ listId, hasChart }) => costs.workOut(listId, hasChart));
   deps.onTaken(({ listId, seq }) => running.get(listId)?.acknowledge(seq));
-  router.handle('etcdList/list', async (params, { signal }) => {
-    const connection = deps.holder.required();
-    const { connectionNumber } = deps.holder;
-    if ((params.connectionNumber ?? connectionNumber) !== connectionNumber)
-      throw badRequest(CONNECTION_CHANGED);
+  router.handle('etcdList/list', async (params, { signal, connection }) => {
     if (running.has(params.listId)) {
       throw badRequest('A list with this listId is already running: wait for its end, or stop it.');
     }
@@ -74,9 +68,8 @@ export function registerList(router: Router, deps: ListDeps): void {
     const progress = isShown
       ? deps.startProgress('Fetching all pages', true, PROGRESS_DELAY_MS)
       : undefined;
-    const cancelSignal = progress ? AbortSignal.any([signal, progress.signal]) : signal;
     // Stopping also ends a list that waits for its client.
-    const stop = AbortSignal.any([cancelSignal, connection.closed]);
+    const stop = progress ? AbortSignal.any([signal, progress.signal]) : signal;
     const ackSignal = params.acknowledged === true ? stop : undefined;
     const events = new ListEventSender(params.listId, deps.sendEvents, deps.clock, ackSignal);
     running.set(params.listId, events);
@@ -84,11 +77,7 @@ export function registerList(router: Router, deps: ListDeps): void {
     const parts = { events, progress, clock, served: new ServedTotals(), costs, signal: stop };
     const run = (): Promise<ListDone> => list(params, connection, deps, parts);
     try {
-      return await onConnection(
-        connection,
-        cancelSignal,
-        () => connection.turns?.list(run, stop) ?? run(),
-      );
+      return await (connection.turns?.list(run, stop) ?? run());
     } catch (error) {
       // A notice may explain the error, as when discovery failed for the resource's group.
       await events.drain();

@@ -13,7 +13,6 @@ import { ReceiptBuilder } from '#engine/store/receipt/receipt';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { isDenied } from '#engine/etcd/errors';
-import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { toListRequest, willStream } from './query';
 import type { Router } from '../router';
@@ -27,12 +26,9 @@ interface MeasureParts {
 }
 
 export function registerMeasure(router: Router, parts: MeasureParts): void {
-  router.handle('etcdList/measure', async (query, call): Promise<Measure> => {
-    const connection = parts.holder.required();
-    return onConnection(connection, call.signal, (signal) =>
-      measure(query, connection, parts, signal),
-    );
-  });
+  router.handle('etcdList/measure', (query, { signal, connection }) =>
+    measure(query, connection, parts, signal),
+  );
 }
 
 /**

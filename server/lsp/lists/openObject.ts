@@ -19,10 +19,8 @@ import type { Remedies } from '#engine/notices/remedies';
 import { unreadableReason } from '#engine/notices/storeFailures';
 import type { OpenedObject, OpenObjectParams } from '#protocol/model';
 import type { Source, StoredEntry } from '#engine/sources/source';
-import type { ConnectionHolder } from '../connections/connectionHolder';
 import { InvalidParamsError, badRequest } from '../failures';
 import { listedTarget } from '../knownTargets';
-import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { fieldLine } from './fieldLine';
 import { objectLinks } from './objectLinks';
@@ -33,37 +31,14 @@ import type { StoredObject } from '#engine/kube/decode/storedObject';
 
 /** Bytes shown of a value that is neither an object nor text. */
 const MAX_HEX_BYTES = 64 * 1024;
-const CONNECTION_CHANGED =
-  'The connection has changed since this object was listed: list again, and open it from there.';
 const MASKED = '(masked)\n';
 
-type ReadObject = Omit<OpenedObject, 'connectionNumber'>;
-
-type Holder = Pick<ConnectionHolder, 'required' | 'connectionNumber'>;
-
-/** The open connection. Throws if another one listed the object. */
-export function listingConnection(
-  holder: Holder,
-  listedBy = holder.connectionNumber,
-): OpenConnection {
-  const connection = holder.required();
-  if (listedBy !== holder.connectionNumber) throw badRequest(CONNECTION_CHANGED);
-  return connection;
-}
-
-export function registerOpenObject(router: Router, holder: Holder): void {
-  router.handle('etcdList/openObject', async (params, { signal }) => {
-    const connection = listingConnection(holder, params.connectionNumber);
-    const { connectionNumber } = holder;
+export function registerOpenObject(router: Router): void {
+  router.handle('etcdList/openObject', async (params, { signal, connection }) => {
     const key = parseKey(params.key);
     const revision = parseRevision(params.revision);
     const readAt = (at: bigint): ReturnType<Source['readObject']> =>
-      onConnection(connection, signal, (combinedSignal) =>
-        connection.source.readObject(
-          { resource: params.resource, key, revision: at },
-          combinedSignal,
-        ),
-      );
+      connection.source.readObject({ resource: params.resource, key, revision: at }, signal);
     const { stored, compacted } = await readAt(revision);
     if (compacted && params.needsRevision === true) {
       throw badRequest(
@@ -71,11 +46,7 @@ export function registerOpenObject(router: Router, holder: Holder): void {
       );
     }
     if (stored === undefined) throw badRequest(notFoundMessage(key, revision, compacted));
-    const object = {
-      ...renderObject(stored, params, connection),
-      ...historyKey(key, connection),
-      connectionNumber,
-    };
+    const object = { ...renderObject(stored, params, connection), ...historyKey(key, connection) };
     if (revision === 0n || params.needsRevision === true) return object;
     if (params.summaryOnly) return { ...object, text: '', ...(compacted && { isCompacted: true }) };
     const note = compacted
@@ -84,27 +55,25 @@ export function registerOpenObject(router: Router, holder: Holder): void {
     const warning = [note, object.warning].filter(Boolean).join('\n');
     return { ...object, warning, ...(compacted && { isCompacted: true }) };
   });
-  router.handle('etcdList/openNamedObject', ({ cluster, resource, namespace, name }, call) =>
-    onConnection(holder.required(), call.signal, async (signal, connection) => {
-      const { source } = connection;
-      const { connectionNumber } = holder;
-      if (connection.name !== cluster)
-        throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
-      if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each)))
-        throw new InvalidParamsError('"name" and "namespace" must be those of an object.');
-      const target = await source.findTarget(
-        { resource, namespace },
-        { signal, notice: () => undefined },
-      );
-      const path = namespace === '' ? name : `${namespace}/${name}`;
-      const key = Buffer.concat([keyPrefixOf(target), Buffer.from(path)]);
-      const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
-      if (stored === undefined)
-        throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
-      const object = renderObject(stored, { resource, reveal: false }, connection);
-      return { ...object, ...historyKey(key, connection), connectionNumber };
-    }),
-  );
+  router.handle('etcdList/openNamedObject', async (address, { signal, connection }) => {
+    const { cluster, resource, namespace, name } = address;
+    const { source } = connection;
+    if (connection.name !== cluster)
+      throw badRequest(`This object is stored in ${cellText(cluster)}: connect to it first.`);
+    if ([namespace, name].some((each) => /[/%]|^\.\.?$/.test(each)))
+      throw new InvalidParamsError('"name" and "namespace" must be those of an object.');
+    const target = await source.findTarget(
+      { resource, namespace },
+      { signal, notice: () => undefined },
+    );
+    const path = namespace === '' ? name : `${namespace}/${name}`;
+    const key = Buffer.concat([keyPrefixOf(target), Buffer.from(path)]);
+    const { stored } = await source.readObject({ resource, key, revision: 0n }, signal);
+    if (stored === undefined)
+      throw badRequest(`${cellText(`${resource} ${path}`)} is no longer stored.`);
+    const object = renderObject(stored, { resource, reveal: false }, connection);
+    return { ...object, ...historyKey(key, connection) };
+  });
 }
 
 function notFoundMessage(key: Uint8Array, revision: bigint, compacted: boolean): string {
@@ -149,7 +118,7 @@ function renderObject(
   stored: StoredEntry,
   params: Pick<OpenObjectParams, 'resource' | 'reveal' | 'field' | 'summaryOnly'>,
   connection: OpenConnection,
-): ReadObject {
+): OpenedObject {
   const title = documentTitle(stored.key);
   const target = listedTarget(params.resource, connection);
   try {
@@ -211,7 +180,7 @@ function renderBytes(
   title: string,
   error: DecodeError | TransformError,
   remedies: Remedies,
-): ReadObject {
+): OpenedObject {
   const masked = !reveal && mayBeSecret(key, value);
   const reason = unreadableReason(error, remedies);
   const encrypted = detectEncoding(value).kind === 'encrypted';

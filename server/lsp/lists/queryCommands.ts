@@ -2,7 +2,7 @@
 import { listForTarget } from '#engine/lists/prepare';
 import type { ListQuery, QueryCommands } from '#protocol/model';
 import type { ListTarget } from '#engine/lists/targets/target';
-import { commandTexts } from './commandTexts';
+import { commandTexts, withoutNamespace } from './commandTexts';
 import type { ConnectionHolder } from '../connections/connectionHolder';
 import { badRequest } from '../failures';
 import { knownTarget } from '../knownTargets';
@@ -11,12 +11,28 @@ import { toListRequest } from './query';
 import type { Router } from '../router';
 
 export function registerQueryCommands(router: Router, holder: ConnectionHolder): void {
-  router.handle('etcdList/commands', async (params, { signal }) => {
-    const { follow = false, namesContext = false, ...query } = params;
-    const target = await findQueryTarget(query, holder, signal);
-    if (!namesContext) await holder.current?.requireSameCluster?.();
-    return commandsFor(query, target, holder.current, follow, namesContext);
+  router.handle('etcdList/commands', async (params, { signal, connection }) => {
+    const { follow = false, cluster, usesContextNamespace, ...query } = params;
+    const target = await findQueryTarget(query, connection, signal);
+    if (!cluster) await connection?.requireSameCluster?.();
+    if (!cluster || !usesContextNamespace || !target.namespaced)
+      return commandsFor(query, target, connection, follow, cluster);
+    // We never open a kubeconfig whose path comes from the workspace.
+    const mayRead = holder.isTrusted && cluster.kubeconfig === undefined;
+    const namespace = mayRead ? await readNamespace(cluster.context, signal) : undefined;
+    if (namespace === undefined)
+      return withoutNamespace({ query, target, connection: cluster, follow });
+    return commandsFor({ ...query, namespace }, target, connection, follow, cluster);
   });
+}
+
+/** The namespace of a context in the default kubeconfig. Undefined if that does not tell. */
+async function readNamespace(context: string, signal: AbortSignal): Promise<string | undefined> {
+  const { loadKubeconfig } = await import('#engine/sources/apiServer/client/kubeconfig');
+  const { contextNamespace } = await import('#engine/sources/apiServer/client/contextSettings');
+  const config = await loadKubeconfig({ env: process.env, signal }).catch(() => undefined);
+  const namespace = config && contextNamespace(config, context);
+  return namespace === '' ? 'default' : namespace;
 }
 
 export function commandsFor(
@@ -24,19 +40,18 @@ export function commandsFor(
   target: ListTarget,
   connection: OpenConnection | undefined,
   follow: boolean,
-  namesContext = false,
+  access = connection?.access,
 ): QueryCommands {
   const request = toListRequest(query, follow);
   // Only etcdctl's command needs the fields parsed, and an API server may know more of them.
   const hasKeys = connection?.source.cannot.keys === undefined;
   const { options } = listForTarget(hasKeys ? request : { ...request, fieldSelector: '' }, target);
-  const access = namesContext ? undefined : connection?.access;
   return commandTexts({ query, target, options, connection: access, follow });
 }
 
 async function findQueryTarget(
   query: ListQuery,
-  { current }: ConnectionHolder,
+  current: OpenConnection | undefined,
   signal: AbortSignal,
 ): Promise<ListTarget> {
   if (current !== undefined) {

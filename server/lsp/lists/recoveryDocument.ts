@@ -22,7 +22,7 @@ export async function recoveryDocument(
   { source, remedies }: OpenConnection,
   subject: RecoverySubject,
   options: Parameters<typeof recover>[2],
-): Promise<Omit<RecoveryDocument, 'connectionNumber'>> {
+): Promise<RecoveryDocument> {
   if (!source.etcd || source.cannot.history) throw new NoHistoryError(source.cannot.history);
   const query = toQuery(subject, source.etcd.root);
   const recovery = await recover(source, query, options).catch((error: unknown) => {

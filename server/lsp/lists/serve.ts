@@ -11,10 +11,9 @@ import { EXAMPLE_COMMANDS, redirectsClient, writeKubeconfig } from '#serve/kubec
 import { ListGroups, type ListGroup } from '#serve/listGroups';
 import type { ClientList } from '#serve/model';
 import { requestToJson, totalToJson } from '#engine/store/receipt/receiptForm';
-import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
-import { badRequest, cancelled, failureOf } from '../failures';
+import { cancelled, failureOf } from '../failures';
 import type { Router } from '../router';
 import type { Notify } from '../services';
 import type { ListDeps } from './list';
@@ -26,16 +25,11 @@ type ServeDeps = Pick<ListDeps, 'holder' | 'settings' | 'clock' | 'log' | 'metri
 const REPORT_MS = 200;
 
 export function registerServe(router: Router, deps: ServeDeps, notify: Notify): void {
-  const { holder } = deps;
-  router.handle('etcdList/serve', (params, call) => {
-    holder.requireTrust('Trust this workspace to open a kubectl terminal.');
-    return onConnection(holder.required(), call.signal, async (signal, connection) => {
-      if (params.connectionNumber !== holder.connectionNumber)
-        throw badRequest('The connection has changed. Open the kubectl terminal again.');
-      connection.requireEtcd('keys');
-      await serve(params, connection, deps, notify, signal);
-      throw cancelled();
-    });
+  router.handle('etcdList/serve', async (params, { signal, connection }) => {
+    deps.holder.requireTrust('Trust this workspace to open a kubectl terminal.');
+    connection.requireEtcd('keys');
+    await serve(params, connection, deps, notify, signal);
+    throw cancelled();
   });
 }
 

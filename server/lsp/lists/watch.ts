@@ -7,7 +7,6 @@ import { noticeText } from '#engine/notices/noticeText';
 import type { ListRow } from '#protocol/model';
 import type { WatchParams, WatchStep, WatchUpdate } from '#protocol/watch';
 import type { ListItem } from '#engine/store/interfaces';
-import { onConnection } from '../connections/onConnection';
 import type { OpenConnection } from '../connections/openConnection';
 import { engineGates } from '../engineGates';
 import { badRequest, cancelled, failureOf } from '../failures';
@@ -55,21 +54,17 @@ class PendingUpdate {
 export function registerWatch(router: Router, deps: WatchDeps): void {
   const running = new Map<string, PendingUpdate>();
   router.handle('etcdList/watchUpdate', ({ watchId }) => running.get(watchId)?.take() ?? null);
-  router.handle('etcdList/watch', (params, call) =>
-    onConnection(deps.holder.required(), call.signal, async (signal, connection) => {
-      if (params.connectionNumber !== deps.holder.connectionNumber)
-        throw badRequest('These rows are from an earlier connection. Run the list again.');
-      if (running.has(params.watchId)) throw badRequest('This watch is already running.');
-      const pending = new PendingUpdate(signal);
-      running.set(params.watchId, pending);
-      try {
-        await follow(params, connection, deps, pending, signal);
-        throw cancelled();
-      } finally {
-        running.delete(params.watchId);
-      }
-    }),
-  );
+  router.handle('etcdList/watch', async (params, { signal, connection }) => {
+    if (running.has(params.watchId)) throw badRequest('This watch is already running.');
+    const pending = new PendingUpdate(signal);
+    running.set(params.watchId, pending);
+    try {
+      await follow(params, connection, deps, pending, signal);
+      throw cancelled();
+    } finally {
+      running.delete(params.watchId);
+    }
+  });
 }
 
 async function follow(

@@ -8,6 +8,7 @@ import {
   stillRunning,
   unexpectedErrors,
   wrongCommand,
+  wrongFileOutput,
   wrongRows,
 } from './panel/checks';
 import { delayEtcd, NAMES, startClusters, type ClusterName, type Clusters } from './panel/clusters';
@@ -48,6 +49,7 @@ async function play(
       faults.push(...stillRunning(editor), ...needlessFailure(editor.state, clusters));
       copyAll(editor, user);
       await pause(SETTLE_MS);
+      faults.push(...editor.fileOutputs.flatMap((each) => wrongFileOutput(each, clusters)));
       for (const [index, text] of editor.copied) {
         tools.add(text?.split(' ')[0]);
         faults.push(...wrongCommand(text ?? '', user.copies[Number(index)]!, clusters));
@@ -79,9 +81,10 @@ const reopen = (name: ClusterName): Step[] => [run, reload, step(`open ${name}`,
 it.each<[string, ClusterName, Step[], string]>([
   ['after a reload', 'admin', [run, reload], ''],
   ['of a context that is open again', 'tenant', reopen('tenant'), 'kubectl etcd-list'],
-  ['of an etcd that is open again', 'etcd', reopen('etcd'), 'etcdctl etcd-list'],
+  ['of an etcd that is open again', 'etcd', reopen('etcd'), 'etcd-list etcdctl'],
   ['of a backup that is open again', 'backup', reopen('backup'), 'etcd-list'],
-  ['after a switch', 'etcd', [run, step('open tenant', LONG)], 'etcdctl etcd-list'],
+  ['after connecting again', 'admin', [run, step('open admin', LONG)], 'kubectl etcd-list'],
+  ['after a switch', 'etcd', [run, step('open tenant', LONG)], 'etcd-list etcdctl'],
   // Only an open connection can check that its kubeconfig still has the same cluster.
   ['after a switch from a context', 'admin', [run, step('open tenant', LONG)], ''],
   ['while closing', 'admin', [run, step('disconnect', 0), step('copy', 0)], ''],
@@ -103,3 +106,16 @@ it.each(NAMES)('stops, resumes, watches and goes back: %s', async (first) => {
   expect((await play(await startClusters(), first, steps, taken)).faults).toEqual([]);
   expect([...taken]).toEqual(expect.arrayContaining(names));
 });
+
+it.each([0, 3, 7])(
+  'keeps a query file on its cluster if a switch follows after %i ticks',
+  async (ticks) => {
+    const steps = [
+      step('copy a query', 0),
+      step('run a query file', ticks),
+      step('open backup', LONG),
+      step('run a query file', LONG),
+    ];
+    expect((await play(await startClusters(), 'etcd', steps)).faults).toEqual([]);
+  },
+);

@@ -7,6 +7,7 @@ import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { encodeContinue } from '#engine/store/tokens/continueToken';
 import type { DocumentWorker, HeldDocument } from '#lsp/language/documentWorker';
 import { registerPastedRequest } from '#lsp/language/pastedRequest';
+import { ConnectionHolder } from '#lsp/connections/connectionHolder';
 import { createRouter } from '#lsp/router';
 import type { PastedRequest } from '#protocol/queryFiles';
 import { openQueries } from '#selectors/language/openDocument';
@@ -85,6 +86,7 @@ async function paste(text: string): Promise<Answer> {
   const router = createRouter(
     { onRequest: (_, handler) => handlers.push(handler) },
     { fault: () => undefined, failure: () => undefined },
+    new ConnectionHolder(() => undefined),
   );
   registerPastedRequest(router, worker as unknown as DocumentWorker);
   const pasted = (await handlers[0]!({ text }, CancellationToken.None)) as PastedRequest;

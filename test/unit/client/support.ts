@@ -1,4 +1,5 @@
 import type { AbstractCancellationTokenSource } from 'vscode-jsonrpc';
+import { takeHandle } from '#protocol/handle';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListQuery, TotalEntry } from '#protocol/model';
 import type { LspRequest, LspRequests } from '#protocol/lsp';
@@ -48,7 +49,7 @@ export class FakeServer {
 
   async request<M extends LspRequest>(
     method: M,
-    params: LspRequests[M]['params'],
+    params: unknown,
     token?: unknown,
   ): Promise<LspRequests[M]['result']> {
     this.asked.push({ method, params });
@@ -101,3 +102,5 @@ export const connected: Extract<ConnectionStatus, { state: 'connected' }> = {
   rangeStream: { answer: 'supported' },
   probedAt: 0,
 };
+
+export const handle = takeHandle(connected);

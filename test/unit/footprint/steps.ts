@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { TOOLS } from '#cli/mcp/tools';
+import { takeHandle } from '#protocol/handle';
 import type { LspRequest, LspRequests } from '#protocol/lsp';
 import type { ListQuery } from '#protocol/model';
 import { callTool, startCommand } from '../../fault/sweep/command';
@@ -125,14 +126,14 @@ export const watchPods: Step = {
   covers: ['etcdList/watch', 'etcdList/watchUpdate'],
   async run({ client }) {
     const status = await client.request('etcdList/status', null);
-    const connectionNumber = status.state === 'connected' ? status.connectionNumber : 0;
+    const handle = takeHandle(status);
     const watchId = 'watch';
     return Promise.race([
       client.request('etcdList/watch', {
         watchId,
         query: inShop(),
         revision: '7',
-        connectionNumber,
+        handle,
       }),
       untilQuiet().then(() => client.request('etcdList/watchUpdate', { watchId })),
     ]);

@@ -42,12 +42,11 @@ function sentDuring(method: string, source: object): unknown[][] {
     definitions: new Map(),
     discoveredResources: new Map(),
   };
-  const holder = { current, required: () => current } as never;
   const handlers = new Map<string, (params: null, call: object) => unknown>();
   const router = { handle: handlers.set.bind(handlers) } as never;
   const notify = vi.fn();
-  for (const register of [registerExplorer, registerResources]) register(router, holder, notify);
-  handlers.get(method)?.(null, { signal });
+  for (const register of [registerExplorer, registerResources]) register(router, notify);
+  handlers.get(method)?.(null, { signal, connection: current });
   vi.advanceTimersByTime(5000);
   return notify.mock.calls;
 }

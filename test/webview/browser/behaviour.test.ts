@@ -229,7 +229,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     expect(lists()).toHaveLength(3);
     await panel.page.locator('.grid-body .row .cell.name').first().click();
     await until(() => panel.host.called('openObject').length === 1);
-    expect(panel.host.called('openObject')).toMatchObject([{ connectionNumber: 104 }]);
+    expect(panel.host.called('openObject')).toMatchObject([{ handle: { number: 104 } }]);
   });
 
   it('shows why a list was cancelled when the user did not stop it', async () => {
@@ -444,7 +444,7 @@ describe.skipIf(noBrowser)('the panel', () => {
     await open();
     await panel.page.getByRole('tab', { name: 'Token' }).click();
     const query = { ...emptyQuery, resource: 'nodes', limit: '7', continueToken: 'eyJ2' };
-    panel.host.notify('runQuery', { query, follow: true });
+    panel.host.notify('runQuery', { handle: panel.host.handle, query, follow: true });
     await expect
       .poll(() => panel.host.called('list').at(-1))
       .toMatchObject({ query, follow: true });

@@ -235,7 +235,7 @@ describe.skipIf(noBrowser)('the panel', () => {
       const sentence = 'An API server cannot skip unreadable objects.';
       panel.host.list = () => Promise.reject(new FailureError({ code: 'badRequest', sentence }));
       const query = { ...emptyQuery, limit: '7', readMode: 'pages', skipUnreadable: true } as const;
-      await panel.host.tell('runQuery', { query, follow: false });
+      await panel.host.tell('runQuery', { handle: panel.host.handle, query, follow: false });
       await panel.button('Run without unsupported options').waitFor();
       panel.host.list = list;
       await panel.button('Run without unsupported options').click();

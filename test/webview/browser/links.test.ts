@@ -72,7 +72,14 @@ describe.skipIf(noBrowser)("a row's links", () => {
       if (query.resource === 'jobs') emit({ kind: 'rows', rows: data.rows(0, 8) });
       return Promise.resolve(data.done({ total: data.total({ continue: '' }) }));
     };
-    panel.host.notify('runQuery', { query: { ...defaultQuery, resource: 'jobs' }, follow: false });
+    const earlier = { ...panel.host.handle, number: -1 };
+    panel.host.notify('runQuery', { handle: earlier, query: defaultQuery, follow: false });
+    await panel.says('The connection changed before the list ran. Run it again.');
+    panel.host.notify('runQuery', {
+      handle: panel.host.handle,
+      query: { ...defaultQuery, resource: 'jobs' },
+      follow: false,
+    });
     await expect.poll(() => panel.host.called('list').length).toBe(2);
     await panel.settled();
     await panel.page.getByRole('grid').press('Shift+F10');
@@ -118,7 +125,12 @@ describe.skipIf(noBrowser)("a row's links", () => {
     const failure = { code: 'etcd', sentence: 'Events are forbidden.' } as const;
     const { list } = panel.host;
     panel.host.list = () => Promise.resolve(data.done({ failure }));
-    panel.host.notify('runQuery', { query: events, follow: false, isLink: true });
+    panel.host.notify('runQuery', {
+      handle: panel.host.handle,
+      query: events,
+      follow: false,
+      isLink: true,
+    });
     await panel.says(failure.sentence);
     panel.host.list = list;
     await panel.textbox('labels').press('Alt+ArrowLeft');

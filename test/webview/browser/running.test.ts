@@ -114,6 +114,7 @@ describe.skipIf(noBrowser)('running a list', () => {
           text: 'This reads all 20,000 pods in one reply of about 52 MB, without a limit.',
           resource: 'pods',
           fillsCache: false,
+          handle: panel.host.handle,
         },
       ]);
       expect(lists()[0]?.confirmed).toBe(true);
@@ -147,6 +148,7 @@ describe.skipIf(noBrowser)('running a list', () => {
           text: 'This reads all 20,000 pods as a stream of about 52 MB, without a limit.',
           resource: 'pods',
           fillsCache: false,
+          handle: panel.host.handle,
         },
       ]);
     });

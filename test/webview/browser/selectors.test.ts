@@ -210,6 +210,7 @@ describe.skipIf(noBrowser)('a selector input', () => {
     const { host } = await open();
     host.list = (params, _emit, stopped) => data.onePercent(params, () => undefined, stopped);
     host.notify('runQuery', {
+      handle: host.handle,
       query: { ...defaultQuery, labelSelector: 'app=ngnix' },
       follow: false,
     });

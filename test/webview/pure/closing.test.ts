@@ -1,5 +1,6 @@
 import 'vscode-jsonrpc/node';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { takeHandle } from '#protocol/handle';
 import { Controller } from '../../../webview/panel/controller';
 import type { PanelClient } from '#protocol/panelRpc';
 import { connectHost } from '../../../webview/panel/host';
@@ -66,7 +67,10 @@ afterEach(() => {
 });
 
 it('rejects pending calls and removes its listener when the page closes', async () => {
-  const pending = [rpc.call('namespaces', null), rpc.call('showLog', null)];
+  const pending = [
+    rpc.call('namespaces', { handle: takeHandle({ state: 'disconnected' }) }),
+    rpc.call('showLog', null),
+  ];
   expect(page.of('message').size).toBe(1);
   page.fire('pagehide', {});
   for (const call of [...pending, rpc.call('resources', null)]) {

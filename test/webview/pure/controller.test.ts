@@ -360,7 +360,9 @@ describe('paging', () => {
     const entry = { ...data.history[0]!, follow: true };
     controller.showPast(entry);
     await controller.outputs.copyCommand('etcdList', 'etcd-list command');
-    expect(host.called('commands')).toEqual([{ ...store.state.query, follow: true }]);
+    expect(host.called('commands')).toEqual([
+      { ...store.state.query, handle: host.handle, follow: true },
+    ]);
   });
 
   it('needs no connection for the API path or the query of a past run on etcd', async () => {
@@ -427,6 +429,23 @@ describe('paging', () => {
     await controller.outputs.copyCommand('apiPath', 'API path');
     expect(host.called('copy')).toMatchObject([{ what: 'API path' }]);
   });
+
+  it.each([
+    ['the same cluster', {}, 1],
+    ['a renamed context', { name: 'live' }, 1],
+    ['another address', { endpoints: ['https://other'] }, 0],
+    ['another authority', { fingerprint: 'other' }, 0],
+    ['another context', { source: { kind: 'context', id: 'other' } }, 0],
+  ])(
+    'copies after connecting again only if the cluster is the same: %s',
+    async (_, change, copies) => {
+      const { controller, store, host } = await listedOnContext();
+      const status = Object.assign(onContext('prod'), { connectionNumber: 9 }, change);
+      store.dispatch({ type: 'status', status });
+      await controller.outputs.copyCommand('kubectl', 'kubectl command');
+      expect(host.called('commands')).toMatchObject(Array(copies).fill({ handle: { number: 9 } }));
+    },
+  );
 
   it('copies the command for all pages while it fetches them', async () => {
     const { controller, host } = await started();
@@ -636,7 +655,7 @@ describe('rows from another connection', () => {
   it('cannot be continued or opened, even if the name is the same', async () => {
     const { controller, store, host } = await started();
     await controller.run();
-    await host.tell('status', data.connected('prod', false, 1));
+    store.dispatch({ type: 'status', status: data.connected('prod', false, 1) });
     await controller.continueList('nextPage', false, 'x');
     expect(sentence(store)).toMatch(/earlier connection to "prod"/);
     store.dispatch({ type: 'trouble', failure: null });
@@ -802,6 +821,7 @@ describe('a list that would fill a watch cache', () => {
     const { host, controller } = await run({}, true);
     expect(host.called('confirmUnlimited')).toEqual([
       {
+        handle: host.handle,
         text: 'A watch cache of pods reads all 20,000 objects, about 51 MiB of at most 256 MiB, and keeps watching them until you stop it.',
         resource: 'pods',
         fillsCache: true,

@@ -1,6 +1,7 @@
 /** A test double of the extension host: the real rpc, with answers a test writes. */
 import type { CancellationToken, RequestMessage } from 'vscode-jsonrpc/node';
 import 'vscode-jsonrpc/node';
+import { takeHandle, type ConnectionHandle } from '#protocol/handle';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListColumns, ListDone, ListEvent, ListParams } from '#protocol/model';
 import type { PanelNotifications, PanelRequests } from '#protocol/panel';
@@ -17,6 +18,7 @@ export type ListScript = (
 ) => Promise<ListDone>;
 
 export class ScriptedHost {
+  private status: ConnectionStatus | undefined;
   /** Every request of the page, in order. */
   readonly calls: { readonly method: string; readonly params: unknown }[] = [];
   list: ListScript = data.onePercent;
@@ -114,7 +116,13 @@ export class ScriptedHost {
   }
 
   notify<N extends keyof PanelNotifications>(method: N, params: PanelNotifications[N]): void {
+    if (method === 'status') this.status = params as ConnectionStatus;
     this.server.notify(method, params);
+  }
+
+  /** Of the connection that the page was last told about. */
+  get handle(): ConnectionHandle {
+    return takeHandle(this.status ?? this.start.status);
   }
 
   /** Notifies, and waits until the page has handled the message. */

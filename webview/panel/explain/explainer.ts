@@ -1,4 +1,6 @@
 /** Sends the Explain tab's requests. Only Measure reads from etcd. */
+import { takeHandle } from '#protocol/handle';
+import type { SentParams } from '#protocol/lsp';
 import type { ListEstimate } from '#protocol/estimate';
 import type { ExplainedList, ExplainParams, GivenCost, ListSummary } from '#protocol/explain';
 import type { ConnectionStatus } from '#protocol/status';
@@ -28,8 +30,10 @@ interface Subject {
   readonly run: ExplainParams['run'];
 }
 
+type Question = SentParams<'etcdList/explainList'>;
+
 export class Explainer {
-  private readonly questions: Latest<ExplainParams, ExplainedList>;
+  private readonly questions: Latest<Question, ExplainedList>;
   /** The subject of the last request. */
   private asked: Subject | undefined;
   private isUnanswered = false;
@@ -45,7 +49,7 @@ export class Explainer {
     rpc: PanelClient,
     delayMs: number,
   ) {
-    this.questions = new Latest<ExplainParams, ExplainedList>(
+    this.questions = new Latest<Question, ExplainedList>(
       delayMs,
       (params, token) => rpc.call('explain', params, token),
       ({ query, inLog, measure }, received) => {
@@ -159,7 +163,8 @@ export class Explainer {
     this.isUnanswered = false;
     const { query, given, inFile, inLog, run } = this.asked;
     const optional = { ...(inFile && { inFile }), ...(inLog && { inLog }), ...(run && { run }) };
-    this.questions.request({ query, follow: true, measure, given, ...optional }, now);
+    const handle = measure ? takeHandle(state.status) : undefined;
+    this.questions.request({ query, follow: true, measure, given, handle, ...optional }, now);
   }
 }
 

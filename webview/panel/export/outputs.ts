@@ -1,15 +1,16 @@
 /** What leaves the page: copies, files, and texts that open as documents. */
 import { findOwnFilter } from '#common/text/listFilters';
+import { takeHandle } from '#protocol/handle';
 import type { CommandsParams, ListQuery, QueryCommands } from '#protocol/model';
 import type { ExportFormat } from '#protocol/panel';
 import { attempt, reportOtherConnection } from '../failures';
 import { fileName, toCsv, rowsToJson, toNdjson, toReceipt, type ShownTable } from './exporters';
 import type { PanelClient } from '#protocol/panelRpc';
 import { lacksToken } from '../run/savedRun';
-import { wholeEtcdCost, type Run } from '../run/run';
+import { clusterKey, wholeEtcdCost, type Run } from '../run/run';
 import type { Store } from '../store';
 import type { CopiedTable } from './tableText';
-import { commandOutdated, connectFirst, noCommand, tokenNotStored } from '../texts';
+import { connectFirst, noCommand, tokenNotStored } from '../texts';
 
 /**
  * Whether a run can be copied as this kind of command. A tool must be able to name the run's source.
@@ -17,8 +18,7 @@ import { commandOutdated, connectFirst, noCommand, tokenNotStored } from '../tex
  */
 export function hasCommand({ query, served, source }: Run, which: keyof QueryCommands): boolean {
   if (which === 'etcdctl') return !served && source?.kind !== 'snapshot';
-  if (which === 'kubectl' || which === 'kubectlRaw') return served && !findOwnFilter(query);
-  return which !== 'apiPath' || !findOwnFilter(query);
+  return which === 'etcdList' || which === 'queryFile' || !findOwnFilter(query);
 }
 
 export class Outputs {
@@ -77,22 +77,21 @@ export class Outputs {
     return this.askForCommands(asked, namesSource);
   }
 
-  /** The language server names the open source, so that must be the run's until it has answered. */
+  /** The language server names the open source, so that must have the run's cluster. */
   private async askForCommands(
     params: CommandsParams,
     namesSource: boolean,
   ): Promise<QueryCommands | undefined> {
     const { store } = this;
-    const { run, status, connectionNumber } = store.state;
-    if (reportOtherConnection(store)) return undefined;
+    const { run, status } = store.state;
+    if (run?.cluster !== clusterKey(status) && reportOtherConnection(store)) return undefined;
     if (run && namesSource && status.state !== 'connected') {
       store.dispatch({ type: 'trouble', failure: connectFirst(run) });
       return undefined;
     }
-    const commands = await attempt(store, () => this.rpc.call('commands', params));
-    if (store.state.connectionNumber === connectionNumber) return commands;
-    store.dispatch({ type: 'trouble', failure: commandOutdated });
-    return undefined;
+    return attempt(store, () =>
+      this.rpc.call('commands', { ...params, handle: takeHandle(status) }),
+    );
   }
 
   private copyOneOf(commands: QueryCommands, which: keyof QueryCommands, what: string): void {

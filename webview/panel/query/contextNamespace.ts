@@ -1,4 +1,5 @@
 /** Narrows a query of all namespaces to the context's, for a user who may not list namespaces. */
+import { takeHandle } from '#protocol/handle';
 import type { PanelClient } from '#protocol/panelRpc';
 import type { Controller } from '../controller';
 import type { PanelState } from '../panelState';
@@ -12,7 +13,7 @@ export function followContextNamespace(controller: Controller, rpc: PanelClient)
     // A continue token belongs to the namespace of its list.
     if (query.namespace !== '' || query.continueToken !== '') return;
     // Every cluster has namespaces, so none means a refusal. A failure shows nothing.
-    rpc.call('namespaces', null).then(
+    rpc.call('namespaces', { handle: takeHandle(status) }).then(
       (names) => {
         const now = store.state;
         const isUnchanged = now.query === query && now.connectionNumber === connectionNumber;

@@ -1,4 +1,5 @@
 /** Names to offer while typing: of resources, namespaces and keys. */
+import { takeHandle } from '#protocol/handle';
 import type { KeyEntry } from '#protocol/explorer';
 import type { ResourceEntry } from '#protocol/model';
 import type { PanelClient } from '#protocol/panelRpc';
@@ -47,7 +48,8 @@ export class NameSuggestions {
 
   /** Empty if the keys cannot be read. */
   async keysBelow(prefix: string): Promise<readonly KeyEntry[]> {
-    const level = await this.rpc.call('keyLevel', { prefix }).catch(() => undefined);
+    const handle = takeHandle(this.store.state.status);
+    const level = await this.rpc.call('keyLevel', { prefix, handle }).catch(() => undefined);
     return level?.entries ?? [];
   }
 
@@ -62,7 +64,7 @@ export class NameSuggestions {
       });
       if (current()) store.dispatch({ type: 'resources', resources });
     } else {
-      const namespaces = await rpc.call('namespaces', null);
+      const namespaces = await rpc.call('namespaces', { handle: takeHandle(store.state.status) });
       // A refusal gives no names, and Refresh may have lifted it by the next time.
       if (namespaces.length === 0) this.failed.add(what);
       if (current()) store.dispatch({ type: 'namespaces', namespaces });

@@ -1,6 +1,7 @@
 /** One run: a list and what was appended to it by Next page. */
 import type { Arriving } from '#common/text/arrivingText';
 import { sampleCost, type OwnReads } from '#common/text/ownReads';
+import type { ConnectionHandle } from '#protocol/handle';
 import type { Failure } from '#protocol/errors';
 import type { EtcdCost } from '#protocol/etcdCost';
 import { isOwnRead, ownReadsIn } from '#protocol/listCost';
@@ -65,6 +66,8 @@ export interface Run {
   readonly connectionNumber: number | null;
   /** Null if unknown, as for an older entry of the history. */
   readonly source: SourceId | null;
+  /** From `clusterKey`. Absent for a run from the history. */
+  readonly cluster?: string;
   /** Of the snapshot that was read. They stay with its rows when another source is opened. */
   readonly damage?: string | undefined;
   readonly writeTime?: string | undefined;
@@ -369,6 +372,18 @@ export function isElsewhere(run: Run, status: ConnectionStatus): boolean {
   if (source) return !sameSource(source, status.source);
   // An entry without a source is older than contexts and snapshots.
   return status.name !== connection || ['context', 'snapshot'].includes(status.source.kind);
+}
+
+/** The handle for all work on a run's rows. */
+export function handleOfRun({ connectionNumber, connection, source }: Run): ConnectionHandle {
+  return { number: connectionNumber, name: connection, source };
+}
+
+/** Equal for two connections if a command for one reads the cluster of the other. */
+export function clusterKey(status: ConnectionStatus): string {
+  if (status.state !== 'connected') return '';
+  const { source, endpoints, root, fingerprint, replaced } = status;
+  return JSON.stringify([source, endpoints, root, fingerprint, replaced?.at]);
 }
 
 export const isRunning = (run: Run | null): run is RunningRun =>

@@ -1,5 +1,6 @@
 /** The context menu of the selected rows. */
 import { cellText } from '#common/text/escape';
+import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/links';
 import type { ListColumns, ListQuery, ListRow } from '#protocol/model';
@@ -79,10 +80,11 @@ function linkNames(row: ListRow, columns: ListColumns): readonly LinkName[] {
   return columns.leadsToPods || !columns.kind ? ['pods', 'events', 'owner'] : ['events', 'owner'];
 }
 
-/** The menu entries that copy a row as a kubectl command. kubectl can name only a context, so other sources get none. */
+/** The menu entries that copy a row as a kubectl command. Plain keys and undecoded rows get none. */
 function commandsFor(row: ListRow, controller: Controller): readonly MenuEntry[] {
   const { run } = controller.store.state;
   if (!run || !hasCommand(run, 'kubectl')) return [];
+  if (!run.served && (isKeyPrefix(run.query.resource) || row.created === '')) return [];
   const query: ListQuery = {
     ...emptyQuery,
     resource: run.query.resource,

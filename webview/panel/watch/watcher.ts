@@ -2,7 +2,7 @@
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { PanelClient } from '#protocol/panelRpc';
 import { failureOfError } from '../failures';
-import type { Run } from '../run/run';
+import { handleOfRun, type Run } from '../run/run';
 import type { Store } from '../store';
 import { afterUpdate, isOn, noWatch, type WatchState } from './watchState';
 
@@ -51,8 +51,8 @@ export class Watcher {
     const listed = isConsistent ? run.total?.resourceVersion : undefined;
     const { resumeAfter = listed } = this.store.state.watch;
     const watchId = crypto.randomUUID();
-    const connectionNumber = run.connectionNumber ?? 0;
-    const params = { watchId, query: run.query, revision: resumeAfter ?? '0', connectionNumber };
+    const handle = handleOfRun(run);
+    const params = { watchId, query: run.query, revision: resumeAfter ?? '0', handle };
     await Promise.all([this.rpc.call('watch', params, token), this.fetchUpdates(watchId, token)]);
   }
 

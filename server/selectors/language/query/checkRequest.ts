@@ -90,8 +90,9 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
   checkShard(parsed, diagnostics);
   const fieldSelector = name ?? optionText(parsed.options, 'fieldSelector');
   const from = selectorTarget(parsed, target, namespace);
-  const isAssumed =
-    namespace !== '' && !parsed.options.has('namespace') && target?.namespaced === undefined;
+  const isImplied = namespace !== '' && !parsed.options.has('namespace');
+  const isAssumed = isImplied && target?.namespaced === undefined;
+  const isUnknown = isImplied && parsed.cluster && !contextNamespace(parsed, context.options);
   const written =
     target &&
     source &&
@@ -99,6 +100,7 @@ export function checkRequest(parsed: ParsedRequest, context: CheckContext): Chec
       resource: target.resource,
       namespace,
       ...(isAssumed && { isNamespaceAssumed: true }),
+      ...(isUnknown && { usesContextNamespace: true }),
       fieldSelector,
       limit: limitOf(parsed),
       continue: source,

@@ -67,6 +67,8 @@ export interface QueryRequest extends Filters, RequestRemarks {
   /** A missing object is not an error (`--ignore-not-found`). */
   readonly mayBeMissing?: boolean;
   readonly cluster?: NamedCluster;
+  /** It reads the namespace of `cluster`, which is not known here. */
+  readonly usesContextNamespace?: true;
   /** The request is written as a watch; we run its initial list. */
   readonly watch: boolean;
   /** Absent unless a watch states it. */

@@ -45,6 +45,7 @@ const open = (name: ClusterName): Action => ({
 
 const hasMore = ({ run, status, watch }: PanelState): boolean =>
   run !== null && hasNextPage(run, status, watch);
+const isOpen = ({ status }: PanelState): boolean => status.state === 'connected';
 const hasRow = ({ run }: PanelState): boolean => (run?.rowCount ?? 0) > 0;
 
 /** Tries every command of the run and of a row. Each is called by its index in `copies`. */
@@ -127,6 +128,9 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     act: ({ controller }) => controller.store.dispatch({ type: 'tab', tab: 'token' }),
   },
   copy: { weight: 2, isOffered: ({ run }) => run !== null, act: copyAll },
+  'run a query file': { weight: 2, isOffered: isOpen, act: ({ file }) => file.runAll() },
+  'run a query in the panel': { isOffered: isOpen, act: ({ file }) => file.runInPanel() },
+  'copy a query': { isOffered: isOpen, act: ({ file }) => file.copy() },
   'show the first run of the history': {
     isOffered: ({ history }) => history.length > 0,
     act: ({ controller, state }) => controller.showPast(state.history.at(-1)!),

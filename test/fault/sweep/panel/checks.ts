@@ -6,8 +6,9 @@ import { isRunning, type Run } from '../../../../webview/panel/run/run';
 import { isOn } from '../../../../webview/panel/watch/watchState';
 import { expectedRows, type Cluster, type Clusters } from './clusters';
 import type { Editor } from './editor';
+import type { FileOutput } from './queryFile';
 
-const clusterOf = ({ source }: Run, clusters: Clusters): Cluster | undefined =>
+const clusterOf = ({ source }: Pick<Run, 'source'>, clusters: Clusters): Cluster | undefined =>
   Object.values(clusters).find((each) => source && sameSource(each.source, source));
 
 const namesOf = (rows: readonly ListRow[]): string =>
@@ -43,6 +44,19 @@ export function needlessFailure({ run, status }: PanelState, clusters: Clusters)
 export function wrongCommand(text: string, run: Run, clusters: Clusters): string[] {
   const isNamed = clusterOf(run, clusters)?.flags.every((flag) => text.includes(flag));
   return isNamed ? [] : [`Wrong command: for the ${run.source?.kind} ${run.connection}, ${text}`];
+}
+
+/** A file reads two pages of two Pods, and then all. If a switch ends it, it must say so. */
+export function wrongFileOutput({ kind, handle, text }: FileOutput, clusters: Clusters): string[] {
+  const { pods, flags } = clusterOf(handle, clusters)!;
+  const fault = [`Wrong ${kind} of a query file on ${handle.name}: ${text}`];
+  if (kind === 'command') return flags.every((flag) => text.includes(flag)) ? [] : fault;
+  const all = pods.filter((each) => each.startsWith('shop/'));
+  const expected = [...all.slice(0, 4), ...all].join();
+  const rows = [...text.matchAll(/^shop +(\S+)/gm)].map(([, name]) => `shop/${name}`).join();
+  const isEnded = /connection (?:changed|was closed)|Not connected|server ended/.test(text);
+  const isNamed = text.match(/^### .*/gm)?.every((title) => title.endsWith(handle.name));
+  return isNamed && (isEnded ? expected.startsWith(rows) : rows === expected) ? [] : fault;
 }
 
 /** A watch that is on has two requests to the language server, and one to its API server. */

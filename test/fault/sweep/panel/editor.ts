@@ -19,6 +19,7 @@ import { Store } from '../../../../webview/panel/store';
 import { startClient } from '../../../lsp/client';
 import { FakeMemory } from '../../../unit/client/support';
 import type { Clusters } from './clusters';
+import { openQueryFile, type FileOutput } from './queryFile';
 
 /** Messages to and from the language server arrive at multiples of this time. */
 export const TICK_MS = 10;
@@ -34,9 +35,14 @@ export class Editor {
   readonly pending = new Set<{ readonly method: string }>();
   /** The copied texts, by what the panel called them. */
   readonly copied = new Map<string, string | null>();
+  readonly fileOutputs: FileOutput[] = [];
   private readonly memory = new FakeMemory();
   private saved: unknown;
-  private host: { readonly lsp: LspClient; readonly bridge: Bridge };
+  private host: {
+    readonly lsp: LspClient;
+    readonly bridge: Bridge;
+    readonly file: ReturnType<typeof openQueryFile>;
+  };
   private page: { readonly rpc: PanelClient; readonly controller: Controller };
 
   constructor(
@@ -51,6 +57,10 @@ export class Editor {
 
   get controller(): Controller {
     return this.page.controller;
+  }
+
+  get file(): ReturnType<typeof openQueryFile> {
+    return this.host.file;
   }
 
   get state(): PanelState {
@@ -129,7 +139,7 @@ export class Editor {
     const bridge = new Bridge({ ...setup, workbench: workbench as Workbench }, (message) =>
       this.page.rpc.receive(throughJson(message)),
     );
-    return { lsp, bridge };
+    return { lsp, bridge, file: openQueryFile(setup, bridge, this.fileOutputs) };
   }
 
   private async startServer(hooks: ServerHooks): Promise<ServerLife> {

@@ -7,7 +7,7 @@ import { refused } from '#client/lsp/failure';
 import type { EditorAccess } from '#client/queries/access';
 import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/auditPage';
 import { sameSource, type SourceId } from '#protocol/sources';
-import { FakeServer } from '../support';
+import { FakeServer, handle } from '../support';
 
 const mocks = vi.hoisted(() => ({
   showQuickPick: vi.fn(),
@@ -69,7 +69,10 @@ async function open(paths: Logs, connected?: SourceId) {
   });
   const connections = {
     isOpen: (source: SourceId) => !!state.connected && sameSource(state.connected, source),
-    ensureOpen: vi.fn((source: SourceId) => Promise.resolve(void (state.connected = source))),
+    ensureOpen: vi.fn((source: SourceId) => {
+      state.connected = source;
+      return Promise.resolve(handle);
+    }),
     findSources: () => Promise.resolve([{ source: prod, name: 'prod', detail: '' }]),
     requireTrust: vi.fn(),
   };

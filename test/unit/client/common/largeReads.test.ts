@@ -1,35 +1,32 @@
 import { expect, it, vi } from 'vitest';
 import { LargeReads } from '#client/common/largeReads';
-import type { ConnectionStatus } from '#protocol/status';
+import { handle } from '../support';
 
 const window = vi.hoisted(() => ({ showWarningMessage: vi.fn() }));
 vi.mock('vscode', () => ({ window }));
 
-const connected = (connectionNumber: number) =>
-  ({ state: 'connected', connectionNumber }) as ConnectionStatus;
-
 it('asks once for each connection and resource, and again after a no', async () => {
-  const store = { status: connected(1) };
-  const reads = new LargeReads(store);
+  let open = handle;
+  const reads = new LargeReads();
   const ask = async (resource: string, answer?: string) => {
     window.showWarningMessage.mockReset().mockResolvedValue(answer);
-    const isAgreed = await reads.confirm('Read 52 MB?', resource);
+    const isAgreed = await reads.confirm('Read 52 MB?', resource, open);
     return { isAgreed, prompts: window.showWarningMessage.mock.calls.length };
   };
   expect(await ask('pods')).toEqual({ isAgreed: false, prompts: 1 });
   expect(await ask('pods', 'Read everything')).toEqual({ isAgreed: true, prompts: 1 });
   expect(await ask('pods ')).toEqual({ isAgreed: true, prompts: 0 });
   expect(await ask('secrets')).toEqual({ isAgreed: false, prompts: 1 });
-  store.status = connected(2);
+  open = { ...handle, number: 2 };
   expect(await ask('pods')).toEqual({ isAgreed: false, prompts: 1 });
 });
 
 it('calls afterDialog only when it has shown a dialog', async () => {
-  const reads = new LargeReads({ status: connected(1) });
+  const reads = new LargeReads();
   const afterDialog = vi.fn();
   for (const answer of [undefined, 'Read everything', 'not asked']) {
     window.showWarningMessage.mockResolvedValue(answer);
-    await reads.confirm('Read 52 MB?', 'pods', afterDialog);
+    await reads.confirm('Read 52 MB?', 'pods', handle, afterDialog);
   }
   expect(afterDialog).toHaveBeenCalledTimes(2);
 });

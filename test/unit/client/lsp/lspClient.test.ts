@@ -5,7 +5,7 @@ import type { ServerHooks, ServerLife } from '#client/lsp/serverLife';
 import { redact } from '#client/lsp/redact';
 import { failureOfRequest } from '#client/lsp/failure';
 import { FailureError } from '#protocol/errors';
-import { connected } from '../support';
+import { connected, handle } from '../support';
 
 function setup(begin: (hooks: ServerHooks) => Promise<Partial<ServerLife>>) {
   const clock = { now: 1_000_000 };
@@ -50,7 +50,7 @@ describe('LspClient', () => {
     expect(lives).toHaveLength(0);
     const answers = await Promise.all([
       client.request('etcdList/status', null),
-      client.request('etcdList/probe', null),
+      client.request('etcdList/probe', { handle }),
     ]);
     expect(answers).toEqual([connected, connected]);
     expect(lives).toHaveLength(1);
@@ -62,7 +62,7 @@ describe('LspClient', () => {
     );
     const short = client.request('etcdList/status', null);
     expect(client.isBusy).toBe(false);
-    const long = client.request('etcdList/usage', { runId: '1', isExact: false });
+    const long = client.request('etcdList/usage', { runId: '1', isExact: false, handle });
     expect(client.isBusy).toBe(true);
     await Promise.allSettled([short, long]);
     expect(client.isBusy).toBe(false);

@@ -81,15 +81,18 @@ it.each([
   vscode.showQuickPick.mockResolvedValue(choice);
   const { problems, requests } = setup({ contextNamespace: 'shop' });
   await problems.check();
-  expect(requests).toEqual(namespaces.map((namespace) => ({ namespace, isConfirmed: false })));
+  expect(requests).toMatchObject(
+    namespaces.map((namespace) => ({ namespace, isConfirmed: false })),
+  );
 });
 
-it('asks nothing if the connection changes while it counts', async () => {
+it('keeps its handle, shows nothing and says so if the connection changes', async () => {
+  vscode.showWarningMessage.mockResolvedValue('Read');
   const { problems, requests, status } = setup({ isLarge: true });
   vi.spyOn(status, 'connectionNumber', 'get').mockImplementation(() => 1 + requests.length);
-  await problems.check();
-  expect(requests).toHaveLength(1);
-  expect(vscode.showWarningMessage).not.toHaveBeenCalled();
+  await expect(problems.check()).rejects.toThrow('The connection changed');
+  expect(requests).toMatchObject([{ handle: { number: 1 } }, { handle: { number: 1 } }]);
+  expect(vscode.shown.size).toBe(0);
 });
 
 it('ends with a warning if the snapshot is damaged', async () => {

@@ -1,7 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { HistoryView } from '#client/objects/historyView';
+import { takeHandle } from '#protocol/handle';
 import type { History } from '#protocol/history';
 import type { ConnectionStatus } from '#protocol/status';
+import { handle } from '../support';
 
 const vscode = vi.hoisted(() => ({ ask: vi.fn(), view: { message: '', reveal: vi.fn() } }));
 
@@ -33,7 +35,7 @@ it.each(['notConfirmed', 'earlierObjects'])(
     const request = vi.fn().mockResolvedValue({ ...history, unsearched });
     const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
     const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-    await view.show({ resource: 'pods' });
+    await view.show({ handle, resource: 'pods' });
     expect(vscode.view.message).toMatch(
       /^Found no deleted pods on prod\..* 4000 were not searched/,
     );
@@ -43,10 +45,10 @@ it.each(['notConfirmed', 'earlierObjects'])(
       vscode.ask.mockResolvedValueOnce(answer);
       await view.open(view.getChildren()[0]);
     }
-    const subject = { resource: 'pods', connectionNumber: 3 };
+    const subject = { resource: 'pods' };
     expect(request.mock.calls.map(([, params]: unknown[]) => params)).toMatchObject([
-      { subject, confirmed: false },
-      { subject, confirmed: true },
+      { handle, subject, confirmed: false },
+      { handle, subject, confirmed: true },
     ]);
   },
 );
@@ -57,7 +59,7 @@ it('starts with the damage of a snapshot and gives no all-clear, also after Refr
   const status = { state: 'connected', name: 'a.db', damage } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   const start = `${damage} Found no deleted pods in what is left of a.db. `;
-  await view.show({ resource: 'pods' });
+  await view.show({ handle: takeHandle(status), resource: 'pods' });
   expect(vscode.view.message.slice(0, start.length)).toBe(start);
   vscode.view.message = '';
   await view.open(view.getChildren()[0]);
@@ -75,12 +77,10 @@ it('offers a recovery only for a deleted Kubernetes object whose last state is s
   const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   const offered = async () => {
-    await view.show({ resource: '' });
+    await view.show({ handle, resource: '' });
     return view.getChildren().filter((row) => view.getTreeItem(row).contextValue === 'deleted');
   };
-  expect(await offered()).toMatchObject([
-    { recovery: { key: '2f61', revision: 7, connectionNumber: 3 } },
-  ]);
+  expect(await offered()).toMatchObject([{ recovery: { key: '2f61', revision: 7, handle } }]);
   request.mockResolvedValue({ ...history, changes, hasKubernetes: false });
   expect(await offered()).toEqual([]);
 });
@@ -99,7 +99,7 @@ it('folds neighbouring revisions that change only status, and opens each of them
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
   const showChange = vi.fn();
   const view = new HistoryView({ request }, { status }, { showChange });
-  await view.show({ resource: 'pods', key: '2f61' });
+  await view.show({ handle, resource: 'pods', key: '2f61' });
   const rows = view.getChildren();
   expect(rows.map(({ label }) => label)).toEqual([
     '2 revisions changed only status',
@@ -136,7 +136,7 @@ it.each([
     );
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-  await view.show({ resource: 'pods', key: '2f61' });
+  await view.show({ handle, resource: 'pods', key: '2f61' });
   expect(request.mock.calls.map(([, params]) => (params as { limit: number }).limit)).toEqual(
     limits,
   );
@@ -155,7 +155,7 @@ it('does not repeat a confirmed replay to read past folded revisions', async () 
   request.mockResolvedValueOnce({ ...history, unsearched });
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-  await view.show({ resource: 'pods', key: '2f61' });
+  await view.show({ handle, resource: 'pods', key: '2f61' });
   vscode.ask.mockResolvedValueOnce('Search');
   await view.open(view.getChildren()[0]);
   expect(request).toHaveBeenCalledTimes(2);
@@ -167,7 +167,7 @@ it('shows the history although its first row cannot take the focus', async () =>
   const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   vscode.view.reveal.mockClear().mockRejectedValueOnce(new Error('Cannot resolve tree item'));
-  await view.show({ resource: 'pods' });
+  await view.show({ handle, resource: 'pods' });
   expect(vscode.view.reveal).toHaveBeenCalledOnce();
   expect(view.getChildren()).toHaveLength(1);
 });

@@ -4,7 +4,7 @@ import { ObjectDocuments } from '#client/objects/objectDocuments';
 import { FailureError } from '#protocol/errors';
 import { defaultQuery } from '#protocol/model';
 import { eventually } from '../../../support/eventually';
-import { connected, FakeServer, FakeSource } from '../support';
+import { connected, FakeServer, FakeSource, handle } from '../support';
 
 const vscode = vi.hoisted(() => ({
   openTextDocument: vi.fn<(uri: unknown) => Promise<unknown>>(),
@@ -60,13 +60,12 @@ vi.mock('vscode', () => ({
   },
 }));
 
-const params = { key: '2f61', revision: '7', resource: 'pods', reveal: false };
+const params = { key: '2f61', revision: '7', resource: 'pods', reveal: false, handle };
 const object = {
   title: 'web/a.yaml',
   text: 'kind: Pod\n',
   warning: '',
   masked: false,
-  connectionNumber: 4,
 };
 
 function setup(answer: (params: never, token: FakeSource['token']) => unknown = () => object) {
@@ -100,11 +99,11 @@ describe('ObjectDocuments', () => {
 
   it('names the source in the title, and never a connection that did not read the object', async () => {
     await setup().open();
-    await setup(() => ({ ...object, connectionNumber: 3 })).open();
-    expect(opened().map(({ path }) => path)).toEqual([
-      '/web/a (prod).yaml',
-      '/web/a (earlier connection).yaml',
-    ]);
+    await setup().documents.open(
+      { ...params, handle: { ...handle, name: 'old' } },
+      new FakeSource().token,
+    );
+    expect(opened().map(({ path }) => path)).toEqual(['/web/a (prod).yaml', '/web/a (old).yaml']);
   });
 
   it('opens at the field that a search found, below the comments', async () => {
@@ -129,11 +128,9 @@ describe('ObjectDocuments', () => {
     expect(documents.provideCodeLenses({ uri }).map(({ command }) => command)).toEqual([
       { title: 'Show Events', command: 'etcdList.followLink', arguments: [String(uri), 'events'] },
     ]);
-    const follow = (name: string, connectionNumber: number) =>
-      documents.linkedQuery(String(uri), name, { state: 'connected', connectionNumber } as never);
-    expect(follow('events', 4)).toEqual(query);
-    expect(() => follow('events', 5)).toThrow('The connection has changed');
-    expect(() => follow('owner', 4)).toThrow('Open an object');
+    const follow = (name: string) => documents.linkedQuery(String(uri), name);
+    expect(follow('events')).toEqual({ query, handle });
+    expect(() => follow('owner')).toThrow('Open an object');
   });
 
   it('shows progress while it waits for etcd', async () => {
@@ -182,7 +179,7 @@ describe('ObjectDocuments', () => {
     await eventually(() => {
       expect(vscode.showErrorMessage).toHaveBeenCalledTimes(1);
     });
-    expect(asked).toEqual([params, { ...params, connectionNumber: 4, reveal: true }]);
+    expect(asked).toEqual([params, { ...params, reveal: true }]);
     const said = [vscode.showInformationMessage, vscode.showErrorMessage].map(
       ({ mock }) => mock.calls[0]?.[0],
     );
@@ -245,7 +242,7 @@ describe('ObjectDocuments', () => {
       command: 'etcdList.showRecovery',
       arguments: [String(uri)],
     });
-    const subject = { key: '2f61', revision, connectionNumber: 4 };
+    const subject = { key: '2f61', revision, handle };
     expect(documents.recoverySubject(String(uri))).toEqual(subject);
     expect(await documents.recoveryOfRow(params, source.token)).toEqual(subject);
   });

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { showRecovery } from '#client/objects/showRecovery';
 import type { RecoveryDocument } from '#protocol/historyParams';
+import { handle } from '../support';
 
 const vscode = vi.hoisted(() => ({ ask: vi.fn(), pick: vi.fn(), show: vi.fn() }));
 
@@ -23,10 +24,10 @@ const opened = { key: '2f61', revision: 0 };
 async function run(row: unknown, ...answers: Partial<RecoveryDocument>[]): Promise<unknown[]> {
   const request = vi.fn();
   for (const [index, answer] of answers.entries()) {
-    const plain = { text: `${index + 1}`, lacksSecrets: false, toReplay: 0, connectionNumber: 3 };
+    const plain = { text: `${index + 1}`, lacksSecrets: false, toReplay: 0 };
     request.mockResolvedValueOnce({ ...plain, ...answer });
   }
-  await showRecovery({ request }, { recoverySubject: () => opened }, row);
+  await showRecovery({ request }, { recoverySubject: () => ({ ...opened, handle }) }, row, handle);
   return request.mock.calls.map(([, params]: unknown[]) => params);
 }
 
@@ -38,9 +39,10 @@ const choose = (label: string) =>
 const shop = { kind: 'namespace', resource: 'pods', namespace: 'shop' };
 
 it('opens a deleted object as unsaved YAML, without a question', async () => {
-  const deleted = { key: '2f', revision: 7, connectionNumber: 3 };
-  expect(await run({ recovery: deleted }, {})).toEqual([
-    { subject: deleted, confirmed: false, showSecrets: false },
+  const deleted = { key: '2f', revision: 7 };
+  const earlier = { ...handle, number: 0 };
+  expect(await run({ recovery: { ...deleted, handle: earlier } }, {})).toEqual([
+    { handle: earlier, subject: deleted, confirmed: false, showSecrets: false },
   ]);
   expect(vscode.show.mock.calls).toEqual([[{ language: 'yaml', content: '1' }]]);
   expect([vscode.ask.mock.calls, vscode.pick.mock.calls]).toEqual([[], []]);
@@ -49,11 +51,11 @@ it('opens a deleted object as unsaved YAML, without a question', async () => {
 it('replays and includes Secrets once the user agrees, on the same connection', async () => {
   vscode.ask.mockResolvedValue('Search');
   choose('Include Secrets');
-  const subject = { namespace: 'shop', connectionNumber: 3 };
+  const subject = { namespace: 'shop' };
   expect(await run(shop, { toReplay: 9000 }, { lacksSecrets: true }, {})).toEqual([
-    { subject: { namespace: 'shop' }, confirmed: false, showSecrets: false },
-    { subject, confirmed: true, showSecrets: false },
-    { subject, confirmed: true, showSecrets: true },
+    { handle, subject, confirmed: false, showSecrets: false },
+    { handle, subject, confirmed: true, showSecrets: false },
+    { handle, subject, confirmed: true, showSecrets: true },
   ]);
   expect(vscode.ask.mock.calls[0]?.[0]).toContain('9,000 revisions');
   expect(vscode.show.mock.calls).toMatchObject([[{ content: '3' }]]);

@@ -6,7 +6,7 @@ import { OverviewSession } from '#client/overview/overviewSession';
 import type { Overview, OverviewPageReport, OverviewProgress } from '#protocol/overview';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageReport } from '#protocol/usage';
-import { FakeServer } from '../support';
+import { FakeServer, handle } from '../support';
 
 const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), writeText: vi.fn() }));
 vi.mock('vscode', async () => ({
@@ -50,7 +50,7 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
     },
   });
   const lsp = Object.assign(server, { overviewProgress: new Emitter<OverviewProgress>() });
-  const ensureOpen = vi.fn(() => Promise.resolve());
+  const ensureOpen = vi.fn(() => Promise.resolve(handle));
   const posted: ReportMessage<OverviewPageReport>[] = [];
   const metrics = { readContext: vi.fn(), showMeasurement: vi.fn() };
   const pages = { usage: { show: vi.fn() }, panel: { show: vi.fn() } };

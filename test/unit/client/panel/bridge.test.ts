@@ -6,10 +6,10 @@ import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { HistoryEntry, ListEvent, RequestEntry, ListRow } from '#protocol/model';
 import { FailureError } from '#protocol/errors';
 import { eventually } from '../../../support/eventually';
-import { connected, FakeServer, query, total, type FakeSource } from '../support';
+import { connected, FakeServer, query, total, type FakeSource, handle } from '../support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';
 
-const list = (listId: string) => ({ listId, query, follow: false, confirmed: false });
+const list = (listId: string) => ({ handle, listId, query, follow: false, confirmed: false });
 const request: RequestEntry = {
   n: 1,
   operation: 'list',
@@ -103,10 +103,10 @@ describe('Bridge', () => {
     });
     const { bridge, ask, named } = await setup(server);
     const onEnd = vi.fn();
-    bridge.runQuery({ query, follow: true, onEnd });
-    bridge.runQuery({ query, follow: false, onEnd });
+    bridge.runQuery({ handle, query, follow: true, onEnd });
+    bridge.runQuery({ handle, query, follow: false, onEnd });
     await eventually(() => {
-      expect(named('runQuery').at(-1)).toEqual({ query, follow: false });
+      expect(named('runQuery').at(-1)).toEqual({ handle, query, follow: false });
     });
     await ask('list', list('a'));
     await ask('list', list('b'));
@@ -117,6 +117,8 @@ describe('Bridge', () => {
     await ask('list', { ...list('e'), query: { ...query, continueToken: 'eyJ2' } });
     const position = { continueToken: 'eyJ2', listId: 'a', rows: 1 };
     await ask('list', { ...list('f'), position });
+    ends.push({ total, unreadable: [] });
+    await ask('list', { ...list('g'), handle: { ...handle, number: 2 } });
     expect(onEnd).toHaveBeenCalledTimes(3);
   });
 
@@ -138,7 +140,7 @@ describe('Bridge', () => {
       },
     });
     const { ask } = await setup(server);
-    expect(await ask('namespaces', null)).toEqual(['default']);
+    expect(await ask('namespaces', { handle })).toEqual(['default']);
     await expect(ask('resources', null)).rejects.toMatchObject({ data: failure });
   });
 
@@ -198,7 +200,7 @@ describe('Bridge', () => {
     const running = [
       ask('list', list('a'), first.token),
       ask('list', list('b'), second.token),
-      ask('measure', query),
+      ask('measure', { ...query, handle }),
     ];
     await reached(server, 3);
     first.cancel();
@@ -221,8 +223,8 @@ describe('Bridge', () => {
     const row = { key: '2f' } as ListRow;
     const unanswered = [
       ask('list', list('a')),
-      ask('namespaces', null),
-      ask('openObject', { row, revision: '7', resource: 'pods' }),
+      ask('namespaces', { handle }),
+      ask('openObject', { handle, row, revision: '7', resource: 'pods' }),
     ];
     for (const each of unanswered) each.catch(() => undefined);
     await reached(server, 2);
@@ -246,7 +248,7 @@ describe('Bridge', () => {
 
   it('returns the focus after a modal dialog, unless the panel has closed', async () => {
     const { ask, focus, common, bridge } = await setup(new FakeServer({}));
-    await ask('confirmUnlimited', { text: 'All of it?', resource: 'pods' });
+    await ask('confirmUnlimited', { handle, text: 'All of it?', resource: 'pods' });
     expect(focus).toHaveBeenCalledOnce();
     bridge.dispose();
     const [, afterDialog] = vi.spyOn(common.workbench, 'confirm').mock.lastCall ?? [];
@@ -265,7 +267,7 @@ describe('Bridge', () => {
     await expect(ask('connect', { source: { kind: 'etcd', id: 'unknown' } })).rejects.toThrow();
     await expect(ask('addConnection', null)).rejects.toThrow();
     vi.spyOn(common.workbench, 'confirm').mockResolvedValue(true);
-    await ask('confirmUnlimited', { text: 'All of it?', resource: 'pods' });
+    await ask('confirmUnlimited', { handle, text: 'All of it?', resource: 'pods' });
     expect(focus).not.toHaveBeenCalled();
   });
 
@@ -279,7 +281,7 @@ describe('Bridge', () => {
   it('cancels the requests of a reloaded page, and answers only the new page', async () => {
     const { server, cancelled } = cancellable();
     const { ask, bridge, client, posted, history } = await setup(server);
-    const lost = [ask('list', list('a')), ask('measure', query)];
+    const lost = [ask('list', list('a')), ask('measure', { ...query, handle })];
     for (const each of lost) each.catch(() => undefined);
     await reached(server, 2);
     client.dispose();

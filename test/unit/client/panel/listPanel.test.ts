@@ -3,7 +3,7 @@ import type { Uri, WebviewPanel } from 'vscode';
 import { Emitter } from '#client/common/emitter';
 import { ListPanel } from '#client/panel/listPanel';
 import { eventually } from '../../../support/eventually';
-import { FakeServer, query, type FakeSource } from '../support';
+import { FakeServer, query, type FakeSource, handle } from '../support';
 import { surroundings, untilCancelled } from './setup';
 
 class FakePanel {
@@ -87,7 +87,7 @@ vi.mock('vscode', () => ({
 }));
 
 const extension = { path: '' } as unknown as Uri;
-const list = { listId: 'a', query, follow: false, confirmed: false };
+const list = { handle, listId: 'a', query, follow: false, confirmed: false };
 
 describe('ListPanel', () => {
   const panels = made.panels as FakePanel[];
@@ -196,7 +196,7 @@ describe('ListPanel', () => {
 
   it('opens beside a query file, and leaves the focus in the file', async () => {
     const { panel, listPanel } = open(new FakeServer({}));
-    const given = { query, follow: false, onEnd: () => undefined };
+    const given = { handle, query, follow: false, onEnd: () => undefined };
     expect(places).toEqual([-1]);
     listPanel.runQuery(given);
     expect(panel.reveal.mock.calls).toEqual([[undefined, true]]);
@@ -209,14 +209,14 @@ describe('ListPanel', () => {
       expect(anew?.posted).toContainEqual({
         jsonrpc: '2.0',
         method: 'runQuery',
-        params: { query, follow: false },
+        params: { handle, query, follow: false },
       });
     });
   });
 
   it('moves to the side if it would cover the query file, and is no preview tab there', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
-    const given = { query, follow: false, onEnd: () => undefined };
+    const given = { handle, query, follow: false, onEnd: () => undefined };
     made.editor = { viewColumn: 1 };
     panel.active = false;
     listPanel.runQuery(given);
@@ -241,7 +241,7 @@ describe('ListPanel', () => {
       expect(panel.posted).toHaveLength(1);
     });
     made.editor = { viewColumn: 1 };
-    listPanel.runQuery({ query, follow: false, onEnd: () => undefined });
+    listPanel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
     await vi.advanceTimersByTimeAsync(1000);
     expect(panel.posted).toHaveLength(1);
     panel.viewState.fire(undefined);
@@ -255,7 +255,7 @@ describe('ListPanel', () => {
     const { listPanel, panel } = open(new FakeServer({}));
     made.editor = { viewColumn: 1 };
     made.onCommand = () => (panel.active = false);
-    listPanel.runQuery({ query, follow: false, onEnd: () => undefined });
+    listPanel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
     panel.viewState.fire(undefined);
     await vi.advanceTimersByTimeAsync(0);
     expect(made.steps).toEqual(['workbench.action.keepEditor']);

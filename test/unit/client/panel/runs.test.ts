@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { maxRequests } from '#protocol/keptRequests';
 import { Runs } from '#client/panel/runs';
 import type { HistoryEntry, RequestEntry } from '#protocol/model';
-import { FakeSource, query, total } from '../support';
+import { FakeSource, query, total, handle } from '../support';
 
 const { token } = new FakeSource();
 
@@ -39,10 +39,10 @@ it('counts the bytes of all replies, including requests that are not stored', as
         return Promise.resolve({ total, unreadable: [], commands: {} });
       }) as never,
     },
-    { connection: () => ({ connection: 'prod' }), record: (entry) => recorded.push(entry) },
+    (entry) => recorded.push(entry),
     () => 1,
   );
-  await runs.list({ listId: 'a', query, follow: true, confirmed: false }, token);
+  await runs.list({ listId: 'a', handle, query, follow: true, confirmed: false }, token);
   expect(recorded[0]).toMatchObject({ bytes: many * 1000 });
   expect(recorded[0]?.requests).toHaveLength(maxRequests);
 });
@@ -64,11 +64,11 @@ it('records a continued list and its earlier pages as one entry', async () => {
         return Promise.resolve({ total: totals.shift() ?? total, unreadable, commands: {} });
       }) as never,
     },
-    { connection: () => ({ connection: 'prod' }), record: (entry) => recorded.push(entry) },
+    (entry) => recorded.push(entry),
     () => ++time,
   );
   const after = (listId: string) => ({ continueToken: 'T', listId, rows: 4 });
-  const list = { query, follow: false, confirmed: false };
+  const list = { handle, query, follow: false, confirmed: false };
   await runs.list({ ...list, listId: 'a' }, token);
   const refused = runs.list({ ...list, listId: 'refused', position: after('a') }, token);
   await expect(refused).rejects.toThrow();

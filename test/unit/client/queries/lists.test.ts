@@ -4,9 +4,8 @@ import { continued, continuedAlone, type ContinuedOutcome } from '#client/querie
 import { copyText } from '#client/queries/copies';
 import { Lists } from '#client/queries/lists';
 import { runnable } from '#client/queries/place';
-import { FailureError, serverEnded } from '#protocol/errors';
 import type { ListEvent } from '#protocol/model';
-import { connected, FakeServer, FakeSource, query, total } from '../support';
+import { connected, FakeServer, FakeSource, query, total, handle } from '../support';
 import { done, fileOf, ListingServer, request, row } from './support';
 
 const bodies: readonly ListEvent['body'][] = [
@@ -19,8 +18,8 @@ function setup(server: ListingServer, yes = true) {
   const lists = new Lists(server, confirm);
   const heard: unknown[] = [];
   const source = new FakeSource();
-  const run = (follow = false, isHere = () => true) =>
-    lists.run({ query, follow, isHere }, (body) => heard.push(body), source.token);
+  const run = (follow = false) =>
+    lists.run({ query, follow, handle }, (body) => heard.push(body), source.token);
   return { confirm, heard, source, run };
 }
 
@@ -79,7 +78,13 @@ describe('a list of a query file', () => {
     await run();
     expect(confirm.mock.calls).toEqual(
       asked
-        ? [['This reads all 501 pods in one reply of about 52 MB, without a limit.', 'pods']]
+        ? [
+            [
+              'This reads all 501 pods in one reply of about 52 MB, without a limit.',
+              'pods',
+              handle,
+            ],
+          ]
         : [],
     );
     expect(server.lists[0]).toMatchObject({ confirmed: isConfirmed, measured: true });
@@ -94,34 +99,23 @@ describe('a list of a query file', () => {
     expect(confirm).toHaveBeenCalledWith(
       'This scans all 3,003 pods, without a limit. The matches come in one reply of up to about 70 MB.',
       'pods',
+      handle,
     );
   });
 
-  it('does not run if the connection changed after it was measured', async () => {
+  it('counts, asks and lists with one handle', async () => {
     const server = new ListingServer(() => done(), [], true);
     server.answers['etcdList/measure'] = () => ({ keys: '9000', bytes: 30e6, budget: -1 });
     const { run, confirm } = setup(server);
-    let isHere = true;
-    confirm.mockImplementation(() => {
-      isHere = false;
-      return Promise.resolve(true);
-    });
-    await expect(run(false, () => isHere)).rejects.toThrow(/connection changed/);
-    expect(server.lists).toEqual([]);
+    await run();
+    expect(server.asked.slice(1)).toMatchObject([{ params: { handle } }, { params: { handle } }]);
+    expect(confirm).toHaveBeenCalledWith(expect.any(String), 'pods', handle);
   });
 
-  it.each([
-    ['The connection changed', false, new Error('Closed.')],
-    ['The count failed', true, new Error('The count failed.')],
-    ['The language server ended', false, new FailureError(serverEnded)],
-  ])('says why its count ended: %s', async (sentence, staysOpen, error) => {
+  it('says why its count ended', async () => {
     const server = new ListingServer(() => done(), [], true);
-    let isHere = true;
-    server.answers['etcdList/measure'] = () => {
-      isHere = staysOpen;
-      return Promise.reject(error);
-    };
-    await expect(setup(server).run(false, () => isHere)).rejects.toThrow(sentence);
+    server.answers['etcdList/measure'] = () => Promise.reject(new Error('Closed.'));
+    await expect(setup(server).run()).rejects.toThrow('Closed.');
     expect(server.lists).toEqual([]);
   });
 
@@ -222,9 +216,9 @@ describe('copyText', () => {
     const commands = { kubectl: '', apiPath: '/api', etcdctl: 'etcdctl get', etcdList: 'x' };
     const server = new FakeServer({ 'etcdList/commands': () => commands });
     const copy = (form: 'kubectl' | 'etcdctl') =>
-      copyText(server, query, request({ follow: true }), form);
+      copyText(server, query, request({ follow: true }), form, handle);
     expect(await copy('etcdctl')).toBe('etcdctl get');
-    expect(server.asked[0]?.params).toEqual({ ...query, follow: true });
+    expect(server.asked[0]?.params).toEqual({ ...query, follow: true, handle });
     await expect(copy('kubectl')).rejects.toThrow(/has no kubectl equivalent/);
   });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { GivenQuery } from '#client/panel/bridge';
-import { copyText } from '#client/queries/copies';
 import { LastRuns } from '#client/queries/lastRuns';
 import { Lists } from '#client/queries/lists';
 import { NamedContexts } from '#client/queries/namedContexts';
@@ -8,6 +7,7 @@ import type { EditorQueryFile } from '#client/queries/place';
 import { QueryRunner } from '#client/queries/runner';
 import { MAX_ROWS } from '#client/queries/resultText';
 import type { Shown } from '#client/common/notices';
+import { refused } from '#client/lsp/failure';
 import type { SourceId } from '#protocol/sources';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListEvent, ListParams } from '#protocol/model';
@@ -23,7 +23,11 @@ const rows: readonly ListEvent['body'][] = [{ kind: 'rows', rows: [row('a'), row
 const withToken = (token: string) => done({ total: { ...total, continue: token } });
 
 function setup(answer: Answer = () => done(), status: ConnectionStatus = connected) {
-  const server = new ListingServer(answer, rows);
+  const server = new ListingServer((params, token) => {
+    // As the router does.
+    if (params.handle.number !== connection.number) throw refused('The connection changed.');
+    return answer(params, token);
+  }, rows);
   const clock = { now: 42 };
   const check = server.answers['etcdList/check'];
   server.answers['etcdList/check'] = (...given) => {
@@ -40,15 +44,20 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     work({ token: bar.token, report: () => undefined }),
   );
   const ask = vi.fn(() => Promise.resolve(undefined));
-  const connection: { name: string; number: number | null } = { name: 'prod', number: 7 };
-  const open = { context: '' };
-  const ensureOpen = vi.fn(({ id }: SourceId) => Promise.resolve(void (open.context = id)));
+  const connection = { name: 'prod', number: 7, source: connected.source };
+  const ensureOpen = vi.fn((source: SourceId) =>
+    Promise.resolve(Object.assign(connection, { source })),
+  );
   const current = vi.fn((file: EditorQueryFile) => Promise.resolve(file));
   const runner = new QueryRunner({
     files: { current },
-    contexts: new NamedContexts({ ensureOpen, isOpen: ({ id }) => id === open.context }),
+    contexts: new NamedContexts({ ensureOpen }),
     access: {
-      facts: () => ({ status, trusted: true, serverGone: false }),
+      facts: () => ({
+        status: { ...status, ...connection, connectionNumber: connection.number },
+        trusted: true,
+        serverGone: false,
+      }),
       ask,
       connect: () => Promise.reject(new Error('not by itself')),
     },
@@ -65,7 +74,6 @@ function setup(answer: Answer = () => done(), status: ConnectionStatus = connect
     tell,
     panel: { runQuery: (each) => given.push(each) },
     progress,
-    connection: () => connection,
     makeSource: () => new FakeSource(),
     now: () => clock.now,
   });
@@ -113,9 +121,9 @@ describe('a query with --context', () => {
   it('runs in the namespace of the context that it has just opened', async () => {
     const { runner, ensureOpen, connection, current, given, server } = setup();
     const open = ensureOpen.getMockImplementation();
-    ensureOpen.mockImplementation(async (source) => {
-      connection.number = Number(connection.number) + 1;
-      await open?.(source);
+    ensureOpen.mockImplementation((source) => {
+      connection.number += 1;
+      return open!(source);
     });
     current.mockResolvedValue(fileOf(request({ context: 'eks' }, { namespace: 'shop' })));
     const file = fileOf(request({ context: 'eks' }, { namespace: 'default' }));
@@ -149,13 +157,13 @@ describe('a query with --context', () => {
     await expect(setup().runner.inPanel({ file, index: 0 })).rejects.toThrow(/--kubeconfig/);
   });
 
-  it('keeps its context when it is copied as kubectl', async () => {
-    const { server } = setup();
-    server.answers['etcdList/commands'] = () => ({ kubectl: 'kubectl get pods' });
-    expect(await copyText(server, query, request({ context: 'a; b' }), 'kubectl')).toBe(
-      "kubectl get pods --context 'a; b'",
+  it('does not run if another source took the place of its context', async () => {
+    const { runner, ensureOpen, connection, given } = setup();
+    ensureOpen.mockResolvedValue(connection);
+    await expect(runner.inPanel({ file: fileOf(named), index: 0 })).rejects.toThrow(
+      'not connected',
     );
-    expect(server.asked.at(-1)?.params).toMatchObject({ namesContext: true });
+    expect(given).toEqual([]);
   });
 });
 
@@ -174,15 +182,6 @@ describe('a query in the panel', () => {
     });
     await runner.inPanel({ file, index: 1 });
     expect(given[1]?.query.continueToken).toBe('eyJ2');
-  });
-
-  it('keeps its figures if the panel runs it again on another connection', async () => {
-    const { runner, given, connection, runs } = setup();
-    await runner.inPanel({ file: fileOf(request()), index: 0 });
-    given[0]?.onEnd({ total });
-    connection.number = 8;
-    given[0]?.onEnd({ total: { ...total, returned: 99 } });
-    expect(runs.of(uri, request())?.total).toEqual(total);
   });
 
   it('does not continue from a run on another connection', async () => {
@@ -328,17 +327,11 @@ describe('all queries of a file', () => {
     });
     const { runner, server, marks, runs, pages } = started;
     await runner.all(file);
-    expect(server.lists.map(({ query: { continueToken } }) => continueToken)).toEqual(['']);
+    expect(server.lists.map((each) => each.handle.number)).toEqual([7, 7]);
     expect(marks.mark.mock.calls).toMatchObject([[{ index: 1 }, { code: 'badRequest' }]]);
-    expect(pages[0]?.at(-1)).toContain('Run "first" again first: it ran on another connection');
+    expect(pages[0]?.at(-1)).toContain('The connection changed');
     // The run keeps the connection that it started on, not the one at its end.
     expect(runs.of(uri, request())?.connection).toBe(7);
-  });
-
-  it('name their connection, so that the server runs them on no other', async () => {
-    const { runner, server } = setup();
-    await runner.all(fileOf(request(), request()));
-    expect(server.lists.map(({ connectionNumber }) => connectionNumber)).toEqual([7, 7]);
   });
 
   it('stop if the connection changes between two of them', async () => {
@@ -347,7 +340,7 @@ describe('all queries of a file', () => {
       return done();
     });
     await runner.all(fileOf(request(), request(), request()));
-    expect(server.lists).toHaveLength(1);
+    expect(server.lists).toHaveLength(2);
     expect(tell.mock.calls[0]?.[0]).toContain('Query 2: The connection changed');
     expect(pages[0]?.at(-1)).not.toContain('staging');
   });

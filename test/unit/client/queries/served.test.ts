@@ -11,7 +11,7 @@ import { receiptText } from '#client/queries/receiptText';
 import { resultsText } from '#client/queries/resultText';
 import type { HistoryEntry } from '#protocol/model';
 import type { ServedTotal } from '#protocol/served';
-import { FakeMemory, FakeServer, query, total as receipt } from '../support';
+import { FakeMemory, FakeServer, query, total as receipt, handle } from '../support';
 import { done, ListingServer, row } from './support';
 
 const page = { n: 1, limit: 100, rows: 2, bytes: 4600, durationMs: 45 };
@@ -68,7 +68,7 @@ it('asks for the cost in words, since the results have no chart', async () => {
   const server = new ListingServer(() => done({ total }), []);
   server.answers['etcdList/etcdCost'] = () => etcdCost;
   const lists = new Lists(server, () => Promise.resolve(true));
-  const options = { query, follow: false, isHere: () => true };
+  const options = { query, follow: false, handle };
   const listed = await lists.run(options, () => undefined, CancellationToken.None);
   await listed.workOut?.();
   expect(server.asked.at(-1)?.params).toMatchObject({ hasChart: false });
@@ -78,10 +78,13 @@ it("adds the worked-out pages to the run's entry in the history", async () => {
   const history = new History(new FakeMemory());
   const runs = new Runs(
     new FakeServer({ 'etcdList/list': () => done({ total }), 'etcdList/etcdCost': () => etcdCost }),
-    { connection: () => ({ connection: 'prod' }), record: (each) => void history.add(each) },
+    (each) => void history.add(each),
     () => at,
   );
-  await runs.list({ listId: 'a', query, follow: false, confirmed: false }, CancellationToken.None);
+  await runs.list(
+    { listId: 'a', handle, query, follow: false, confirmed: false },
+    CancellationToken.None,
+  );
   await runs.etcdCost('earlier');
   expect(history.entries().map((each) => each.etcdCost)).toEqual([undefined]);
   await runs.etcdCost('a');
@@ -108,10 +111,10 @@ it('records the source and the pages of all lists of a run', async () => {
   });
   const runs: Runs = new Runs(
     server,
-    { connection: () => ({ connection: 'prod', source }), record: (each) => recorded.push(each) },
+    (each) => recorded.push(each),
     () => at,
   );
-  const params = { query, follow: false, confirmed: false };
+  const params = { handle: { ...handle, source }, query, follow: false, confirmed: false };
   await runs.list({ ...params, listId }, CancellationToken.None);
   const position = { listId, continueToken: 'eyJ2', rows: 2 };
   listId = 'b';

@@ -2,6 +2,7 @@
 import { vi } from 'vitest';
 import { Emitter } from '#client/common/emitter';
 import type { EditorQueryFile } from '#client/queries/place';
+import type { WithHandle } from '#protocol/handle';
 import type { ListDone, ListEvent, ListParams, ListQuery } from '#protocol/model';
 import type { FileQuery, FileRequest } from '#protocol/queryFiles';
 import type { FakeSource } from '../support';
@@ -53,7 +54,7 @@ export class ListingServer extends FakeServer {
   readonly notify = vi.fn(() => Promise.resolve());
 
   constructor(
-    answer: (params: ListParams, token: FakeSource['token']) => unknown,
+    answer: (params: WithHandle<ListParams>, token: FakeSource['token']) => unknown,
     bodies: readonly ListEvent['body'][] = [],
     unlimited = false,
   ) {
@@ -64,7 +65,7 @@ export class ListingServer extends FakeServer {
         fieldRequirements: 0,
         unlimited,
       }),
-      'etcdList/list': (params: ListParams, token: FakeSource['token']) => {
+      'etcdList/list': (params: WithHandle<ListParams>, token: FakeSource['token']) => {
         const { listId } = params;
         if (bodies.length > 0) {
           this.listEvents.fire(bodies.map((body, seq) => ({ listId, seq, body })));
@@ -75,9 +76,9 @@ export class ListingServer extends FakeServer {
   }
 
   /** Parameters of the lists that were run. */
-  get lists(): ListParams[] {
+  get lists(): WithHandle<ListParams>[] {
     return this.asked.flatMap(({ method, params }) =>
-      method === 'etcdList/list' ? [params as ListParams] : [],
+      method === 'etcdList/list' ? [params as WithHandle<ListParams>] : [],
     );
   }
 }

@@ -5,7 +5,7 @@ import { refused } from '#client/lsp/failure';
 import { UsageSession } from '#client/usage/usageSession';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageProgress, UsageReport } from '#protocol/usage';
-import { FakeServer } from '../support';
+import { FakeServer, handle } from '../support';
 
 const vscode = vi.hoisted(() => ({
   showWarningMessage: vi.fn(),
@@ -39,7 +39,7 @@ function setup(during?: (runId: string, token: CancellationToken) => unknown) {
     },
   });
   const lsp = Object.assign(server, { usageProgress: new Emitter<UsageProgress>() });
-  const ensureOpen = vi.fn(() => Promise.resolve());
+  const ensureOpen = vi.fn(() => Promise.resolve(handle));
   const posted: ReportMessage<UsageReport>[] = [];
   const objects = { open: vi.fn(), compare: vi.fn() };
   const session = new UsageSession(

@@ -10,11 +10,12 @@ import { ServerSettings } from '#lsp/settings';
 
 function registered(parts: Partial<ConnectionDeps>) {
   const handlers = new Map<string, (...given: unknown[]) => Promise<unknown>>();
+  const holder = new ConnectionHolder(() => undefined);
   const router = createRouter(
     { onRequest: (method, handler) => handlers.set(method, handler) },
     { fault: () => undefined, failure: () => undefined },
+    holder,
   );
-  const holder = new ConnectionHolder(() => undefined);
   holder.trust();
   registerConnection(router, {
     holder,

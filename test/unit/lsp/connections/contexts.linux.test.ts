@@ -168,8 +168,22 @@ describe('a context', () => {
       etcdList: `etcd-list get pods -A --limit=5 ${flags}`,
       queryFile: expect.stringMatching(/open connection.\nlist pods -A --limit=5\n$/) as string,
     });
-    const own = await client.request('etcdList/commands', { ...pods, namesContext: true });
-    expect(own.kubectl).toBe('kubectl get pods -A');
+    const own = await client.request('etcdList/commands', { ...pods, cluster: prod });
+    expect(own.kubectl).toBe('kubectl get pods -A --context=prod');
+  });
+
+  it('has the same fingerprint at each connection, until its TLS settings change', async () => {
+    const kubeconfig = join(folder, 'config');
+    const { url } = await startFakeApiServer((_, response) => response.end('{}'));
+    const client = await server.start();
+    const fingerprint = async (more = {}) => {
+      writeFileSync(kubeconfig, kubeconfigText({ server: url, ...more }));
+      const status = await client.request('etcdList/connectContext', { ...prod, kubeconfig });
+      return status.state === 'connected' && status.fingerprint;
+    };
+    const first = await fingerprint();
+    expect(await fingerprint()).toBe(first);
+    expect(await fingerprint({ 'tls-server-name': 'other' })).not.toBe(first);
   });
 
   it('reads the cluster of a replaced file only after the user connects again', async () => {
@@ -191,7 +205,7 @@ describe('a context', () => {
     ).rejects.toThrow(advice);
     await expect(client.request('etcdList/commands', defaultQuery)).rejects.toThrow(advice);
     await expect(client.request('etcdList/accessVariables', null)).rejects.toThrow(advice);
-    const own = await client.request('etcdList/commands', { ...defaultQuery, namesContext: true });
+    const own = await client.request('etcdList/commands', { ...defaultQuery, cluster: prod });
     expect(own.kubectl).not.toContain(kubeconfig);
     const { failure } = await listOnAnySource(client, query);
     expect(failure?.sentence).toMatch(advice);

@@ -1,6 +1,7 @@
 /** The status follows etcd when it goes down, comes back, or is replaced at the same address. */
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
+import { takeHandle } from '#protocol/handle';
 import { waitFor } from '../../../support/waitFor';
 import { list, rowsOf, useServer } from '../../../lsp/client';
 import { isBack, isDown, outageRig, takeDown, until, wasDown } from '../../../lsp/outageRig';
@@ -81,8 +82,8 @@ describe('another etcd with the same cluster ID and version', () => {
     expect((await next).failure?.sentence).toBe(
       `Another etcd now answers at ${proxy.endpoint} (another kube-system Namespace). Run the list again.`,
     );
-    const late = list(client, query, { connectionNumber: first.connectionNumber });
-    await expect(late).rejects.toThrow('The connection changed before the list ran.');
+    const late = list(client, query, { handle: takeHandle(first) });
+    await expect(late).rejects.toThrow('The connection changed');
     expect(rowsOf(client)).toHaveLength(1);
     expect((await list(client, { resource: '/k/' })).total.returned).toBe(5);
   });

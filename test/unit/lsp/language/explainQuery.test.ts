@@ -39,7 +39,7 @@ async function asked(params: object, known: ExplainParts = parts): Promise<unkno
   const router: Router = {
     handle: (_, handler) => {
       const call = { signal: new AbortController().signal };
-      answer = Promise.resolve(handler(params as never, call));
+      answer = Promise.resolve(handler(params as never, call as never));
     },
   };
   registerExplain(router, known);

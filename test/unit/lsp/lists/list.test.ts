@@ -72,6 +72,7 @@ async function listing(
   const router = createRouter(
     { onRequest: (method, handler) => handlers.set(method, handler) },
     { fault: () => undefined, failure: () => undefined },
+    holder,
   );
   const settings = new ServerSettings(() => undefined);
   settings.update(given);

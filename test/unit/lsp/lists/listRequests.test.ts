@@ -135,7 +135,7 @@ describe('a list', () => {
     expect(new Set(rowsOf('follow').map(({ key }) => key)).size).toBe(pods);
     expect(rowsOf('follow')[0]?.cells).toBeUndefined();
     expect(hasGaps(client.events)).toBe(false);
-    expect(done.commands.kubectl).toBe('kubectl get pods -A --chunk-size=70');
+    expect(done.commands.kubectl).toContain(' -- kubectl get pods -A --chunk-size=70');
     expect(done.commands.etcdList).toContain(' --limit=70 --follow ');
   });
 

@@ -61,8 +61,9 @@ async function openedObject(
   const router = createRouter(
     { onRequest: (method, handler) => handlers.set(method, handler) },
     { fault: () => undefined, failure: () => undefined },
+    { current: connection, required: () => connection, connectionNumber: 1 },
   );
-  registerOpenObject(router, { required: () => connection, connectionNumber: 1 });
+  registerOpenObject(router);
   const params = {
     key: toHex(utf8(key)),
     revision,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { takeHandle } from '#protocol/handle';
 import type { HistorySubject } from '#protocol/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { compressed } from '../../../support/compressed';
@@ -21,25 +22,27 @@ it('refuses to open an object that was listed over another connection', async ()
     etcd.store.put(Buffer.from(keyOf('x')), Buffer.from(pod('x', 'red')));
   const client = await server.start();
   const before = await connectTo(client, one.endpoint);
-  const number = before.state === 'connected' ? before.connectionNumber : undefined;
+  const handle = takeHandle(before);
   const key = Buffer.from(keyOf('x')).toString('hex');
   const params = { key, revision: '', resource: 'pods', reveal: true };
-  const open = () =>
-    client.request('etcdList/openObject', { ...params, connectionNumber: number ?? -1 });
-  expect(await open()).toMatchObject({ connectionNumber: number });
+  const open = () => client.request('etcdList/openObject', { ...params, handle });
+  expect(await open()).toMatchObject({ historyKey: key });
   // The new connection even has the same name.
   await connectTo(client, other.endpoint);
   const calls = other.calls.length;
   expect((await refusalOf(open())).failure).toEqual({
     code: 'badRequest',
-    sentence:
-      'The connection has changed since this object was listed: list again, and open it from there.',
+    sentence: 'The connection changed after this began on "test". Start it again.',
   });
-  const subject = { resource: 'pods', key, connectionNumber: number ?? -1 };
-  const history = client.request('etcdList/history', { subject, limit: 20, confirmed: false });
-  expect((await refusalOf(history)).failure.sentence).toContain('The connection has changed');
+  const subject = { resource: 'pods', key };
+  const history = client.request('etcdList/history', {
+    handle,
+    subject,
+    limit: 20,
+    confirmed: false,
+  });
+  expect((await refusalOf(history)).failure.sentence).toContain('The connection changed');
   expect(other.calls).toHaveLength(calls);
-  expect((await client.request('etcdList/openObject', params)).connectionNumber).not.toBe(number);
 });
 
 it('opens a compressed object, and masks one that is damaged', async () => {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { toHex, utf8 } from '#common/bytes';
+import { takeHandle } from '#protocol/handle';
 import type { RecoverySubject } from '#protocol/historyParams';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connectTo, refusalOf, useServer } from '../../../lsp/client';
@@ -146,11 +147,11 @@ it('refuses a key that is no object, a compacted state, and another connection',
   expect(await sentence(await remove('pods'))).toBe('This key is not a Kubernetes object.');
   put('ConfigMap', 'a');
   const deleted = await remove(keyOf('ConfigMap', 'a'));
-  const { connectionNumber } = await recover(deleted);
+  const handle = takeHandle(await client.request('etcdList/status', null));
   etcd.store.compact(etcd.store.revision);
   expect(await sentence(deleted)).toMatch(/open a snapshot from before the deletion.*Retain/);
   await connectTo(client, etcd.endpoint);
-  expect(await sentence({ ...deleted, connectionNumber })).toContain('connection has changed');
+  await expect(recover(deleted, { handle })).rejects.toThrow('connection changed');
 });
 
 it('names the setting for an encrypted object, and does not ask about Secrets', async () => {

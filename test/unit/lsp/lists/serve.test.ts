@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
+import { takeHandle } from '#protocol/handle';
 import { HistoryEntry } from '#protocol/model';
 import { fits } from '#protocol/schema';
 import type { ClientRun, ServeStarted } from '#protocol/serve';
@@ -37,9 +38,9 @@ async function connected<C extends Client>(client: C): Promise<C> {
 
 async function serve(client: Client, showSecrets = false) {
   const status = await client.request('etcdList/status', null);
-  const connectionNumber = status.state === 'connected' ? status.connectionNumber : 0;
+  const handle = takeHandle(status);
   const stop = new CancellationTokenSource();
-  const params = { serveId: String(showSecrets), showSecrets, connectionNumber };
+  const params = { serveId: String(showSecrets), showSecrets, handle };
   const ended = refusalOf(client.request('etcdList/serve', params, stop.token));
   const started = await new Promise<ServeStarted>((resolve) => {
     client.rpc.onNotification('etcdList/serveStarted', resolve);
@@ -105,11 +106,19 @@ it('clears the variables that would send Helm to another cluster', async () => {
 });
 
 it('refuses an untrusted workspace, and a choice made for another connection', async () => {
-  const params = { serveId: 's', showSecrets: true, connectionNumber: 0 };
+  const params = {
+    serveId: 's',
+    showSecrets: true,
+    handle: { number: 0, name: 'old', source: null },
+  };
   const refusal = async (client: Client): Promise<string> =>
     (await refusalOf(client.request('etcdList/serve', params))).failure.sentence;
-  expect(await refusal(await server.start({ trusted: false }))).toMatch(/^Trust .* kubectl/);
-  expect(await refusal(await connected(await server.start()))).toContain('connection has changed');
+  const untrusted = await server.start({ trusted: false });
+  const handle = takeHandle(await untrusted.request('etcdList/connectDemo', { pods: 1 }));
+  await expect(untrusted.request('etcdList/serve', { ...params, handle })).rejects.toThrow(
+    /^Trust .* kubectl/,
+  );
+  expect(await refusal(await connected(await server.start()))).toContain('connection changed');
 });
 
 it('warns the terminal and kubectl of a damaged snapshot, and says how old it is', async () => {

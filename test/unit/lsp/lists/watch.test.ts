@@ -33,14 +33,14 @@ async function startWatch(endpoint: string, revision: string): Promise<() => Pro
   const router = createRouter(
     { onRequest: (method, handler) => handlers.set(method, handler) },
     { fault: () => undefined, failure: () => undefined },
+    holder,
   );
   const settings = new ServerSettings(() => undefined);
   registerWatch(router, { holder, settings, clock, log: silentLog, metrics: createStoreMetrics() });
   const send = (method: string, params: object) =>
     handlers.get(method)!({ watchId: 'w', ...params }, CancellationToken.None);
-  const { connectionNumber } = holder;
   // The request fails when the connection ends.
-  send('etcdList/watch', { query, revision, connectionNumber }).catch(() => undefined);
+  send('etcdList/watch', { query, revision }).catch(() => undefined);
   return async () => [...((await send('etcdList/watchUpdate', {})) as WatchUpdate).steps];
 }
 

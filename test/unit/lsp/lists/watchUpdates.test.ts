@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { MAX_BATCH_ROWS } from '#lsp/lists/listEventSender';
+import { takeHandle } from '#protocol/handle';
 import type { WatchUpdate } from '#protocol/watch';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { connectTo, query, refusalOf, useServer } from '../../../lsp/client';
@@ -20,12 +21,12 @@ async function connect() {
   put('first', 'web');
   const client = await server.start();
   const status = await connectTo(client, etcd.endpoint);
-  const connectionNumber = status.state === 'connected' ? status.connectionNumber : 0;
+  const handle = takeHandle(status);
   const params = {
     watchId: 'w',
     query: query({ labelSelector: 'app=web' }),
     revision: '0',
-    connectionNumber,
+    handle,
   };
   const watch = (over = {}) => refusalOf(client.request('etcdList/watch', { ...params, ...over }));
   const next = () => client.request('etcdList/watchUpdate', { watchId: 'w' });
@@ -87,7 +88,9 @@ it('says how many revisions it refused to replay', async () => {
 
 it('refuses the rows of another connection, and an invalid revision', async () => {
   const { watch } = await connect();
-  expect((await watch({ connectionNumber: 0 })).failure.sentence).toContain('earlier connection');
+  expect(
+    (await watch({ handle: { number: 0, name: 'old', source: null } })).failure.sentence,
+  ).toContain('connection changed');
   expect((await watch({ revision: 'x' })).failure.sentence).toBe(
     '"revision" of the parameters must be a revision in digits.',
   );

@@ -24,8 +24,10 @@ it('offers history only where the source has it', () => {
   expect(menuOf(data.row(1), columns, without)).not.toContain('Show history');
 });
 
-it('offers a kubectl command only for a row of a context', () => {
-  expect(menuOf(data.row(0), { resource: 'pods', headers: [] }).join()).not.toContain('kubectl');
+it('offers a kubectl command for each decoded object', () => {
+  const columns = { resource: 'pods', headers: [] };
+  expect(menuOf(data.row(0), columns)).toContain('Copy as kubectl');
+  expect(menuOf(data.row(0, { created: '' }), columns)).not.toContain('Copy as kubectl');
   const state = { status: data.connected(), run: { query: defaultQuery, served: true } };
   const copyCommandOf = vi.fn();
   const controller: unknown = { store: { state }, outputs: { copyCommandOf } };

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
+import { takeHandle } from '#protocol/handle';
 import type { ListRow } from '#protocol/model';
 import { RowSummaries } from '../../../../webview/panel/rows/rowSummaries';
 import { startRow } from '../../../../webview/panel/rows/startRow';
@@ -7,7 +8,8 @@ import * as data from '../../support/data';
 
 describe("reading a row's summary", () => {
   const problems = [{ subject: 'Ready=False', text: '' }];
-  const listed = (row: ListRow) => ({ row, revision: '7', resource: 'pods' });
+  const handle = takeHandle(data.connected());
+  const listed = (row: ListRow) => ({ handle, row, revision: '7', resource: 'pods' });
   const pause = () => vi.runAllTimersAsync();
 
   function setup() {

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { takeHandle, type ConnectionHandle } from '#protocol/handle';
+import { defaultQuery } from '#protocol/model';
+import { useServer } from '../../lsp/client';
+
+const server = useServer();
+
+async function setup() {
+  const client = await server.start();
+  const open = async () =>
+    takeHandle(await client.request('etcdList/connectSnapshot', { path: 'samples/shop.db' }));
+  const read = (handle: ConnectionHandle) => client.request('etcdList/namespaces', { handle });
+  return { client, open, read };
+}
+
+it('keeps a handle after a refresh, a changed setting and a failed switch', async () => {
+  const { client, open, read } = await setup();
+  const handle = await open();
+  await client.request('etcdList/probe', { handle });
+  await client.request('etcdList/setRangeStreamGate', { on: false });
+  await expect(client.request('etcdList/connectSnapshot', { path: 'missing.db' })).rejects.toThrow(
+    'stays connected',
+  );
+  expect(await read(handle)).toContain('shop');
+});
+
+it('refuses the handle of an earlier connection, and says why', async () => {
+  const { client, open, read } = await setup();
+  const [first, handle] = [await open(), await open()];
+  await expect(read(first)).rejects.toThrow('changed after this began on "shop.db".');
+  await client.request('etcdList/disconnect', null);
+  await expect(client.request('etcdList/commands', { ...defaultQuery, handle })).rejects.toThrow(
+    'Not connected',
+  );
+});
+
+it('reads nothing for a job that began without a connection', async () => {
+  const { client, open, read } = await setup();
+  const handle = takeHandle({ state: 'disconnected' });
+  const { kubectl } = await client.request('etcdList/commands', { ...defaultQuery, handle });
+  expect(kubectl).toMatch(/^kubectl get/);
+  await expect(read(handle)).rejects.toThrow('Not connected');
+  await open();
+  await expect(read(handle)).rejects.toThrow('changed after this began.');
+});
