@@ -249,7 +249,8 @@ export class Controller {
       if (ended.end === 'invalid') this.refuse(start, ended.check);
       else if (ended.end !== 'listed' && isNewest()) {
         this.endCounting();
-        if (!isWanted()) store.dispatch({ type: 'trouble', failure: connectionChanged });
+        if (!isStillOpen(handle, store.state.status))
+          store.dispatch({ type: 'trouble', failure: connectionChanged });
       }
     } catch (error) {
       if (!isNewest()) return;

@@ -655,7 +655,7 @@ describe('rows from another connection', () => {
   it('cannot be continued or opened, even if the name is the same', async () => {
     const { controller, store, host } = await started();
     await controller.run();
-    store.dispatch({ type: 'status', status: data.connected('prod', false, 1) });
+    await host.tell('status', data.connected('prod', false, 1));
     await controller.continueList('nextPage', false, 'x');
     expect(sentence(store)).toMatch(/earlier connection to "prod"/);
     store.dispatch({ type: 'trouble', failure: null });
