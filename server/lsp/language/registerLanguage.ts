@@ -1,4 +1,5 @@
 /** Registers the language features with the editor. */
+import { basename } from 'node:path';
 import type {
   CancellationToken,
   Connection,
@@ -228,7 +229,9 @@ function startChecks(port: Connection, parts: LanguageParts, counts: MatchCounts
     // A project file has a mark for each missing file that it names.
     const isConcerned = (path: string): boolean => concernsAll || isProjectFile(path);
     diagnostics.refresh(documents.keys().filter(isConcerned));
-    closed.refresh(concernsAll ? undefined : closed.projectFiles);
+    // A chart turns the files below it into templates.
+    const hasChart = paths?.some((path) => basename(path) === 'Chart.yaml') === true;
+    closed.refresh(concernsAll || hasChart ? undefined : closed.projectFiles);
     if (concernsAll) charts.refresh();
   };
   let reading: Promise<WorkspaceFiles | undefined> | undefined;

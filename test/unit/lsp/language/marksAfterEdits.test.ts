@@ -107,6 +107,15 @@ describe('an edit checks only the closed files that it can affect', () => {
     expect(check.mock.calls.map(([path]) => editor.nameOf(path)).sort()).toEqual(expected);
     expect(objects.index.overlays).toBe(overlays);
   });
+
+  test('skips the workloads of the same folder that only share a common label', async () => {
+    const names = ['orders', 'billing', 'search', 'mail'];
+    const editor = await start(Object.fromEntries(names.map((it) => [`${it}.yaml`, pods(it)])));
+    const check = vi.spyOn(editor.language.checks.closed, 'checkSaved');
+    perform(editor, ['relabel', 'orders.yaml', 'x']);
+    await expectMarksOfNewServer(editor);
+    expect(check).not.toHaveBeenCalled();
+  });
 });
 
 describe('an edit updates the marks of another file', () => {
@@ -186,6 +195,18 @@ describe('an edit updates the marks of another file', () => {
       },
       [],
       ['write', 'a.yaml', yamlOf({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } })],
+    ],
+    [
+      'a project file whose values file is deleted',
+      { '.etcd-list.yaml': 'charts: {c: {values: [v.yaml]}}', 'c/Chart.yaml': '', 'v.yaml': '' },
+      [],
+      ['remove', 'v.yaml'],
+    ],
+    [
+      'an unused ignore comment in a file that becomes a template',
+      { 'c/templates/a.yaml': `# etcd-list-ignore label-value\n${pods('orders')}` },
+      [],
+      ['write', 'c/Chart.yaml', 'name: c'],
     ],
   ])('%s', async (_, files, earlier, step) => {
     const editor = await start(files);

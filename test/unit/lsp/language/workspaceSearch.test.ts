@@ -79,6 +79,15 @@ describe('a file event', () => {
     expect(walk).toHaveBeenCalledTimes(1);
   });
 
+  it('merges the definitions again only if it names a manifest', async () => {
+    const { files, changed } = await search({ 'pod.yaml': POD, 'main.o': '' });
+    const merge = vi.spyOn(files['definitions'], 'keys');
+    await changed('main.o');
+    expect(merge).not.toHaveBeenCalled();
+    await changed('pod.yaml');
+    expect(merge).toHaveBeenCalledTimes(1);
+  });
+
   it.each(['v1.2', 'main.o', 'all.yaml'])('follows a folder named %s', async (name) => {
     const { root, changed } = await search({ 'old/deep/pod.yaml': POD });
     renameSync(join(root, 'old'), join(root, name));
