@@ -72,7 +72,7 @@ export function commandHandlers(services: Services): CommandHandlers {
     [commands.analyzeAuditLog]: (clicked, selected) => audits.analyze(clicked, selected),
     [commands.analyzeSampleLog]: () => audits.show(null),
     [commands.openSampleManifest]: openSampleManifest,
-    [commands.newQueryFile]: newQueryFile,
+    [commands.newQueryFile]: () => newQueryFile(status.status),
     [commands.runQuery]: (argument) => queries.run(argument),
     [commands.runQueryToEnd]: (argument) => queries.run(argument, true),
     [commands.runQueryBeside]: (argument) => queries.runBeside(argument),

@@ -50,9 +50,8 @@ export class QueryTree implements TreeDataProvider<Node> {
       item.iconPath = ThemeIcon.File;
       return item;
     }
-    const { query, index, uri } = node;
-    const label = plainText(query.name || query.title || `Query ${index + 1}`);
-    const item = new TreeItem(label, TreeItemCollapsibleState.None);
+    const { query, uri } = node;
+    const item = new TreeItem(plainText(query.label), TreeItemCollapsibleState.None);
     item.iconPath = new ThemeIcon(query.request === null ? 'error' : 'search');
     item.contextValue = query.request === null ? 'brokenQuery' : 'query';
     const { line, character } = query.anchor.start;

@@ -4,6 +4,7 @@ import 'vscode-jsonrpc/node';
 import type { ConnectionHandle } from '#protocol/handle';
 import { ADVICE_PAGES } from '#protocol/errorAdvice';
 import type { Failure } from '#protocol/errors';
+import type { EtcdCost } from '#protocol/etcdCost';
 import type { HistoryEntry, ListDone, ListQuery } from '#protocol/model';
 import type { LspRequest, SentParams } from '#protocol/lsp';
 import { commands, type Command } from '#protocol/names';
@@ -20,6 +21,7 @@ import { disposeAll, type Subscription } from '../common/emitter';
 import { tokenIn } from '../hover/candidate';
 import { failureOfRequest } from '../lsp/failure';
 import type { LspClient } from '../lsp/lspClient';
+import type { LastRun } from '../queries/lastRuns';
 import type { StatusStore } from '../status/statusStore';
 import { ColumnChoices } from './columnChoices';
 import { History } from './history';
@@ -57,8 +59,8 @@ export interface GivenQuery {
   readonly follow: boolean;
   /** Back returns to the list that this one replaces. */
   readonly isLink?: true;
-  /** Called each time this query finishes, also when it is run again in the panel. */
-  readonly onEnd: (ended: Partial<Pick<ListDone, 'total' | 'failure'>>) => void;
+  /** Called after each run of this query in the panel, and again when its cost is worked out. */
+  readonly onEnd: (ended: Pick<LastRun, 'total' | 'failure' | 'etcdCost'>) => void;
 }
 
 export interface BridgeSetup {
@@ -87,6 +89,7 @@ export class Bridge {
   /** Whether the page knows what it starts with. */
   private ready = false;
   private given: GivenQuery | undefined;
+  private givenRun?: { listId: string; total: ListDone['total']; onEnd: GivenQuery['onEnd'] };
   private disposed = false;
 
   /** `post` sends to the page; what it cannot send is lost with the page. */
@@ -214,7 +217,7 @@ export class Bridge {
       measure: ask('etcdList/measure'),
       explain: ask('etcdList/explainList'),
       list: (params, token) => this.list(params, token),
-      etcdCost: ({ listId }) => this.runs.etcdCost(listId),
+      etcdCost: ({ listId }) => this.etcdCost(listId),
       taken: (taken) => lsp.notify('etcdList/taken', taken).then(nothing),
       watch: ask('etcdList/watch'),
       watchUpdate: ask('etcdList/watchUpdate'),
@@ -295,11 +298,19 @@ export class Bridge {
       const done = await this.runs.list(params, token);
       const { total, failure } = done;
       onEnd?.({ total, ...(failure && { failure }) });
+      if (onEnd) this.givenRun = { listId: params.listId, total, onEnd };
       return done;
     } catch (error) {
       onEnd?.({ failure: failureOfRequest(error) });
       throw error;
     }
+  }
+
+  private async etcdCost(listId: string): Promise<EtcdCost> {
+    const run = this.givenRun;
+    const etcdCost = await this.runs.etcdCost(listId);
+    if (run?.listId === listId) run.onEnd({ total: run.total, etcdCost });
+    return etcdCost;
   }
 
   private async record(entry: HistoryEntry): Promise<void> {

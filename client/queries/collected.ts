@@ -3,6 +3,7 @@ import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { counted } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import type {
+  ListColumns,
   ListDone,
   ListEvent,
   ListTotal,
@@ -19,6 +20,8 @@ const MAX_NOTICES = 20;
 
 export class Collected implements Result {
   afterToken = false;
+  inOneNamespace = false;
+  columns: ListColumns | null = null;
   limit = 0;
   /** Counted only while the list follows its tokens. */
   lists = 0;
@@ -42,7 +45,8 @@ export class Collected implements Result {
     private readonly room: number,
   ) {}
 
-  start({ continueToken, limit }: ListQuery): void {
+  start({ continueToken, limit, namespace }: ListQuery): void {
+    this.inOneNamespace = namespace !== '';
     this.afterToken = continueToken !== '';
     this.limit = Number(limit);
   }
@@ -66,6 +70,7 @@ export class Collected implements Result {
         this.lists += 1 + (body.earlierPages?.length ?? 0);
         return;
       case 'columns':
+        this.columns = body.columns;
         return;
       case 'notice':
         if (!body.isProgress && this.notices.length < MAX_NOTICES) this.notices.push(body.text);

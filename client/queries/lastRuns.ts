@@ -1,5 +1,6 @@
 /** What the last run of each query cost, as long as the window is open. */
 import type { Failure } from '#protocol/errors';
+import type { EtcdCost } from '#protocol/etcdCost';
 import type { ListTotal } from '#protocol/model';
 import type { FileRequest } from '#protocol/queryFiles';
 import { Emitter } from '../common/emitter';
@@ -12,6 +13,7 @@ export interface LastRun {
   readonly connectionName?: string;
   /** Absent when it failed before anything was read. */
   readonly total?: ListTotal;
+  readonly etcdCost?: EtcdCost | undefined;
   readonly failure?: Failure;
 }
 

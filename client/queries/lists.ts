@@ -78,7 +78,7 @@ export class Lists {
         hear,
       );
     });
-    const how = { acknowledged: true, silent: true };
+    const how = { acknowledged: true, silent: true, cells: true };
     try {
       return await this.server.request('etcdList/list', { ...params, ...how }, token);
     } finally {

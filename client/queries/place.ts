@@ -1,4 +1,5 @@
 /** Which query a command is about. */
+import { cellText } from '#common/text/escape';
 import { QueryPlace } from '#protocol/queryFiles';
 import type { FileQueries, FileQuery, FileRequest } from '#protocol/queryFiles';
 import { fits } from '#protocol/schema';
@@ -94,10 +95,9 @@ export function queryNameOf({ file, index }: ChosenQuery): string {
   return name === '' ? `query ${index + 1}` : `"${name}"`;
 }
 
-/** The heading of a query's results: its name, title or number. */
+/** The heading of a query's results: its name, title or request. */
 export function headOf({ queries }: EditorQueryFile, index: number): string {
-  const { name = '', title = '' } = queries[index] ?? {};
-  return name || title || `Query ${index + 1}`;
+  return cellText(queries[index]?.label ?? '');
 }
 
 /** Reports the skipped queries from `index` on; empty if there are none. */

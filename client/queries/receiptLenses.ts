@@ -38,12 +38,12 @@ export class ReceiptLenses implements CodeLensProvider {
 
   private lensesOf(document: Versioned, { queries }: FileQueries): CodeLens[] {
     const uri = document.uri.toString();
-    return queries.flatMap((query) => {
-      const run = query.request === null ? undefined : this.runs.of(uri, query.request);
-      if (run === undefined) return [];
+    return queries.flatMap(({ request, anchor }) => {
+      const run = request && this.runs.of(uri, request);
+      if (!request || !run) return [];
       // VS Code would draw an icon for `$(x)`.
-      const title = receiptText(run, Date.now()).replaceAll('$(', '$ (');
-      const { line } = query.anchor.start;
+      const title = receiptText(run, request.query, Date.now()).replaceAll('$(', '$ (');
+      const { line } = anchor.start;
       return [new CodeLens(new Range(line, 0, line, 0), { title, command: '' })];
     });
   }

@@ -1,31 +1,41 @@
 /** What a run cost, in one line. */
 import { plainText } from '#common/text/escape';
-import { counted, thousands } from '#common/text/numbers';
+import type { Filters } from '#common/text/listFilters';
+import { bytesText, counted, thousands } from '#common/text/numbers';
 import { joined } from '#common/text/sentences';
 import { duration, timeText } from '#common/text/time';
-import { rowsCostText } from '#protocol/costText';
 import type { ListTotal } from '#protocol/model';
 import { listCost } from '#protocol/listCost';
 import { isServed } from '#protocol/served';
+import { serverWork, type ServerWork } from '#protocol/serverWork';
 import type { LastRun } from './lastRuns';
 
 /**
  * Says in one line when and where a query last ran, and its cost or failure. `now` decides whether the day is
  * named; times are in milliseconds since 1970.
  */
-export function receiptText(run: LastRun, now: number): string {
-  const { at, total, failure, connectionName = '' } = run;
+export function receiptText(run: LastRun, filters: Filters, now: number): string {
+  const { at, total, etcdCost, failure, connectionName = '' } = run;
   const origin = joined([timeText(at, now), plainText(connectionName)]);
-  const cost = total === undefined ? [] : [lastCostText(total)];
+  const cost = total ? costTexts(total, serverWork(total, filters, etcdCost)) : [];
   if (failure === undefined) return joined([...cost, origin]);
   if (failure.code === 'cancelled') return joined(['Stopped', ...cost, origin]);
   return joined([`Failed: ${plainText(failure.sentence)}`, origin]);
 }
 
-function lastCostText(total: ListTotal): string {
-  if (isServed(total)) return rowsCostText(total);
-  const { fetched, returned } = total;
+function costTexts(total: ListTotal, work: ServerWork): string[] {
   const { requests, durationMs } = listCost(total);
-  const keys = `${counted(fetched, 'key')} → ${thousands(returned)}`;
-  return joined([counted(requests, 'request'), keys, duration(durationMs)]);
+  const sent = `${counted(requests, 'request')} to ${isServed(total) ? 'the API server' : 'etcd'}`;
+  const bytes = isServed(total) ? bytesText(total.bytes) : '';
+  return [workText(work) ?? sent, counted(total.returned, 'row'), bytes, duration(durationMs)];
+}
+
+function workText(work: ServerWork): string | undefined {
+  const { keys, minKeys, scanned, etcdRequests } = work;
+  const mark = work.isWorkedOut ? ' (worked out)' : '';
+  if (scanned !== undefined) return `scanned ${thousands(scanned)}${mark}`;
+  if (minKeys !== undefined) return `at least ${counted(minKeys, 'key')} from etcd (worked out)`;
+  if (keys === undefined) return undefined;
+  const requests = etcdRequests ? `in ${counted(etcdRequests, 'etcd request')}` : 'from etcd';
+  return `${counted(keys, 'key')} ${requests}${mark}`;
 }

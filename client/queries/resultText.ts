@@ -1,14 +1,14 @@
 /** Rows and receipt of lists as one plain text. */
 import { arrivingText, type Arriving } from '#common/text/arrivingText';
 import { cellText, truncate } from '#common/text/escape';
-import { bytesText, counted, thousands } from '#common/text/numbers';
-import { labelsText, rowCountText } from '#common/text/rows';
+import { counted, thousands } from '#common/text/numbers';
+import { rowCountText } from '#common/text/rows';
 import { joined } from '#common/text/sentences';
 import { alignTable } from '#common/text/table';
-import { age } from '#common/text/time';
 import { receiptLines, servedLines, type ListFacts } from '#protocol/costText';
-import type { ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
+import type { ListColumns, ListTotal, ListRow, UnreadableEntry } from '#protocol/model';
 import { countingReadsText, etcdCostText, type EtcdCost } from '#protocol/etcdCost';
+import { allColumns, columnText, wantedColumns, withFoundInColumn } from '#protocol/rows/columns';
 import { hasSkipped, isServed } from '#protocol/served';
 import { uncountedText } from '#protocol/servedText';
 
@@ -22,6 +22,8 @@ const MAX_UNREADABLE = 100;
 /** The results of one list so far. */
 export interface Result extends ListFacts {
   readonly title: string;
+  readonly columns: ListColumns | null;
+  readonly inOneNamespace: boolean;
   /** Only the rows that are shown. */
   readonly rows: readonly ListRow[];
   /** The number of rows received. */
@@ -49,7 +51,7 @@ function resultText(result: Result, now: number): string {
   return [
     `### ${cellText(result.title)}`,
     '',
-    ...table(result.rows, now),
+    ...table(result, now),
     ...(result.rows.length > 0 ? [''] : []),
     rowsLine(result),
     ...(result.damage === undefined ? [] : [`Warning: ${cellText(result.damage)}`]),
@@ -94,12 +96,7 @@ function totalLines(result: Result): string[] {
   const { total } = result;
   if (total === undefined) return [];
   const lines = isServed(total)
-    ? [
-        ...servedLines(total),
-        ...etcdCostLines(result),
-        uncountedText(total),
-        total.returned > 0 ? JSON_SIZES : '',
-      ]
+    ? [...servedLines(total), ...etcdCostLines(result), uncountedText(total)]
     : receiptLines(total, result);
   const token = total.continue === '' ? '' : `continue: ${total.continue}`;
   return [...lines, token].filter((line) => line !== '').map(cellText);
@@ -111,35 +108,17 @@ function etcdCostLines({ etcdCost }: Result): string[] {
   return [etcdCostText(etcdCost), reads && `Not counted: ${reads}.`];
 }
 
-const JSON_SIZES = "SIZE is that of the object's JSON, not of the stored value.";
+const NUMBER_COLUMNS = ['age', 'size', 'version'];
 
-interface Column {
-  readonly title: string;
-  readonly cell: (row: ListRow) => string;
-  readonly isNumber?: true;
-}
-
-function columns(rows: readonly ListRow[], now: number): readonly Column[] {
-  const all: readonly Column[] = [
-    { title: 'NAMESPACE', cell: ({ namespace }) => namespace },
-    { title: 'NAME', cell: ({ name }) => name },
-    { title: 'LABELS', cell: ({ labels }) => labelsText(labels) },
-    { title: 'AGE', cell: ({ created }) => age(created, now), isNumber: true },
-    { title: 'REVISION', cell: ({ version }) => version, isNumber: true },
-    { title: 'SIZE', cell: ({ size }) => bytesText(size), isNumber: true },
-  ];
-  return rows.some(({ namespace }) => namespace !== '') ? all : all.slice(1);
-}
-
-function table(rows: readonly ListRow[], now: number): string[] {
+/** The rows in the panel's default columns, without those that it adds only if it has room. */
+function table({ rows, columns, total, inOneNamespace }: Result, now: number): string[] {
   if (rows.length === 0) return [];
-  const shown = columns(rows, now);
-  const cells = rows.map((row) => shown.map(({ cell }) => shortened(cell(row))));
-  const isRight = (i: number): boolean => shown[i]?.isNumber === true;
+  const all = withFoundInColumn(allColumns(columns, isServed(total)));
+  const wanted = wantedColumns(all, rows, inOneNamespace);
+  const shown = all.filter(({ id, isWide }) => wanted.includes(id) && !isWide);
+  const cells = rows.map((row) =>
+    shown.map((column) => truncate(columnText(column, row, now), MAX_CELL_LENGTH)),
+  );
+  const isRight = (i: number): boolean => NUMBER_COLUMNS.includes(shown[i]?.id ?? '');
   return alignTable([shown.map(({ title }) => title), ...cells], { isRight, gap: 2 });
-}
-
-function shortened(text: string): string {
-  const shown = cellText(truncate(text, MAX_CELL_LENGTH));
-  return shown.length > MAX_CELL_LENGTH * 2 ? truncate(shown, MAX_CELL_LENGTH) : shown;
 }

@@ -37,7 +37,7 @@ export interface RunnerParts extends Pick<SheetParts, 'now'> {
   readonly makeSource: () => AbstractCancellationTokenSource;
 }
 
-type FileJob = Pick<SheetParts, 'file' | 'handle'>;
+type FileJob = Pick<SheetParts, 'file' | 'handle' | 'isWholeFile'>;
 
 export class QueryRunner {
   /** The running queries of each file; a new run cancels them. */
@@ -82,7 +82,8 @@ export class QueryRunner {
     const job = await this.connect(given, requests);
     if (job === undefined) return;
     const { file } = job;
-    await this.onSheet(job, `${file.queries.length} queries`, async (sheet) => {
+    const title = `${file.queries.length} queries`;
+    await this.onSheet({ ...job, isWholeFile: true }, title, async (sheet) => {
       const outcomes = new Map<number, ContinuedOutcome>();
       for (const index of file.queries.keys()) {
         const outcome = await sheet.step(index, (earlier) => outcomes.get(earlier));
@@ -134,16 +135,16 @@ export class QueryRunner {
   }
 
   private async onSheet(
-    { file, handle }: FileJob,
+    job: FileJob,
     title: string,
     work: (sheet: Sheet) => Promise<void>,
   ): Promise<void> {
     const { parts } = this;
-    const { uri } = file;
+    const { uri } = job.file;
     this.running.get(uri)?.cancel();
     const source = parts.makeSource();
     this.running.set(uri, source);
-    parts.marks.clear(file);
+    parts.marks.clear(job.file);
     const isNewest = (): boolean => this.running.get(uri) === source;
     try {
       const page = await parts.documents.open(uri, '');
@@ -152,7 +153,7 @@ export class QueryRunner {
         const show = (text: string): void => {
           if (isNewest()) page.show(text);
         };
-        const sheet = new Sheet({ ...parts, file, handle, show, report, token: source.token });
+        const sheet = new Sheet({ ...parts, ...job, show, report, token: source.token });
         await work(sheet);
         sheet.finish();
         // The results may be hidden.

@@ -2,20 +2,30 @@
 import { Selection, ViewColumn, window, workspace } from 'vscode';
 import type { TextDocument, TextEditor, Uri } from 'vscode';
 import { queryLanguage } from '#protocol/names';
+import type { ConnectionStatus } from '#protocol/status';
 import { chooseQueryFile } from '../commands/choices';
 import { refused } from '../lsp/failure';
 
 export const MAX_QUERY_FILES = 200;
 
-const EXAMPLE = `### The first 100 nginx Pods
+const HOW_TO_RUN = `# Paste kubectl get commands here, one on each line.
+# Press Run above one, or right-click and run all to compare their costs.
+`;
+
+const EXAMPLE = `# If this finds nothing, add -A for all namespaces.
+kubectl get pods
+`;
+
+const DEMO_EXAMPLE = `### The first 100 nginx Pods
 list pods -l app=nginx --limit=100
 `;
 
 const untitled = (content: string): Thenable<TextDocument> =>
   workspace.openTextDocument({ language: queryLanguage, content });
 
-export async function newQueryFile(): Promise<void> {
-  await window.showTextDocument(await untitled(EXAMPLE));
+export async function newQueryFile(status: ConnectionStatus): Promise<void> {
+  const example = status.state === 'connected' && status.isDemo ? DEMO_EXAMPLE : EXAMPLE;
+  await window.showTextDocument(await untitled(`${example}\n${HOW_TO_RUN}`));
 }
 
 /** Appends a query to a query file that the user chooses, or to a new one if there is none yet. */

@@ -2,7 +2,9 @@
 import { joined } from '#common/text/sentences';
 import type { ConnectionHandle } from '#protocol/handle';
 import type { ListDone } from '#protocol/model';
+import { queryCostTable, type QueryCostRow } from '#protocol/queryCosts';
 import { queryText } from '#protocol/queryText';
+import { serverWork } from '#protocol/serverWork';
 import type { Shown } from '../common/notices';
 import { failureOfRequest } from '../lsp/failure';
 import { Collected } from './collected';
@@ -25,12 +27,15 @@ export interface SheetParts extends Shown {
   readonly marks: Pick<RunMarks, 'mark'>;
   /** All queries run on this connection, or fail: tokens and confirmations do not carry over. */
   readonly handle: ConnectionHandle;
+  /** Every query runs, in order, so the results begin with a table of them. */
+  readonly isWholeFile?: boolean;
   readonly now: () => number;
   readonly show: (text: string) => void;
 }
 
 export class Sheet {
   private readonly results: Collected[] = [];
+  private readonly skipped = new Set<number>();
   private nextWrite = -Infinity;
   /** A sentence about the queries that were not run; empty for none. */
   private rest = '';
@@ -56,9 +61,11 @@ export class Sheet {
         const { follow } = one.request;
         const done = await this.run({ query: next.query, follow }, collected);
         const { total, failure } = done;
-        return this.noted(index, { ...this.ended(), total, ...(failure && { failure }) });
+        const { etcdCost } = collected;
+        return this.noted(index, { ...this.ended(), total, etcdCost, ...(failure && { failure }) });
       }
       collected.end(next.sentence);
+      this.skipped.add(index);
       return 'nothingLeft';
     } catch (error) {
       const failure = failureOfRequest(error);
@@ -145,12 +152,27 @@ export class Sheet {
     this.write();
   }
 
+  /** Only a query that is done gets figures: a part would pass for the whole. */
+  private costRows(): QueryCostRow[] {
+    return this.parts.file.queries.map(({ label, request }, index): QueryCostRow => {
+      const result = this.results[index];
+      if (result === undefined) return { label, state: 'not run' };
+      const { total, etcdCost, rowCount: rows, bytes, ending } = result;
+      if (result.isRunning) return { label, state: 'running' };
+      if (this.skipped.has(index)) return { label, state: 'skipped' };
+      if (this.failure?.index === index) return { label, state: 'failed' };
+      if (!total || !request || ending !== '') return { label, state: 'stopped' };
+      return { label, state: 'done', rows, bytes, ...serverWork(total, request.query, etcdCost) };
+    });
+  }
+
   /** Rewrites the document, throttled to a tenth of the time. Returns whether it wrote. */
   private write(): boolean {
-    const { show, now } = this.parts;
+    const { show, now, isWholeFile } = this.parts;
     const begun = now();
     if (begun < this.nextWrite) return false;
-    const text = resultsText(this.results, begun);
+    const costs = isWholeFile ? [...queryCostTable(this.costRows()), ''] : [];
+    const text = [...costs, resultsText(this.results, begun)].join('\n');
     show(this.rest === '' ? text : `${text}\n${this.rest}\n`);
     this.nextWrite = begun + Math.max(PAUSE_MS, 9 * (now() - begun));
     return true;

@@ -99,7 +99,7 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
   newQueryFile: {
     title: 'New query file',
     icon: 'new-file',
-    menus: [inViewTitle('queries', 'navigation@1')],
+    menus: [inViewTitle('queries', 'navigation@1'), inMenu('file/newFile', 'file')],
   },
   runQuery: {
     title: 'Run query',
@@ -116,19 +116,13 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     title: 'Run query and fetch all pages',
     icon: 'run-below',
     palette: IN_QUERIES,
-    menus: [
-      inMenu('editor/title/run', '1_run@2', QUERY_FILE),
-      inMenu('editor/context', '1_run@2', IN_QUERIES),
-    ],
+    menus: [inMenu('editor/title/run', '1_run@2', QUERY_FILE)],
   },
   runQueryBeside: {
     title: 'Run query to the side',
     icon: 'split-horizontal',
     palette: IN_QUERIES,
-    menus: [
-      inMenu('editor/title/run', '1_run@3', QUERY_FILE),
-      inMenu('editor/context', '1_run@3', IN_QUERIES),
-    ],
+    menus: [inMenu('editor/title/run', '1_run@3', QUERY_FILE)],
   },
   runAllQueries: {
     title: 'Run all queries in file',
@@ -149,19 +143,16 @@ const COMMANDS: Readonly<Record<CommandName, Declaration>> = {
     title: 'Compare ways to read',
     icon: 'git-compare',
     palette: `(${IN_QUERIES}) && ${NOT_ON_CONTEXT}`,
-    menus: [inMenu('editor/context', '2_explain@2', IN_QUERIES)],
   },
   copyQueryAsKubectl: {
     title: 'Copy query as kubectl',
     icon: 'copy',
     palette: false,
-    menus: [inMenu('editor/context', '3_copy@1', IN_QUERIES)],
   },
   copyQueryAsEtcdctl: {
     title: 'Copy query as etcdctl',
     icon: 'copy',
     palette: false,
-    menus: [inMenu('editor/context', '3_copy@2', IN_QUERIES)],
   },
   copyQueryAs: {
     title: 'Copy query as…',

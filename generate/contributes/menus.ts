@@ -11,6 +11,7 @@ export const MENUS = [
   'explorer/context',
   'editor/title',
   'editor/title/context',
+  'file/newFile',
 ] as const;
 type Menu = (typeof MENUS)[number];
 

@@ -33,8 +33,12 @@ const FIRST_STEPS: Steps = {
   },
   own: {
     title: 'Connect to your own cluster',
-    text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See the pages double. Connect… also opens an etcd or a snapshot, where each request is measured. The extension only reads.',
-    buttons: [commandLink('List resources', 'listResources'), commandLink('Connect…', 'connect')],
+    text: 'A kubeconfig is enough, even with a role for one namespace. Connect to a context, press List Pods, and then See the pages double. Connect… also opens an etcd or a snapshot, where each request is measured. To compare several kubectl commands, paste them into a query file. The extension only reads.',
+    buttons: [
+      commandLink('List resources', 'listResources'),
+      commandLink('Connect…', 'connect'),
+      commandLink('New query file', 'newQueryFile', BESIDE),
+    ],
     altText:
       'Three clicks, on a context, on List Pods and on See the pages double, give four pages that double from 5 to 40 keys',
     completionEvents: ['onContext:etcdList.ownConnected'],

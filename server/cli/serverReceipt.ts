@@ -13,6 +13,9 @@ import { compactJson } from '#engine/kube/print/json';
 import type { PreparedList } from '#engine/lists/prepare';
 import type { ListOutcome } from '#engine/lists/run';
 import type { CommandError } from '#engine/lists/totals';
+import type { EtcdCost } from '#protocol/etcdCost';
+import type { QueryCost } from '#protocol/queryCosts';
+import { serverWork } from '#protocol/serverWork';
 import type { OnServedPage, ServedTotal, WorkedOut } from '#protocol/served';
 import type { OpenList, ServerCounters, Source } from '#engine/sources/source';
 import type { GetPlan } from './args/plan';
@@ -30,6 +33,8 @@ interface Listed {
 
 export class ServerReceipt {
   readonly countsCost: boolean;
+  /** Known after `finish`. */
+  cost: QueryCost | undefined;
   private bytes = 0;
   private durationMs = 0;
 
@@ -83,13 +88,14 @@ export class ServerReceipt {
     // A watch must start at once.
     const isWanted = plan.request.name === undefined && plan.watch === undefined;
     const workedOut = isWanted ? await workOutPages?.(this.context.signal) : undefined;
-    const summary = workedOut && (await this.summarize(total, workedOut));
+    const etcdCost = workedOut && (await this.summarize(total, workedOut));
+    this.cost = { ...serverWork(total, plan.request, etcdCost), rows, bytes: this.bytes };
     if (plan.receipt === 'json') {
-      const json = workedOut ? { ...workedOut, summary } : null;
+      const json = workedOut ? { ...workedOut, summary: etcdCost?.summary } : null;
       this.printJson(counters, rows, { ...costJson(cost), ...position, workedOut: json });
     } else if (workedOut) {
       const width = notes.columns ?? Infinity;
-      this.print(wrapText(summary ?? '', '', '', width));
+      this.print(wrapText(etcdCost?.summary ?? '', '', '', width));
       this.print(pageChart(workedOut.etcd?.pages ?? [], this.context));
       const parts = pagesCaption(workedOut);
       const line = parts.join(' · ');
@@ -98,15 +104,14 @@ export class ServerReceipt {
   }
 
   /** Who serves the list, and what it takes from etcd, or why that is unknown. */
-  private async summarize(total: ServedTotal, workedOut: WorkedOut): Promise<string> {
+  private async summarize(total: ServedTotal, workedOut: WorkedOut): Promise<EtcdCost> {
     const { source, list } = this.listed;
     const { whoServes } = await import('#explain/answer/whoServes');
     const server = await source.serverVersion?.(this.context.signal);
-    const { summary } = whoServes(list, server ?? {}, total, workedOut.etcd, {
-      why: workedOut.why,
-    });
+    const who = whoServes(list, server ?? {}, total, workedOut.etcd, { why: workedOut.why });
     const noVersion = server === undefined ? "The server's version could not be read." : '';
-    return [noVersion, summary, whyNoPagesText(workedOut)].filter(Boolean).join(' ');
+    const summary = [noVersion, who.summary, whyNoPagesText(workedOut)].filter(Boolean).join(' ');
+    return { ...who, summary, lists: [workedOut] };
   }
 
   private print(lines: readonly string[]): void {

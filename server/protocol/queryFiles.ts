@@ -25,8 +25,8 @@ export const OTHER_KUBECONFIG =
 export interface FileQuery {
   /** Empty where it has none. */
   readonly name: string;
-  /** The text after its `###`, if any. */
-  readonly title?: string;
+  /** Its name, the text after its `###`, or else its request with credentials masked. */
+  readonly label: string;
   /** The query's whole block. */
   readonly range: TextRange;
   /** The word that its request begins with. */

@@ -24,7 +24,7 @@ import { checkSettings } from '#protocol/settings';
 import { openTerminal } from '#client/terminal/openTerminal';
 import type { ListRow } from '#protocol/model';
 import { chartContent } from '../../webview/panel/chart/chartContent';
-import { allColumns } from '../../webview/panel/rows/columns';
+import { allColumns } from '#protocol/rows/columns';
 import { toCsv, rowsToJson, toNdjson, toReceipt } from '../../webview/panel/export/exporters';
 import { reservePort } from '../support/ports';
 import { figuresOf, figureTexts } from '../../webview/panel/run/pinnedRun';

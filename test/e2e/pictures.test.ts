@@ -191,7 +191,9 @@ describeVSCode([newestVSCode], { name: 'pictures', files, settings }, (workbench
     await openAlone(code, 'nginx.etcdlist');
     const run = code.page.locator('.codelens-decoration a').filter({ hasText: /^Run$/ });
     await run.first().click();
-    const receipt = code.page.locator('.codelens-decoration', { hasText: /keys → 100/ });
+    const receipt = code.page.locator('.codelens-decoration', {
+      hasText: /etcd\srequests\s·\s100\srows/,
+    });
     await receipt.first().waitFor();
     // The first run shares the CPU with the start of the panel.
     const panel = await ListPanel.find(code);

@@ -19,7 +19,7 @@ kubectl get nodes
 const files = { 'pods.etcdlist': queries };
 const settings = { 'etcdList.demoPods': 2000 };
 const receipt =
-  /^Run \| Explain \| \d+ requests? · [\d,]+ keys → 3 · [\d.,]+ m?s · \d\d:\d\d · \S+$/;
+  /^Run \| Explain \| [\d,]+ keys in \d+ etcd requests? · 3 rows · [\d.,]+ m?s · \d\d:\d\d · \S+$/;
 
 /** The lenses of the active file, one string per query. */
 async function lensLines(code: Workbench): Promise<string[]> {
@@ -70,7 +70,9 @@ describeVSCode(
       await code.statusBarItem(/^etcd demo · RangeStream ✓$/).waitFor();
       await cursorAt(code, 1);
       await code.palette('etcd LIST: Run all queries in file');
-      const found = await resultsSay(code, /^### Nodes · nodes limit 500 \(all pages\)/m);
+      const found = await resultsSay(code, /\d [kM]B +Nodes$/m);
+      expect(found).toMatch(/^ *KEYS +REQUESTS +SCANNED +ROWS +BYTES +QUERY$/m);
+      expect(found).toMatch(/^NAMESPACE +NAME +READY +STATUS /m);
       expect(found).toMatch(/^### first · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^### The next three · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^3 rows · more may follow$/m);

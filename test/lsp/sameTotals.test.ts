@@ -73,7 +73,7 @@ async function inQueryFile(client: Client, asked: ListQuery, follow: boolean) {
   collected.done(done);
   return {
     results: resultsText([collected], 0),
-    lens: receiptText({ at: 0, connection: 1, total: done.total }, 0),
+    lens: receiptText({ at: 0, connection: 1, total: done.total }, asked, 0),
     progress: collected.progress,
   };
 }
@@ -133,7 +133,9 @@ describe.each([true, false])('RangeStream: %s', (rangeStream) => {
     const [took, read, size] = sentenceOf(run).split(' · ');
     const returned = asked.labelSelector === '' ? keys : 0;
     expect([took, read]).toEqual([`${returned} Pods took ${requests}`, `${keys} keys read`]);
-    expect(file.lens).toMatch(new RegExp(`^${requests} · ${keys} keys → ${returned} · `));
+    expect(file.lens).toMatch(
+      new RegExp(`^${keys} keys in ${requests.replace(' ', ' etcd ')} · ${returned} rows · `),
+    );
     expect(file.progress).toBe(`${returned} rows · ${requests}`);
     expect(totalLines(file.results)).toEqual(totalLines(line));
     expect(line).toMatch(

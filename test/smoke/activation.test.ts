@@ -85,7 +85,7 @@ describe('proposed APIs', () => {
     // Before you add a name, check in VS Code's reference of contribution points that it is stable.
     const stable = `activitybar commandPalette commands configuration configurationDefaults
       editor/context editor/title editor/title/context editor/title/run explorer/context grammars
-      keybindings languages mcpServerDefinitionProviders panel snippets terminal/context
+      file/newFile keybindings languages mcpServerDefinitionProviders panel snippets terminal/context
       view/item/context view/title views viewsWelcome walkthroughs yamlValidation`.split(/\s+/);
     const used = Object.keys({ ...menus, ...viewsContainers, ...others });
     expect(used.filter((name) => !stable.includes(name))).toEqual([]);

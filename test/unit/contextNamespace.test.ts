@@ -82,6 +82,17 @@ describe('the command line', () => {
     expect(new Set(lists)).toEqual(new Set([`/api/v1/namespaces/${namespace}/pods`]));
   });
 
+  it("ends only the text receipt of several queries with the server's work", async () => {
+    const file = 'kubectl get pods\n### Nodes\nkubectl get nodes\nkubectl get pods --token=hunter2';
+    const { stderr } = await run('run - --context team', file);
+    expect(stderr).toMatch(
+      / ~3 +█+ +3 +\d+ B +kubectl get pods\n.*\(failed\) Nodes\n.*\(not run\) kubectl get pods --token=(?!hunter2)/,
+    );
+    const asJson = await run('run - --context team --receipt=json', file);
+    const alone = await run('run - --context team', 'kubectl get pods');
+    expect(asJson.stderr + alone.stderr).not.toContain('SCANNED');
+  });
+
   it('explains on the cluster that --kubeconfig of a kubectl command names', async () => {
     const words = ['explain', 'kubectl', 'get', 'pods', '--kubeconfig', kubeconfig];
     const { stdout } = await runCommand(words);

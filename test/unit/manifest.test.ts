@@ -94,6 +94,9 @@ describe('package.json', () => {
       // Rows of "Connect…" and of "Analyze API server metrics…".
       commands.listContext,
       commands.showMetrics,
+      // Rows of "Copy query as…".
+      commands.copyQueryAsKubectl,
+      commands.copyQueryAsEtcdctl,
       // A click on the status bar item, a code action, a lens, a link or a row runs these.
       commands.statusMenu,
       commands.copySelector,
@@ -136,7 +139,8 @@ describe('package.json', () => {
       commands.readMetrics,
     ];
     const inEditor = inMenus('editor/context').filter((each) => !forOtherFiles.includes(each));
-    expect(inEditor.toSorted()).toEqual(all.toSorted());
+    const { runQuery, runAllQueries, explainQuery, copyQueryAs } = commands;
+    expect(inEditor).toEqual([runQuery, runAllQueries, explainQuery, copyQueryAs]);
     expect(manifest.contributes.keybindings).toMatchObject([{ command: commands.runQuery }]);
   });
 

@@ -274,7 +274,7 @@ export const runHelp: HelpText = {
   # Run a query from standard input
   echo 'kubectl get pods -A' | etcd-list run -`,
   notes: `
-A query is a kubectl get, a GET with a path, or a list. Separate queries with ###. Name a query with
+A query is a kubectl get, a GET with a path, or a list. Start each on a new line. Name a query with
 # @name, and use {{name.continue}} for the token that it ended with. A query without such a token is
 skipped.
 

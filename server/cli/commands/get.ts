@@ -14,12 +14,15 @@ import { isPrefix } from '#engine/lists/request';
 import { runList, type ListHandlers, type ListOutcome } from '#engine/lists/run';
 import { TargetError } from '#engine/lists/targets/errors';
 import { wantedForm } from '#engine/lists/targets/target';
+import type { QueryCost } from '#protocol/queryCosts';
+import { serverWork } from '#protocol/serverWork';
 import type { Ability } from '#protocol/sources';
 import type { OpenList, Source } from '#engine/sources/source';
 import { sourceAtRevision } from '#engine/sources/sourceAtRevision';
 import { isStoreError, isUnreadable } from '#engine/store/errors';
 import { ListFailedError } from '#engine/store/interfaces';
 import { isUnfiltered } from '#engine/store/items/predicate';
+import { totalToJson } from '#engine/store/receipt/receiptForm';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { tableFor } from '#serve/table';
 import { rangeAdvice } from '../args/etcdctlFlags';
@@ -84,15 +87,15 @@ function withKeyHint({ cannot }: Source, error: unknown, context: Context): unkn
 }
 
 /**
- * Runs `get` on an open source, and prints the result. Returns the continue token, which is empty
- * if the list is complete. `formatNotes` has the notes that earlier lists of this command printed.
+ * Runs `get` on an open source, and prints the result. Returns its cost and continue token, which is
+ * empty if the list is complete. `formatNotes` has the notes that earlier lists of this command printed.
  */
 export async function getInSession(
   session: CommandSession,
   plan: GetPlan,
   context: Context,
   formatNotes = new Set<string>(),
-): Promise<string> {
+): Promise<{ readonly token: string; readonly cost: QueryCost }> {
   const { source } = session;
   checkSourceSupports(source, plan);
   const { request, output } = plan;
@@ -142,7 +145,7 @@ export async function getInSession(
   const watch =
     plan.watch && new (await import('../watchPrinter')).WatchPrinter(writer, plan, context);
   try {
-    const last = await withStore(storeRequest, opened, async (served) => {
+    const { last, cost } = await withStore(storeRequest, opened, async (served) => {
       const form = isBrief(plan) ? 'brief' : plan.receipt;
       const reporter = new Reporter(context, form, list.options.predicate.limit);
       const listing = { source, served, list, plan, context, reporter, serverReceipt };
@@ -153,13 +156,15 @@ export async function getInSession(
       }
       printFooter(outcome, listing);
       await explainEmptyList(outcome, listing);
-      return outcome.last;
+      const work = total && serverWork(totalToJson(total, Number), request);
+      const fromEtcd = { ...work, rows: outcome.rows, bytes: reporter.listBytes };
+      return { last: outcome.last, cost: serverReceipt.cost ?? fromEtcd };
     });
     // A watch would hide that its list is incomplete: that error is printed when the command ends.
     const isIncomplete = Boolean(context.lateErrors?.length);
     if (last !== undefined && !isIncomplete)
       await watch?.follow(source, list, last.resourceVersion, engine);
-    return last?.continueToken ?? '';
+    return { token: last?.continueToken ?? '', cost };
   } catch (error) {
     throw withoutSkipHint(plan, error);
   }

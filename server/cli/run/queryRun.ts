@@ -1,5 +1,6 @@
 /** Runs queries in order; a query can continue the list of an earlier one. */
 import { cellText } from '#common/text/escape';
+import { queryCostTable, type QueryCost, type QueryCostRow } from '#protocol/queryCosts';
 import type { RunPlan } from '../args/run';
 import { getInSession } from '../commands/get';
 import { note, printHeldNotes, type Context } from '../context';
@@ -23,7 +24,8 @@ export interface QueryRunParts {
 }
 
 type Outcome =
-  { readonly kind: 'done'; readonly token: string } | { readonly kind: 'failed' | 'skipped' };
+  | { readonly kind: 'done'; readonly token: string; readonly cost: QueryCost }
+  | { readonly kind: 'failed' | 'skipped' };
 
 export class QueryRun {
   private readonly frame: QueryOutput;
@@ -48,6 +50,7 @@ export class QueryRun {
     }
     const isComplete = this.exitCode === ExitCode.done || plan.keepGoing;
     await (isComplete ? this.frame.end() : this.frame.stop());
+    if (queries.length > 1 && plan.receipt === 'text') this.printCosts();
     if (queries.length > 1) context.notes.line(this.summary());
     return this.exitCode;
   }
@@ -104,9 +107,9 @@ export class QueryRun {
     };
     if (query.request.watch) note(context, WATCH_NOTE);
     try {
-      const nextToken = await getInSession(session, get, context, this.formatNotes);
+      const listed = await getInSession(session, get, context, this.formatNotes);
       await this.frame.done();
-      return { kind: 'done', token: nextToken };
+      return { kind: 'done', ...listed };
     } catch (error) {
       context.signal.throwIfAborted();
       await this.fail(withJqCommand(error, get, context), context);
@@ -128,6 +131,17 @@ export class QueryRun {
       typedArgv: invocation.argv,
       argv: [...demoWords(invocation), ...words],
     };
+  }
+
+  private printCosts(): void {
+    const { queries, text, plan, context } = this.parts;
+    const rows = queries.map((query): QueryCostRow => {
+      const outcome = this.outcomes.get(query.index);
+      const label = query.name ?? query.title ?? queryHeading(query, text, plan).request;
+      const cost = outcome?.kind === 'done' ? outcome.cost : {};
+      return { label, state: outcome?.kind ?? 'not run', ...cost };
+    });
+    for (const line of ['', ...queryCostTable(rows)]) context.notes.line(line);
   }
 
   private summary(): string {

@@ -2,8 +2,10 @@
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Query, QueryRequest } from '#selectors/language/query/model';
 import { hasLimit } from '#selectors/language/query/paging';
+import { requestHeading } from '#selectors/language/query/requestHeading';
 import type { ListQuery } from '#protocol/model';
 import type { FileQueries, FileQuery, FileRequest } from '#protocol/queryFiles';
+import { queryText } from '#protocol/queryText';
 import type { HoverDocuments } from '../hover';
 import type { Router } from '../router';
 import type { DocumentWorker } from './documentWorker';
@@ -32,16 +34,19 @@ export async function fileQueries(
   return { version, queries: queries.map((query) => fileQueryOf(document, query)) };
 }
 
-function fileQueryOf(
-  document: TextDocument,
-  { name = '', title, span, anchor, request }: Query,
-): FileQuery {
+function fileQueryOf(document: TextDocument, query: Query): FileQuery {
+  const { name = '', title = '', span, anchor, form } = query;
+  const request = query.request === undefined ? null : fileRequestOf(query.request);
+  const heading =
+    form === 'yaml' && request
+      ? queryText(request.query)
+      : requestHeading(document.getText(), query);
   return {
     name,
-    ...(title === undefined ? {} : { title }),
+    label: name || title || heading,
     range: rangeOf(document, span),
     anchor: rangeOf(document, anchor),
-    request: request === undefined ? null : fileRequestOf(request),
+    request,
   };
 }
 

@@ -3,7 +3,7 @@ import { csvText } from '#common/text/csv';
 import { labelsText } from '#common/text/rows';
 import type { ListTotal, RequestEntry, ListRow } from '#protocol/model';
 import { isServed, type ServedPage, type WorkedOut } from '#protocol/served';
-import type { GridColumn } from '../rows/columns';
+import type { GridColumn } from '#protocol/rows/columns';
 
 const csvColumns = ['namespace', 'name', 'labels', 'created', 'resourceVersion', 'size'] as const;
 

@@ -2,7 +2,7 @@
 import { inertText } from '#common/text/csv';
 import { cellText } from '#common/text/escape';
 import type { ListRow } from '#protocol/model';
-import type { GridColumn } from '../rows/columns';
+import type { GridColumn } from '#protocol/rows/columns';
 
 export interface CopiedTable {
   /** Columns are separated by tabs. */

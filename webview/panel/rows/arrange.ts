@@ -3,8 +3,8 @@
  * the page for long.
  */
 import type { ListRow } from '#protocol/model';
-import { hasState, isStateWord } from './cellStates';
-import { columnOrder, searchedText, type CompareRows } from './columns';
+import { hasState, isStateWord } from '#protocol/rows/cellStates';
+import { columnOrder, searchedText, type CompareRows } from '#protocol/rows/columns';
 
 export interface GridSort {
   /** Name of the column. */

@@ -1,6 +1,6 @@
 /** Chooses the row to select in a list that a link led to. */
 import type { ListColumns, ListRow } from '#protocol/model';
-import { cellState } from './cellStates';
+import { cellState } from '#protocol/rows/cellStates';
 
 /** The row to select after following a link: a failing one, else a flagged one, else the first. Newer Events win. */
 export function startRow(

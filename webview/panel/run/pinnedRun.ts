@@ -3,24 +3,12 @@ import { ratioText, shareText, UNKNOWN } from '#common/text/figures';
 import { bytesText, counted, thousands } from '#common/text/numbers';
 import { timeText } from '#common/text/time';
 import type { PageRead } from '#protocol/estimate';
-import { joinEtcdPages } from '#protocol/etcdCost';
 import { queryText } from '#protocol/queryText';
-import { isServed } from '#protocol/served';
+import { serverWork, type ServerWork } from '#protocol/serverWork';
 import { sameSource } from '#protocol/sources';
 import { isRunning, wholeEtcdCost, type Run } from './run';
-import { barsOf, selectorsOf, sum } from './runPages';
+import { barsOf } from './runPages';
 import { countsOf } from './totalsText';
-
-/** What the server read. A figure is undefined if it is unknown. */
-interface ServerWork {
-  /** Read from etcd. */
-  readonly keys?: number | undefined;
-  /** Objects that a watch cache scanned, if it served the whole run. */
-  readonly scanned?: number | undefined;
-  /** The requests to etcd, if the API server's counters show them. */
-  readonly etcdRequests?: number | undefined;
-  readonly isWorkedOut?: boolean;
-}
 
 export interface PinnedFigures extends ServerWork {
   /** Without its rows. */
@@ -42,31 +30,17 @@ export function figuresOf(run: Run): PinnedFigures {
     run: { ...run, rowChunks: [] },
     query: queryText(query),
     requests,
-    ...serverWork(run),
+    ...workSoFar(run),
     bytes,
     returned,
     pages: barsOf(run),
   };
 }
 
-/** Finds what the server read for a run. Prefers a receipt or the server's counters to worked-out figures. */
-function serverWork(run: Run): ServerWork {
-  const { total, served } = run;
-  // The receipt's `fetched` includes what our watch cache scanned.
-  if (total?.servedBy === 'watchcache') return { keys: 0, scanned: total.fetched };
-  if (!served) return total?.servedBy === 'mixed' ? {} : { keys: countsOf(run).fetched };
-  const { etcd, watchCache, otherLists } = (isServed(total) ? total.counts : undefined) ?? {};
-  if (otherLists === 0 && etcd) return { keys: etcd.fetched, etcdRequests: etcd.requests };
-  if (otherLists === 0 && watchCache)
-    return { keys: 0, scanned: watchCache.evaluated, etcdRequests: 0 };
-  const { scanned, isFromEtcd, lists } = wholeEtcdCost(run) ?? {};
-  if (scanned !== undefined) return { scanned, isWorkedOut: true };
-  const work = isFromEtcd ? joinEtcdPages(lists) : undefined;
-  if (!work) return watchCache && !etcd ? { keys: 0 } : {};
-  if (work.pages.length > 0)
-    return { keys: sum(work.pages.map(({ keys }) => keys)), isWorkedOut: true };
-  // With a selector, a walk reads an unknown number of keys twice.
-  return selectorsOf(run).length > 0 ? {} : { keys: work.evaluated, isWorkedOut: true };
+function workSoFar(run: Run): ServerWork {
+  const { total, served, query } = run;
+  if (!served && !total?.servedBy) return { keys: countsOf(run).fetched };
+  return total ? serverWork(total, query, wholeEtcdCost(run)) : {};
 }
 
 /** Whether this run is the pinned one. It no longer is once its next page is read. */

@@ -1,6 +1,6 @@
 /** Beside the filter: a note if rows are missing, and the button that shows plain values. */
 import type { VNode } from 'preact';
-import { isPlainValue } from '../rows/columns';
+import { isPlainValue } from '#protocol/rows/columns';
 import type { Run } from '../run/run';
 import { Button } from '../toolkit';
 import type { Grid } from './grid';

@@ -2,7 +2,7 @@
 import { counted } from '#common/text/numbers';
 import type { ListRow } from '#protocol/model';
 import { arrange, type GridSort } from '../rows/arrange';
-import type { GridColumn } from '../rows/columns';
+import type { GridColumn } from '#protocol/rows/columns';
 import { h, setAttribute } from './dom';
 import type { Controller } from '../controller';
 import type { ShownTable } from '../export/exporters';

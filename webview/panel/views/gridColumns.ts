@@ -12,7 +12,7 @@ import {
   withValueColumn,
   type ColumnsLayout,
   type GridColumn,
-} from '../rows/columns';
+} from '#protocol/rows/columns';
 import type { Controller } from '../controller';
 import type { Run } from '../run/run';
 import type { MenuEntry } from './menuList';

@@ -1,6 +1,6 @@
 /** The grid's head: one tab stop, arrows between its columns, Enter sorts. */
 import type { GridSort } from '../rows/arrange';
-import { columnClass, type GridColumn } from '../rows/columns';
+import { columnClass, type GridColumn } from '#protocol/rows/columns';
 import { h, replaceChildren, setAttribute } from './dom';
 
 export interface GridHeadActions {

@@ -1,6 +1,6 @@
 /** Keyboard and pointer in the grid: which row is active, which are selected, and what is done with them. */
 import type { ListRow } from '#protocol/model';
-import type { GridColumn } from '../rows/columns';
+import type { GridColumn } from '#protocol/rows/columns';
 import { setAttribute } from './dom';
 import type { RowModel } from '../rows/rowModel';
 import { RowSelection } from '../rows/selection';

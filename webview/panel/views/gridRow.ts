@@ -1,5 +1,5 @@
 /** One row element of the grid. Elements are used again for other rows as the grid scrolls. */
-import { columnText, columnClass, type GridColumn } from '../rows/columns';
+import { columnText, columnClass, type GridColumn } from '#protocol/rows/columns';
 import { h, setAttribute, setText } from './dom';
 import type { GridItem } from '../rows/rowModel';
 import type { VirtualRow } from './virtualRows';

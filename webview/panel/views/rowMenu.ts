@@ -4,7 +4,7 @@ import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/links';
 import type { ListColumns, ListQuery, ListRow } from '#protocol/model';
-import { isPlainValue } from '../rows/columns';
+import { isPlainValue } from '#protocol/rows/columns';
 import type { Controller } from '../controller';
 import { hasCommand } from '../export/outputs';
 import { emptyQuery, lacks } from '../query/query';

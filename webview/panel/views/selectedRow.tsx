@@ -4,7 +4,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { bytesText } from '#common/text/numbers';
 import { linkTitles, type LinkName } from '#protocol/links';
 import { queryText } from '#protocol/queryText';
-import { columnText, isPlainValue } from '../rows/columns';
+import { columnText, isPlainValue } from '#protocol/rows/columns';
 import { isElsewhere, isRunning } from '../run/run';
 import type { Grid } from './grid';
 import type { ViewProps } from './view';

@@ -10,8 +10,6 @@ export interface Block {
   separator: Span | undefined;
   /** The text after the `#`s; empty for none. */
   title: string;
-  /** The first two names; a second one is an error. */
-  readonly names: WrittenName[];
   /** Where the block's request begins; undefined without one. */
   request: number | undefined;
   /** The line of the request, else of the block's begin; from 0. */
@@ -34,9 +32,9 @@ export function readBlocks(text: string, most: number): Blocks {
   let open = newBlock(byteOrderMarkLength(text), 0);
   const close = (end: number): void => {
     // The text before the first separator is a block only if it has a request or a name.
-    const isEmpty =
-      open.separator === undefined && open.request === undefined && open.names.length === 0;
-    if (!isEmpty) blocks.push({ ...open, span: { start: open.span.start, end } });
+    const span = { start: open.span.start, end };
+    const isBare = open.separator === undefined && open.request === undefined;
+    if (!isBare || readNames(text, span).length > 0) blocks.push({ ...open, span });
   };
   let number = 0;
   for (const line of linesBetween(text, byteOrderMarkLength(text), text.length)) {
@@ -54,7 +52,7 @@ export function readBlocks(text: string, most: number): Blocks {
   return { blocks, skippedFrom: undefined };
 }
 
-/** Cuts a block that lacks a separator at the line that begins at `at`, after its first request. */
+/** Cuts a block with several requests at the line that begins at `at`, after its first request. */
 export function cutBlock(text: string, block: Block, at: number): [Block, Block] {
   const { span, request = at } = block;
   const rest = { ...newBlock(at, block.line), span: { start: at, end: span.end } };
@@ -66,27 +64,36 @@ export function cutBlock(text: string, block: Block, at: number): [Block, Block]
     if (rest.request !== undefined) break;
     number++;
   }
-  const names = block.names.filter((name) => name.span.start < at);
-  return [{ ...block, span: { start: span.start, end: at }, names }, rest];
+  return [{ ...block, span: { start: span.start, end: at } }, rest];
+}
+
+/** The first two names in a block. A second one is an error. */
+export function readNames(text: string, span: Span): WrittenName[] {
+  const names: WrittenName[] = [];
+  for (const line of linesBetween(text, span.start, span.end)) {
+    const start = skipBlanks(text, line.start, line.end);
+    const end = Math.min(trimEnd(text, start, line.end), start + MAX_COMMENT_LENGTH);
+    const [comment, name = ''] = NAME.exec(text.slice(start, end)) ?? [];
+    if (comment === undefined || isSeparator(text, start)) continue;
+    names.push({ text: name, span: { start: name === '' ? start : end - name.length, end } });
+    if (names.length > 1) break;
+  }
+  return names;
 }
 
 function newBlock(start: number, line: number): Block {
   const span = { start, end: start };
-  return { span, separator: undefined, title: '', names: [], request: undefined, line };
+  return { span, separator: undefined, title: '', request: undefined, line };
 }
 
-/** Records a line as the block's separator, its name or the start of its request. `line` is trimmed. */
+/** Records a line as the block's separator or the start of its request. `line` is trimmed. */
 function addLine(block: Block, text: string, line: Span, number: number): void {
   const { start } = line;
   const end = Math.min(line.end, start + MAX_COMMENT_LENGTH);
   if (isSeparator(text, start)) {
     block.separator = line;
     block.title = text.slice(start, end).replace(SEPARATOR, '').trim();
-  } else if (text.charAt(start) === '#') {
-    const [comment, name = ''] = NAME.exec(text.slice(start, end)) ?? [];
-    if (comment === undefined || block.names.length > 1) return;
-    block.names.push({ text: name, span: { start: name === '' ? start : end - name.length, end } });
-  } else if (block.request === undefined) {
+  } else if (text.charAt(start) !== '#' && block.request === undefined) {
     block.request = start;
     block.line = number;
   }

@@ -1,14 +1,14 @@
 /** Formats a query file. Changes only white space and line continuations. */
 import type { Edit } from '#common/sourceText/span';
-import { isSeparator, byteOrderMarkLength } from './blocks';
+import { isSeparator, byteOrderMarkLength, type Block } from './blocks';
 import { BEFORE_ADDRESS, startsGetRequest, parseUrlText } from './getRequest';
 import { lineAt, skipBlanks, trimEnd } from '#common/sourceText/lines';
 import { MAX_REQUEST_LENGTH } from './options';
 import { splitShell } from '#common/shell/splitCommand';
 
 /** The edits that format a query file, in order. They touch only blanks, breaks and backslashes between words. */
-export function formatQueries(text: string): Edit[] {
-  return new Formatter(text).run();
+export function formatQueries(text: string, blocks: readonly Block[]): Edit[] {
+  return new Formatter(text, new Map(blocks.map(({ request, span }) => [request, span.end]))).run();
 }
 
 const CONTINUATION = '    ';
@@ -16,12 +16,15 @@ const CONTINUATION = '    ';
 class Formatter {
   private readonly edits: Edit[] = [];
   private readonly lineBreak: string;
-  private hasRequest = false;
   /** The offset at which the last written text ends. */
   private written: number;
   private isAfterSeparator = false;
 
-  constructor(private readonly text: string) {
+  constructor(
+    private readonly text: string,
+    /** Where each block ends, by the start of its request. */
+    private readonly blockEnds: ReadonlyMap<number | undefined, number>,
+  ) {
     this.written = byteOrderMarkLength(text);
     this.lineBreak = /\r\n?|\n/.exec(text.slice(0, 100_000))?.[0] ?? '\n';
   }
@@ -70,7 +73,6 @@ class Formatter {
   /** Returns where the line, or the request that begins on it, ends. */
   private putLine(start: number, end: number, separates: boolean): number {
     if (separates) {
-      this.hasRequest = false;
       this.putSpace(start, end, /^(#{3,})([ \t]*)/);
       return end;
     }
@@ -79,9 +81,9 @@ class Formatter {
       this.putSpace(start, end, /^(#+[ \t]*@name)([ \t]+)/);
       return end;
     }
-    if (this.hasRequest) return end;
-    this.hasRequest = true;
-    return this.putRequest(start, end);
+    const blockEnd = this.blockEnds.get(start);
+    if (blockEnd === undefined) return end;
+    return this.putRequest(start, end, Math.min(blockEnd, start + MAX_REQUEST_LENGTH));
   }
 
   /** Puts one space in place of the pattern's second group, unless that ends the line. */
@@ -93,23 +95,11 @@ class Formatter {
     if (target + blanks.length < end) this.put(target, target + blanks.length, ' ');
   }
 
-  private putRequest(start: number, end: number): number {
-    const limit = this.requestLimit(start);
+  private putRequest(start: number, end: number, limit: number): number {
     const line = this.text.slice(start, Math.min(end, start + 200));
     const [word = ''] = line.split(/[ \t\\]/, 1);
     if (word === 'kubectl' || word === 'list') return this.putCommand(start, end, limit);
     return startsGetRequest(line) ? this.putGet(start, end, limit) : end;
-  }
-
-  /** The offset at which a request must end: the next separator, or the length limit. */
-  private requestLimit(start: number): number {
-    const most = Math.min(this.text.length, start + MAX_REQUEST_LENGTH);
-    for (let at = start; at < most;) {
-      const line = lineAt(this.text, at, most);
-      if (at > start && isSeparator(this.text, skipBlanks(this.text, at, line.end))) return at;
-      at = line.next;
-    }
-    return most;
   }
 
   private putCommand(start: number, end: number, limit: number): number {

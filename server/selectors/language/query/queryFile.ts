@@ -16,7 +16,7 @@ import {
   trimSpanEnd,
   lineAt,
 } from '#common/sourceText/lines';
-import { cutBlock, readBlocks, type Block } from './blocks';
+import { cutBlock, readBlocks, readNames, type Block } from './blocks';
 import { type ParsedQuery, CheckedQueryFile } from './checkQueries';
 import { START_CHOICES } from './choices';
 import { completionContext } from './completion';
@@ -28,6 +28,7 @@ import { parseListCommand } from './listRequest';
 import type { SemanticToken, Query, QueryDocument, QuerySymbol } from './model';
 import { MAX_FILE_LENGTH, MAX_REQUEST_LENGTH, MAX_BLOCKS, type QueryFileOptions } from './options';
 import { asDelete, type ParsedRequestAndEnd } from './parsedRequest';
+import { requestHeading } from './requestHeading';
 import { BEFORE_KUBECTL, startsAddress, startsCommand } from './requestStart';
 import { commentTokens, sortTokens } from './semanticTokens';
 
@@ -66,7 +67,7 @@ export class QueryFile extends CheckedQueryFile implements QueryDocument {
     const place = this.checked.wordAt(offset);
     if (place !== undefined) return completionContext(place.place, offset, place);
     const context = this.startContext(offset);
-    // A later line may begin a request that lacks its separator.
+    // A later line may begin another request.
     const isBegun =
       context?.typed && START_CHOICES.some(({ text }) => text.startsWith(context.typed));
     return isBegun || offset <= this.wordEnd(start) ? context : undefined;
@@ -95,7 +96,7 @@ export class QueryFile extends CheckedQueryFile implements QueryDocument {
   }
 
   format(): readonly Edit[] {
-    return this.isComplete() ? formatQueries(this.text) : [];
+    return this.isComplete() ? formatQueries(this.text, this.blocks) : [];
   }
 
   protected parseQueries(): ParsedQuery[] {
@@ -145,7 +146,7 @@ function choiceContext(
   };
 }
 
-/** Parses each block's request. One that lacks its separator gets a block of its own, so that it is checked too. */
+/** Parses the requests. Each gets a block of its own, which includes the comments above it. */
 function parseBlocks(text: string, written: readonly Block[]): ParsedBlock[] {
   const blocks: ParsedBlock[] = [];
   let cutsLeft = MAX_BLOCKS - written.length;
@@ -154,12 +155,11 @@ function parseBlocks(text: string, written: readonly Block[]): ParsedBlock[] {
     let rest: Block | undefined = whole;
     while (rest?.request !== undefined) {
       const { next, ...read } = readRequest(text, rest.request, rest.span.end, cutsLeft > 0);
-      const missing = rest === whole ? [] : [missingSeparator(text, rest.request, rest.span.start)];
       const [block, after]: [Block, Block?] =
         next === undefined ? [rest] : cutBlock(text, rest, next);
-      const { span, line, names, title } = block;
-      const diagnostics = [...missing, ...read.diagnostics];
-      blocks.push({ ...block, query: { ...read, span, line, names, title, diagnostics } });
+      const { span, line, title } = block;
+      const names = readNames(text, span);
+      blocks.push({ ...block, query: { ...read, span, line, names, title } });
       if (after) cutsLeft--;
       rest = after;
     }
@@ -168,7 +168,7 @@ function parseBlocks(text: string, written: readonly Block[]): ParsedBlock[] {
 }
 
 interface ReadRequest extends Unparsed {
-  /** Where the next request's block begins, if its separator is missing. */
+  /** Where the next request's block begins, if no separator comes first. */
   readonly next?: number | undefined;
 }
 
@@ -283,9 +283,8 @@ function findNextRequest(text: string, from: number, end: number): number | unde
   return undefined;
 }
 
-/** Reports a missing `###` on the line from `start`. The fix adds it at `at`. */
-function missingSeparator(text: string, start: number, at: number | undefined): Diagnostic {
-  const span = { start, end: trimEnd(text, start, lineAt(text, start, text.length).end) };
+/** Reports text that is neither part of a request nor a command. The fix adds `###` at `at`. */
+function missingSeparator(span: Span, at: number | undefined): Diagnostic {
   const title = 'Add ### to start a new query';
   const fixes = at === undefined ? [] : [spanFix(title, { start: at, end: at }, '###\n\n')];
   return diagnostic('query', 'Only one request per query: separate queries with ###.', span, fixes);
@@ -300,22 +299,15 @@ function textAfterRequest(text: string, target: number, end: number): Diagnostic
     if (LOG_LINE.test(text.slice(start, start + 30))) {
       return [diagnostic('no-effect', 'The output of the command has no effect.', span)];
     }
-    return [missingSeparator(text, start, line.start === target ? undefined : line.start)];
+    return [missingSeparator(span, line.start === target ? undefined : line.start)];
   }
   return [];
 }
 
 function symbolOf(text: string, { span, title, separator }: Block, query: Query | undefined) {
   const anchor = query?.anchor ?? separator ?? { start: span.start, end: span.start };
-  const line = query === undefined ? '' : requestLine(text, query.anchor.start, span.end);
+  const line = query === undefined ? '' : requestHeading(text, query);
   const name = query?.name ?? (title === '' ? line : title);
   const shown = name === '' ? '###' : cellText(name);
   return { name: shown, detail: name === line ? '' : cellText(line), span, selectionSpan: anchor };
-}
-
-const MAX_SHOWN_LINE_LENGTH = 200;
-
-function requestLine(text: string, start: number, limit: number): string {
-  const end = lineAt(text, start, limit).end;
-  return maskSecrets(text.slice(start, Math.min(end, start + MAX_SHOWN_LINE_LENGTH))).trim();
 }

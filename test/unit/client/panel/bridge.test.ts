@@ -122,6 +122,21 @@ describe('Bridge', () => {
     expect(onEnd).toHaveBeenCalledTimes(3);
   });
 
+  it('reports the worked-out cost of the given query only', async () => {
+    const etcdCost = { lists: [], summary: '', scanned: 240 };
+    const server = new FakeServer({
+      'etcdList/list': () => ({ total, unreadable: [] }),
+      'etcdList/etcdCost': () => etcdCost,
+    });
+    const { bridge, ask } = await setup(server);
+    const onEnd = vi.fn();
+    bridge.runQuery({ handle, query, follow: false, onEnd });
+    await ask('list', list('a'));
+    await ask('list', { ...list('b'), follow: true });
+    for (const listId of ['a', 'b']) await ask('etcdCost', { listId });
+    expect(onEnd.mock.calls).toEqual([[{ total }], [{ total, etcdCost }]]);
+  });
+
   it('passes on the resource names that are found so far', async () => {
     const { lsp, named } = await setup(new FakeServer({}));
     const soFar = [{ name: 'pods', kind: 'Pod', namespaced: true, stored: true }];

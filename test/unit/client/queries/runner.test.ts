@@ -403,7 +403,7 @@ describe('all queries of a file', () => {
     const { runner, tell, pages } = setup(() => done({ failure }));
     const written = fileOf(request(), request(), request());
     const queries = written.queries.map((each, index) =>
-      index === 1 ? { ...each, title: 'prefix' } : each,
+      index === 1 ? { ...each, label: 'prefix' } : each,
     );
     await runner.all({ ...written, queries });
     expect(tell.mock.calls).toEqual([
@@ -414,14 +414,34 @@ describe('all queries of a file', () => {
     );
   });
 
-  it("use the separator's text as the title, and show no notification on success", async () => {
+  it('use their labels as titles, and show no notification on success', async () => {
     const { runner, tell, pages } = setup();
     const written = fileOf(request(), request());
-    const queries = written.queries.map((each) => ({ ...each, title: 'The rest' }));
+    const queries = written.queries.map((each) => ({ ...each, label: 'The rest' }));
     await runner.all({ ...written, queries });
-    expect(pages[0]?.at(-1)).toMatch(/^### first · [^]*\n### The rest · /);
+    expect(pages[0]?.at(-1)).toMatch(/\n### The rest · /);
     expect(pages[0]?.at(-1)).not.toContain('not run');
     expect(tell).not.toHaveBeenCalled();
+  });
+
+  it('begin with a table of their costs, which one query alone does not get', async () => {
+    const served = { ...total, servedBy: 'apiServer', bytes: 0 } as const;
+    const { runner, server, pages, runs } = setup(() => done({ total: served }));
+    const etcdCost = { lists: [], summary: '', scanned: 240 };
+    server.answers['etcdList/etcdCost'] = () => etcdCost;
+    await runner.all(fileOf(request(), request({ continueOf: 0 }), null, request()));
+    expect(pages[0]?.[1]).toContain('(running) first');
+    expect(pages[0]?.at(-1)?.split('\n', 5)).toEqual([
+      'KEYS    REQUESTS  SCANNED          ROWS  BYTES  QUERY',
+      '   –           –     ~240  ██████     2    0 B  first',
+      '   –           –        –             –      –  (skipped) Query 2',
+      '   –           –        –             –      –  (failed) Query 3',
+      '   –           –        –             –      –  (not run) Query 4',
+    ]);
+    expect(runs.of(uri, request())?.etcdCost).toEqual(etcdCost);
+    expect(server.lists).toMatchObject([{ cells: true }]);
+    await runner.beside({ file, index: 0 });
+    expect(pages[1]?.at(-1)).toMatch(/^### first/);
   });
 
   it('stop when cancelled', async () => {
@@ -434,6 +454,7 @@ describe('all queries of a file', () => {
     expect(pages[0]?.at(-1)).toContain(
       'The 3 queries after it were not run, starting with Query 2.',
     );
+    expect(pages[0]?.at(-1)).toContain('–  (stopped) first');
     expect(tell).not.toHaveBeenCalled();
     expect(marks.mark).not.toHaveBeenCalled();
   });

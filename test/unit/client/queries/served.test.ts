@@ -45,10 +45,10 @@ it.each([
   collected.take({ kind: 'page', page, done: true });
   expect(collected.progress).toBe('2 rows · 1 request');
   collected.done(done({ total: { ...total, ...ending } }));
-  expect(resultsText([collected], at).trim().split('\n').slice(-5)).toEqual([
+  expect(resultsText([collected], at)).toContain(' JSON SIZE ');
+  expect(resultsText([collected], at).trim().split('\n').slice(-4)).toEqual([
     '2 rows · more may follow',
     ...lines,
-    "SIZE is that of the object's JSON, not of the stored value.",
     'continue: eyJ2',
   ]);
 });
@@ -91,9 +91,26 @@ it("adds the worked-out pages to the run's entry in the history", async () => {
   expect(history.entries()).toMatchObject([{ total, etcdCost }]);
 });
 
-it('shows rows and bytes, not keys, in the lens and in Recent', () => {
+function fromEtcd(...sizes: number[]) {
+  const etcd = { keys: 900, evaluated: 700, pages: sizes.map((keys) => ({ limit: keys, keys })) };
+  return { summary: '', isFromEtcd: true, lists: [{ etcd, ownRequests: [] }] };
+}
+
+it.each([
+  ['1 request to the API server', {}, undefined],
+  ['1 request to the API server', {}, { ...fromEtcd(2, 4), isFromEtcd: false }],
+  ['6 keys in 2 etcd requests (worked out)', {}, fromEtcd(2, 4)],
+  ['at least 700 keys from etcd (worked out)', {}, fromEtcd()],
+  ['scanned 240 (worked out)', {}, { ...etcdCost, scanned: 240 }],
+  ['scanned 3,003', { counts }, { ...etcdCost, scanned: 240 }],
+  ['9 keys from etcd', { counts: { etcd: { fetched: 9 }, otherLists: 0 } }, fromEtcd(2, 4)],
+])('begins the lens with "%s"', (start, counted, cost) => {
+  const run = { at, connection: 1, total: { ...total, ...counted }, etcdCost: cost };
+  expect(receiptText(run, query, at)).toBe(`${start} · 2 rows · 4.6 kB · 45 ms · 18:31`);
+});
+
+it('shows rows and bytes, not keys, in Recent', () => {
   const cost = '2 rows in 1 request · 4.6 kB · 45 ms';
-  expect(receiptText({ at, connection: 1, total }, at)).toBe(`${cost} · 18:31`);
   expect(runTooltip({ ...entry, total: { ...total, counts } })).toContain(
     `${cost}.\nThe API server scanned 3,003 objects in its watch cache.`,
   );

@@ -18,6 +18,7 @@ export function request(extra: Partial<FileRequest> = {}, over: Partial<ListQuer
 export function fileOf(...requests: readonly (FileRequest | null)[]): EditorQueryFile {
   const queries = requests.map((each, index): FileQuery => ({
     name: index === 0 ? 'first' : '',
+    label: index === 0 ? 'first' : `Query ${index + 1}`,
     range: {
       start: { line: index * 3, character: 0 },
       end: { line: index * 3 + 2, character: 0 },

@@ -4,7 +4,7 @@ import { LastRuns, MAX_RUNS } from '#client/queries/lastRuns';
 import { receiptText } from '#client/queries/receiptText';
 import { MAX_ROWS, resultsText } from '#client/queries/resultText';
 import type { TotalEntry } from '#protocol/model';
-import { total } from '../support';
+import { query, total } from '../support';
 import { done, request, row, uri } from './support';
 
 const at = new Date(2026, 10, 30, 11, 42, 7).getTime();
@@ -24,20 +24,20 @@ const big: TotalEntry = {
 
 describe('receiptText', () => {
   it('shows the receipt and the time', () => {
-    expect(receiptText({ at, connection: 7, total: big }, later)).toBe(
-      '7 requests · 12,700 keys → 100 · 312 ms · 11:42',
+    expect(receiptText({ at, connection: 7, total: big }, query, later)).toBe(
+      '12,700 keys in 7 etcd requests · 100 rows · 312 ms · 11:42',
     );
   });
 
   it('names the connection, as plain text', () => {
     const run = { at, connection: 7, connectionName: 'pr\nod', total };
-    expect(receiptText(run, later)).toMatch(/ · 11:42 · pr\\nod$/);
+    expect(receiptText(run, query, later)).toMatch(/ · 11:42 · pr\\nod$/);
   });
 
   it('adds the date for a run on another day', () => {
     const next = new Date(2026, 11, 1).getTime();
-    expect(receiptText({ at, connection: 7, total }, next)).toMatch(
-      /^1 request · 2 keys → 1 · 1\.0 ms · 2026-11-30 11:42$/,
+    expect(receiptText({ at, connection: 7, total }, query, next)).toMatch(
+      /^2 keys in 1 etcd request · 1 row · 1\.0 ms · 2026-11-30 11:42$/,
     );
   });
 
@@ -45,14 +45,17 @@ describe('receiptText', () => {
     const sentence = `A\u202e\n${'b'.repeat(200)}`;
     const failed = receiptText(
       { at, connection: 7, total, failure: { code: 'etcd', sentence } },
+      query,
       later,
     );
     expect(failed).toMatch(/^Failed: A\\u202e\\nb{97}… · 11:42$/);
     const stopped = { code: 'cancelled', sentence: 'Stopped.' } as const;
-    expect(receiptText({ at, connection: 7, total, failure: stopped }, later)).toMatch(
-      /^Stopped · 1 request · 2 keys /,
+    expect(receiptText({ at, connection: 7, total, failure: stopped }, query, later)).toMatch(
+      /^Stopped · 2 keys in 1 etcd request /,
     );
-    expect(receiptText({ at, connection: 7, failure: stopped }, later)).toBe('Stopped · 11:42');
+    expect(receiptText({ at, connection: 7, failure: stopped }, query, later)).toBe(
+      'Stopped · 11:42',
+    );
   });
 });
 
@@ -120,9 +123,9 @@ describe('the results document', () => {
     all.done(done({ total: big }));
     expect(text()).toBe(`### first · pods · demo
 
-NAMESPACE  NAME  LABELS      AGE  REVISION    SIZE
-web        a     app=nginx  120m     84213  2.0 kB
-longer     bcd   app=nginx  120m     84213  2.0 kB
+NAMESPACE  NAME   AGE    SIZE  LABELS     REVISION
+web        a     120m  2.0 kB  app=nginx     84213
+longer     bcd   120m  2.0 kB  app=nginx     84213
 
 2 rows · more may follow
 12,700 fetched : 9,901 evaluated : 100 returned   127 keys read per object returned
@@ -132,6 +135,25 @@ continue: eyJ2
 `);
     const two = resultsText([all, new Collected('Query 2', 0)], now);
     expect(two.split('\n\n\n')[1]).toBe('### Query 2\n\n0 rows · running\n');
+  });
+
+  it.each([
+    [
+      ['READY', 'STATUS', 'IP'],
+      ['0/1', 'Error', '10.0.0.1'],
+      /^NAME +READY +STATUS +AGE .*\na +0\/1 +Error /m,
+    ],
+    [
+      ['REASON', 'OBJECT', 'MESSAGE'],
+      ['Failed', 'pod/a', 'no image'],
+      /^REASON +OBJECT +MESSAGE\nFailed +pod\/a +no image$/m,
+    ],
+  ])("shows the panel's default columns of %j", (headers, cells, shown) => {
+    const { all, text } = collected();
+    all.start({ ...query, namespace: 'web' });
+    all.take({ kind: 'columns', columns: { resource: 'any', headers, wide: ['IP'] } });
+    all.take({ kind: 'rows', rows: [{ ...row('a'), cells }] });
+    expect(text()).toMatch(shown);
   });
 
   it('warns of a damaged snapshot, and does not call its rows complete', () => {
@@ -165,9 +187,9 @@ continue: eyJ2
     all.done(done({ unreadable: [{ key: '/registry/a\u0000', reason: 'unknown' }], total }));
     const lines = text().split('\n');
     expect(lines[0]).toBe('### Query 1 · a\\u202eb');
-    expect(lines[2]).toMatch(/^NAME +LABELS/);
+    expect(lines[2]).toMatch(/^NAME +AGE/);
     expect(lines[3]).toMatch(/^n\\u202e\\nm /);
-    expect(lines[4]).toMatch(/^x{100}… +app/);
+    expect(lines[4]).toMatch(/^x{100}… +120m/);
     expect(text()).toContain('Note: read by pages\\n\nSkipped 1 unreadable object:\n');
     expect(text()).toContain('\n  /registry/a\\x00: unknown\n');
     expect(text()).toContain('\n2 rows · complete\n');

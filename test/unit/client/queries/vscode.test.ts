@@ -5,7 +5,9 @@ import { LastRuns } from '#client/queries/lastRuns';
 import { ReceiptLenses } from '#client/queries/receiptLenses';
 import { ResultDocuments, resultPages } from '#client/queries/resultDocuments';
 import { RunMarks } from '#client/queries/runMarks';
-import { FakeServer, total } from '../support';
+import { newQueryFile } from '#client/queries/saveQuery';
+import { openQueries } from '#selectors/language/openDocument';
+import { connected, FakeServer, total } from '../support';
 import { fileOf, request, uri } from './support';
 
 const vscode = vi.hoisted(() => ({
@@ -99,6 +101,21 @@ beforeEach(() => {
   vscode.showTextDocument.mockReset();
 });
 
+it.each([
+  ['no connection', { state: 'disconnected' }, 'shop', ''],
+  ['a cluster', { ...connected, isDemo: false }, 'shop', ''],
+  ['the demo', { ...connected, isDemo: true }, '', 'app=nginx'],
+] as const)(
+  'starts a new file with an example for %s',
+  async (_, status, namespace, labelSelector) => {
+    await newQueryFile(status);
+    const shown = vscode.showTextDocument.mock.calls[0]?.[0] as { uri: { content: string } };
+    const queries = openQueries({ uri, text: shown.uri.content }, { namespace: 'shop' }).queries();
+    // The cursor of a new file is at its start, and must be in the query.
+    expect(queries).toMatchObject([{ span: { start: 0 }, request: { namespace, labelSelector } }]);
+  },
+);
+
 describe('results', () => {
   it('open one document for each file, beside the editor, without taking the focus', async () => {
     const documents = new ResultDocuments(resultPages);
@@ -169,7 +186,7 @@ describe('receipts above queries', () => {
     const [lens, ...others] = await lenses.provideCodeLenses(opened);
     expect(others).toEqual([]);
     expect(lens?.range).toMatchObject({ numbers: [4, 0, 4, 0] });
-    expect(lens?.command?.title).toMatch(/^1 request · 2 keys → 1 · /);
+    expect(lens?.command?.title).toMatch(/^2 keys in 1 etcd request · 1 row · /);
     const failure = { code: 'etcd', sentence: 'No $(alert).' } as const;
     runs.put(uri, request(), { at: Date.now(), connection: 7, failure });
     const [failed] = await lenses.provideCodeLenses(opened);

@@ -84,6 +84,20 @@ it('returns the queries in the form that the extension host runs', async () => {
   expect(fifth?.request).toBeNull();
 });
 
+it('labels a query by its name, its title, or its masked request', async () => {
+  const labels = async (written: string, name?: string) =>
+    (await fileQueries(inProcessWorker().worker, document(written, name)))?.queries.map(
+      ({ label }) => label,
+    );
+  const pasted = '### A\n# @name a\nlist pods\n### B\nlist pods\nkubectl get pods --token=hunter2';
+  expect(await labels(pasted)).toEqual([
+    'a',
+    'B',
+    expect.stringMatching(/^kubectl get pods --token=(?!hunter2)/),
+  ]);
+  expect(await labels('limit: 5\nresource: pods', 'q.etcdlist.yaml')).toEqual(['pods limit 5']);
+});
+
 it('returns null for a document that changed meanwhile', async () => {
   const changing = document(text);
   const asked = fileQueries(inProcessWorker().worker, changing);

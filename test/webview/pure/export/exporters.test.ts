@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { allColumns, withValueColumn } from '../../../../webview/panel/rows/columns';
+import { allColumns, withValueColumn } from '#protocol/rows/columns';
 import {
   fileName,
   toCsv,

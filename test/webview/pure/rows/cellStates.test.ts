@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cellState } from '../../../../webview/panel/rows/cellStates';
+import { cellState } from '#protocol/rows/cellStates';
 
 it.each<[string, Record<string, string>, string | undefined]>([
   ['STATUS', { STATUS: 'CrashLoopBackOff' }, 'failing'],

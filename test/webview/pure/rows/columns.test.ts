@@ -8,7 +8,7 @@ import {
   withLeaseColumn,
   withFoundInColumn,
   type GridColumn,
-} from '../../../../webview/panel/rows/columns';
+} from '#protocol/rows/columns';
 import { copiedTable } from '../../../../webview/panel/export/tableText';
 import * as data from '../../support/data';
 

@@ -32,6 +32,10 @@ describe('formatting', () => {
     ['GET /api/v1/pods\n\n\n  ?limit=5\n', 'GET /api/v1/pods\n\n?limit=5\n'],
     ['list pods\r\n\r\n\r\n\r\n###\r\n', 'list pods\r\n\r\n###\r\n'],
     ['\ufeff\nlist  pods', '\ufefflist pods\n'],
+    [
+      'list  pods\nGET  /a\n ?b\nlist pods\\\n -A',
+      'list pods\nGET /a\n    ?b\nlist pods \\\n    -A\n',
+    ],
     ['foo   bar\n', 'foo   bar\n'],
     ['\r\nlist po\\\nds\n', 'list po\\\r\nds\r\n'],
     ['\r\nGET /a\n    ?b\n', 'GET /a\r\n    ?b\r\n'],

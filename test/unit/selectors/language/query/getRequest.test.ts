@@ -84,10 +84,7 @@ describe('GET', () => {
 
   it('does not continue the URL after another request', () => {
     const text = 'GET /api/v1/pods\n# one\nlist pods\n  &limit=5';
-    expect(brief(found(text))).toEqual([
-      ['query', 'list pods'],
-      ['query', '&limit=5'],
-    ]);
+    expect(brief(found(text))).toEqual([['query', '&limit=5']]);
     expect(open(text).queries()[0]?.request?.limit).toBe('');
   });
 

@@ -189,8 +189,8 @@ describe('a query file', () => {
   });
 
   it('offers quick fixes', () => {
-    expect(fixed('list pods\nlist nodes', 'Add ### to start a new query')).toBe(
-      'list pods\n###\n\nlist nodes',
+    expect(fixed('list pods\nk get nodes', 'Add ### to start a new query')).toBe(
+      'list pods\n###\n\nk get nodes',
     );
     expect(fixed('k get pods -A', 'Change to kubectl')).toBe('kubectl get pods -A');
     expect(fixed('kubctl get pods -A', 'Change to kubectl')).toBe('kubectl get pods -A');
@@ -215,7 +215,7 @@ describe('a query file', () => {
   });
 });
 
-describe('after a missing ###', () => {
+describe('commands with no ### between them', () => {
   const joined = `# @name a
 list pods --limit 5
 
@@ -225,12 +225,8 @@ GET /api/v1/podz
 ###
 list nodes --limit 5 --continue {{b.continue}}`;
 
-  it('checks each request, and runs none that lacks its separator', () => {
-    expect(brief(faults(joined)).map(([, at]) => at)).toEqual([
-      'list nodes --limit 5',
-      'GET /api/v1/podz',
-      'podz',
-    ]);
+  it('checks and runs each on its own', () => {
+    expect(brief(faults(joined)).map(([, at]) => at)).toEqual(['podz']);
     const queries = open(joined).queries();
     expect(queries.map(({ name, line }) => [name, line])).toEqual([
       ['a', 1],
@@ -240,18 +236,30 @@ list nodes --limit 5 --continue {{b.continue}}`;
     ]);
     expect(queries.slice(0, 3).map(({ request }) => request?.resource)).toEqual([
       'pods',
-      undefined,
+      'nodes',
       undefined,
     ]);
   });
 
-  it('adds the separator above the name', () => {
-    expect(fixed(joined, 'Add ### to start a new query')).toContain('5\n\n###\n\n# @name b\n');
+  it.each([
+    ['list pods\n# @name b\n\nlist nodes', [undefined, 'b']],
+    ['list pods\nlist nodes\n# @name b', [undefined, 'b']],
+    ['list pods\n# @name a\n###\nlist nodes', ['a', undefined]],
+    ['### @name a\nlist pods', [undefined]],
+    ['# @name a\nlist pods\n# @name b\nGET /api/v1/pods\n# @name c\nlist pods', ['a', 'b', 'c']],
+  ])('gives a name to the next command, or else to the one above: %j', (query, names) => {
+    expect(faults(query)).toEqual([]);
+    expect(
+      open(query)
+        .queries()
+        .map(({ name }) => name),
+    ).toEqual(names);
   });
 
-  it('keeps a name with its request across a blank line', () => {
-    const queries = open('list pods\n# @name b\n\nlist nodes').queries();
-    expect(queries.map(({ name }) => name)).toEqual([undefined, 'b']);
+  it('reports a second name of the last command', () => {
+    expect(found('list pods\n# @name a\nlist nodes\n# @name b')).toEqual([
+      ['query', 'b', 'Duplicate name: this query already has one.'],
+    ]);
   });
 
   it('completes the next request, from its first word', () => {

@@ -3,7 +3,7 @@ import { cellText } from '#common/text/escape';
 import { bytesText } from '#common/text/numbers';
 import { labelsText } from '#common/text/rows';
 import { age } from '#common/text/time';
-import type { ColumnChoice, ListColumns, ListRow } from '#protocol/model';
+import type { ColumnChoice, ListColumns, ListRow } from '../model';
 import { byCell, byDigits, byText, isTimeColumn } from './cellOrder';
 import { cellState, type CellState } from './cellStates';
 
