@@ -133,6 +133,8 @@ function openState({
   return { description: `etcd ${plainText(version)}${ofMembers}` };
 }
 
+const mayHaveObjects = ({ keys }: StoredNode): boolean => keys !== 0;
+
 export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolean): ExplorerNode[] {
   if (stored.length === 0) return [{ kind: 'message', text: 'No objects were found.' }];
   const nodes = stored.map((each): StoredNode => ({
@@ -149,13 +151,13 @@ export function resourceNodes(stored: readonly StoredResource[], hasKeys: boolea
   const named = (names: readonly string[]): StoredNode[] =>
     names.flatMap((name) => nodes.find(({ resource }) => resource === name) ?? []);
   const first = isUncounted(stored) ? named(IN_NAMESPACE) : [];
-  const everyday = named(EVERYDAY);
+  const everyday = named(EVERYDAY).filter(mayHaveObjects);
   const ranked = [...new Set([...first, ...everyday, ...largest, ...nodes])];
-  const shown = first.length || Math.max(USUALLY_SHOWN, everyday.length + MIN_OTHERS);
-  const rows: ExplorerNode[] =
-    ranked.length <= shown + 1
-      ? ranked
-      : [...ranked.slice(0, shown), { kind: 'more', nodes: ranked.slice(shown) }];
+  const filled = ranked.filter(mayHaveObjects);
+  const room = first.length || Math.max(USUALLY_SHOWN, everyday.length + MIN_OTHERS);
+  const rows: ExplorerNode[] = ranked.length <= room + 1 ? filled : filled.slice(0, room);
+  const folded = [...filled.slice(rows.length), ...ranked.filter((node) => !mayHaveObjects(node))];
+  if (folded.length > 0) rows.push({ kind: 'more', nodes: folded });
   const { cut, failedGroups } = stored[0] ?? {};
   if (cut) rows.push({ kind: 'message', text: `There are ${describeCut(cut)}.` });
   if (failedGroups)

@@ -22,7 +22,7 @@ function traitsOf({ query, follow }: HistoryEntry): string[] {
     readMode === 'auto' ? '' : `as ${readMode}`,
     resourceVersion && `at ${resourceVersion}`,
     resourceVersionMatch,
-    continueToken && `token …${continueToken.slice(-8)}`,
+    continueToken && 'continued',
     query.serveFrom ? 'watch cache' : '',
     query.skipUnreadable ? 'skips unreadable' : '',
   ].map(plainText);

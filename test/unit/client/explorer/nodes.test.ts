@@ -93,6 +93,27 @@ describe('resources', () => {
     ]);
   });
 
+  it('go under More if they are empty, but not with one object or an unknown count', () => {
+    const stored = [
+      { ...pods, keys: 0 },
+      { ...pods, resource: 'one', keys: 1 },
+      { resource: 'unknown', prefix: '', namespaced: true },
+    ];
+    expect(resourceNodes(stored, false)).toMatchObject([
+      { resource: 'one' },
+      { resource: 'unknown' },
+      { kind: 'more', nodes: [{ resource: 'pods' }] },
+    ]);
+  });
+
+  it('leave their row to another if they are empty, and come last under More', () => {
+    const many = Array.from({ length: 13 }, (_, i) => ({ ...pods, resource: `r${i}` }));
+    expect(resourceNodes([{ ...pods, keys: 0 }, ...many], false).slice(11)).toMatchObject([
+      { resource: 'r11' },
+      { kind: 'more', nodes: [{ resource: 'r12' }, { resource: 'pods' }] },
+    ]);
+  });
+
   it('show counts, then sizes', () => {
     const node: StoredNode = { kind: 'resource', namespace: '', ...pods };
     expect(storedTexts(node)).toEqual({ label: 'pods', description: '20,000' });

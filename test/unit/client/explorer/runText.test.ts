@@ -19,7 +19,7 @@ it.each([
   [{ readMode: 'stream' }, 'as stream'],
   [{ resourceVersion: '42' }, 'at 42'],
   [{ resourceVersionMatch: 'Exact' }, 'Exact'],
-  [{ continueToken: 'abcdefghijkl' }, 'token …efghijkl'],
+  [{ continueToken: 'abcdefghijkl' }, 'continued'],
   [{ serveFrom: 'watchCache' }, 'watch cache'],
   [{ skipUnreadable: true }, 'skips unreadable'],
 ] as const)('begins the title with %j if another run differs in it', (change, text) => {
