@@ -47,8 +47,7 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
   const known =
     finished && asked.namespace === '' ? { ...basis.known, namespaces: undefined } : basis.known;
   const summary = summarize({ ...explained, asked, basis: { ...basis, known, pace } });
-  const { costs, cost, missing, toTheEnd } = summary;
-  const answer = `${summary.answer} ${lookAheadText(cost, basis)}`.trim();
+  const { answer, costs, cost, missing, toTheEnd } = summary;
   const contradiction = cost && run?.served && findContradiction(explained, cost, run.served);
   const needsCounts = missing === 'counts' && !run;
   const missingText = missing && !needsCounts ? MISSING_TEXTS[missing] : '';
@@ -65,7 +64,7 @@ export function listSummary(explained: Explained, finished: ExplainParams['run']
     costs,
     // From page 2 on, the Token tab counts the later pages, unless the user has typed other figures.
     toTheEnd: run && !pace && !(run.served && isGiven(explained.stored)) ? [] : toTheEnd,
-    basis: `${summary.basis} ${missingText}`.trim(),
+    basis: `${lookAheadText(cost, basis)} ${summary.basis} ${missingText}`.trim(),
     ...(needsCounts && { needsCounts }),
     ...(cost && hasFigures && { figures: ownFigures(cost, basis) }),
     cheaper: summary.cheaper.map(({ name, title, saves, changes, cost: other, format }) => ({

@@ -34,11 +34,9 @@ async function lines(panel: ListPanel, region: string): Promise<string[]> {
 /** Also opens the hidden folds, which appear when the query changes or the figures arrive. */
 async function unfold(panel: ListPanel): Promise<void> {
   await says(panel, /Would an API server read etcd/);
-  await panel.frame
-    .locator('.explain-fold', { hasNotText: 'When it reads etcd' })
-    .evaluateAll((folds) => {
-      for (const fold of folds) fold.setAttribute('open', '');
-    });
+  await panel.frame.locator('.explain-fold').evaluateAll((folds) => {
+    for (const fold of folds) fold.setAttribute('open', '');
+  });
 }
 
 const opened = async (code: Workbench): Promise<ListPanel> => {
@@ -101,7 +99,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await code.screenshot('held');
   });
 
-  it('explains the keys that the run read before it says what an API server would do', async () => {
+  it('says what an API server would do, and then explains the keys that the run read', async () => {
     const code = workbench();
     const panel = await opened(code);
     // Otherwise the old connection would pass for the new one.
@@ -112,7 +110,7 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await unfold(panel);
     await says(
       panel,
-      /^Why this run cost what it did Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys.* Would an API server read etcd for this list\? Rarely\./,
+      /^Would an API server read etcd for this list\? Rarely\..* Why it costs this much Only 1 % of the 19,901 Pods checked match app=nginx, .* up to the cap of 10,000 keys/,
     );
     await says(panel, /it scans 19,902 Pods and sends 200\. .* Based on this run: 20,000 keys of /);
     await says(panel, / 1 more than this run checked\./);

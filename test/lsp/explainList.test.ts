@@ -143,6 +143,7 @@ it('bases the answer on a run, for one page or for all', async () => {
       'etcdList/explainList',
       params({ query: asked, given, run: { isWalk } }),
     );
+    expect(summary.answer).not.toContain('more than this run checked');
     return `${summary.answer} ${summary.basis}`;
   };
   expect(await answer('200', false)).toMatch(

@@ -175,7 +175,7 @@ export class Controller {
 
   /** Runs a cheaper way beside the run on the screen. */
   runCheaper({ query, follow }: CheaperRun): void {
-    if (!hidesRun(this.store.state)) this.store.dispatch({ type: 'pin', isOn: true });
+    if (!hidesRun(this.store.state)) this.store.dispatch({ type: 'pinToCompare' });
     this.runGiven(query, follow);
   }
 

@@ -54,11 +54,15 @@ export interface PanelState {
   /** The request that a user chose in the chart, by its number; another object for each choice. */
   readonly request: { readonly n: number } | null;
   readonly tab: PanelTab;
+  /** How often Why? was pressed. Each press shows the explanation of the run. */
+  readonly whyPresses: number;
   readonly run: Run | null;
   /** The lists that Back returns to, the latest last. */
   readonly trail: readonly TrailStep[];
   readonly watch: WatchState;
   readonly pinned: PinnedFigures | null;
+  /** Compare made the pin, so a run of another resource ends it. */
+  readonly isPinAutomatic: boolean;
   readonly token: TokenState;
   readonly explain: ExplainState;
   readonly server: 'up' | 'gone' | 'recovered';

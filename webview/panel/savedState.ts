@@ -17,6 +17,7 @@ const SavedState = record({
   details: v.fallback(flag, false),
   run: v.fallback(v.optional(SavedRun), undefined),
   pinned: v.fallback(v.optional(SavedRun), undefined),
+  isPinAutomatic: v.fallback(v.optional(flag), undefined),
 });
 export type SavedState = TypeOf<typeof SavedState>;
 
@@ -29,10 +30,10 @@ export function readSaved(api: VsCodeApi): SavedState | undefined {
 export const maxSavedText = 100_000;
 
 export function savedState(state: PanelState): SavedState {
-  const { query, tab, token, detailsOpen: details } = state;
+  const { query, tab, token, detailsOpen: details, isPinAutomatic } = state;
   const origin = token.origin && { tokenOrigin: token.origin };
   const runs = { run: savedRun(state.run), pinned: savedRun(state.pinned?.run ?? null) };
-  return { query, tab, tokenText: cut(token.text), ...origin, details, ...runs };
+  return { query, tab, tokenText: cut(token.text), ...origin, details, ...runs, isPinAutomatic };
 }
 
 /** The parts of the state that `savedState` depends on. */

@@ -16,8 +16,8 @@ import type { PanelStart, PanelTab, SourceChoice } from '#protocol/panel';
 import { sameQuery } from '#protocol/sameQuery';
 import type { WatchCacheInfo } from '#protocol/watchCache';
 import { queryAfterEdit, queryAtStart, queryOnConnection } from './query/demoExample';
-import { canPin, figuresOf } from './run/pinnedRun';
-import { emptyQuery, sameSelection } from './query/query';
+import { canPin, figuresOf, isPinned } from './run/pinnedRun';
+import { emptyQuery, fullResourceName, sameSelection } from './query/query';
 import {
   clusterKey,
   continuedRun,
@@ -58,6 +58,8 @@ export type Message =
   | { readonly type: 'request'; readonly n: number }
   | { readonly type: 'trail'; readonly trail: PanelState['trail'] }
   | { readonly type: 'pin'; readonly isOn: boolean }
+  | { readonly type: 'pinToCompare' }
+  | { readonly type: 'why' }
   | { readonly type: 'details'; readonly open: boolean }
   | ({ readonly type: 'run'; readonly at: number; readonly query: ListQuery } & Continuation)
   | { readonly type: 'watchCaches'; readonly watchCaches: readonly WatchCacheInfo[] }
@@ -102,7 +104,9 @@ export function initialState(saved?: SavedState): PanelState {
     detailsOpen: saved?.details ?? false,
     request: null,
     tab: saved?.tab ?? 'rows',
+    whyPresses: 0,
     ...restoredRuns(saved),
+    isPinAutomatic: saved?.isPinAutomatic ?? false,
     trail: [],
     watch: noWatch,
     token: emptyToken(saved),
@@ -157,13 +161,16 @@ export function reduce(state: PanelState, message: Message): PanelState {
       return { ...state, moreOpen: message.open };
     case 'tab':
       return { ...state, tab: message.tab };
+    case 'why':
+      return { ...state, tab: 'explain', whyPresses: state.whyPresses + 1 };
     case 'trail':
       return { ...state, trail: message.trail };
     case 'details':
       return { ...state, detailsOpen: message.open };
     case 'pin':
-      if (!message.isOn) return { ...state, pinned: null };
-      return canPin(state.run) ? { ...state, pinned: figuresOf(state.run) } : state;
+      return message.isOn ? withPin(state, false) : { ...state, pinned: null };
+    case 'pinToCompare':
+      return state.run && isPinned(state.run, state.pinned) ? state : withPin(state, true);
     case 'etcdCost':
       return withEtcdCost(state, message.listId, message.etcdCost);
     case 'request':
@@ -176,6 +183,17 @@ export function reduce(state: PanelState, message: Message): PanelState {
     default:
       return reduceHost(state, message);
   }
+}
+
+const withPin = (state: PanelState, isPinAutomatic: boolean): PanelState =>
+  canPin(state.run) ? { ...state, pinned: figuresOf(state.run), isPinAutomatic } : state;
+
+/** The pin that remains when the panel shows a run of `query`. */
+function pinBeside(state: PanelState, query: ListQuery): PanelState['pinned'] {
+  const { pinned, isPinAutomatic, resources } = state;
+  if (!pinned || !isPinAutomatic) return pinned;
+  const before = fullResourceName(pinned.run.query, resources);
+  return before === fullResourceName(query, resources) ? pinned : null;
 }
 
 function withEtcdCost(state: PanelState, listId: string, etcdCost: EtcdCost): PanelState {
@@ -257,6 +275,7 @@ function reduceRun(state: PanelState, message: RunMessage | TabMessage): PanelSt
       return {
         ...edited(state, { ...emptyQuery, ...message.entry.query }),
         run: pastRun(message.entry),
+        pinned: pinBeside(state, message.entry.query),
         watch: noWatch,
         intended: unmet(intendedByEntry(message.entry, state.connections), state.status),
         tab: 'roundTrips',
@@ -290,6 +309,7 @@ function begun(state: PanelState, message: Begin): PanelState {
     counting: false,
     tab: message.cause === 'nextPage' ? state.tab : tabForNewList(state.tab),
     run: started(state, message),
+    pinned: pinBeside(state, message.query),
     watch: message.cause === 'fresh' ? noWatch : state.watch,
   };
 }

@@ -315,6 +315,27 @@ describe.skipIf(noBrowser)('the panel', () => {
       await hasFocus('.cheaper');
     });
 
+    it('scrolls a low panel to the explanation that Why? opens', async () => {
+      await open(withContext(served.fromCache));
+      await panel.page.setViewportSize({ width: 1100, height: 600 });
+      await firstPage(panel);
+      await panel.button('Why?').click();
+      await panel.says('What it costs');
+      const why = await panel.page.locator('#why-run > p').first().boundingBox();
+      expect(why!.y + why!.height).toBeLessThanOrEqual(601);
+    });
+
+    it('links the guide even if no way is cheaper', async () => {
+      await open(withContext(served.fromCache));
+      panel.host.handlers.explain = (params) => {
+        const answer = data.explained(params);
+        return Promise.resolve({ ...answer, summary: { ...answer.summary, cheaper: [] } });
+      };
+      await panel.tab('Explain').click();
+      await panel.button('Guide: Make a list cheaper').waitFor();
+      expect(await textOf('.cheaper')).toBe('Guide: Make a list cheaper');
+    });
+
     it('explains the run from the counters, and offers to measure', async () => {
       await open(withContext(served.fromCache));
       await firstPage(panel);

@@ -55,6 +55,8 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     ]);
     expect(await panel.page.locator('.chart-box .bar').count()).toBe(3);
     expect(await panel.page.locator('.chart-box rect.outline').count()).toBe(7);
+    const labels = await panel.page.locator('.chart .pinned-keys').allTextContents();
+    expect(labels.join(' ')).toBe('100 200 400 800 1,600 3,200 6,400');
     expect(await panel.page.locator('.pinned-runs > :first-child').innerText()).toBe(
       'The pinned run returned 100 objects, and this one 7.',
     );
@@ -88,6 +90,16 @@ describe.skipIf(noBrowser)('a pinned run', () => {
     expect(panel.host.called('list')).toMatchObject([{}, { query: { namespace: 'shop' } }]);
     expect(await panel.button('Compare').count()).toBe(0);
     expect(await panel.page.evaluate(() => document.activeElement?.id)).toMatch(/^tab-/);
+  });
+
+  it('ends with a list of another resource if Compare made it', async () => {
+    const panel = await runWithOffer();
+    await panel.press('Compare');
+    await panel.says('93 % fewer');
+    await panel.textbox('resource').fill('events');
+    await panel.run();
+    await panel.page.locator('.pinned-runs').waitFor({ state: 'detached' });
+    expect(panel.host.called('list').at(-1)).toMatchObject({ query: { resource: 'events' } });
   });
 
   it('is not offered for a run of another connection', async () => {

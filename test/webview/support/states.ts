@@ -498,7 +498,7 @@ export const states: readonly PageState[] = [
     reach: async (panel) => {
       await runToEnd(panel);
       await openEstimate(panel);
-      await panel.page.getByText("The API server's steps").click();
+      await panel.page.getByText('Why it costs this much').click();
       await panel.page.getByText('50,000 keys of about').waitFor();
     },
   },

@@ -78,6 +78,7 @@ function narrowPlaces(
 function placePages(
   pages: readonly PageRead[],
   width: number,
+  largestLabel: number,
 ): { readonly places: readonly Place[] } & Pick<ChartLayout, 'middle' | 'gap'> {
   const labelled = (index: number, x: number, slot: number, gap = GAP): Place => ({
     index,
@@ -89,7 +90,7 @@ function placePages(
   // Slots keep their width while the first pages arrive.
   const count = Math.max(pages.length, Math.min(slots, MAX_FIRST_LABELS));
   const slot = Math.min(MAX_SLOT, Math.floor(width / count));
-  const labelWidth = CHARACTER * thousands(scaleFor(pages)).length;
+  const labelWidth = CHARACTER * thousands(largestLabel).length;
   if (pages.length <= slots || labelWidth + TIGHT_GAP <= slot) {
     const gap = pages.length <= slots ? GAP : TIGHT_GAP;
     return { places: pages.map((_, index) => labelled(index, index * slot, slot, gap)), gap };
@@ -107,8 +108,13 @@ function placePages(
   return { places, middle, gap: GAP };
 }
 
-export function layoutChart(pages: readonly PageRead[], width: number, scale: number): ChartLayout {
-  const { places, ...rest } = placePages(pages, width);
+export function layoutChart(
+  pages: readonly PageRead[],
+  width: number,
+  scale: number,
+  pinned: readonly PageRead[] = [],
+): ChartLayout {
+  const { places, ...rest } = placePages(pages, width, scaleFor([...pages, ...pinned]));
   const bars = places.flatMap((place): ChartBar[] => {
     const page = pages[place.index];
     if (!page) return [];

@@ -1,7 +1,7 @@
 /** The query bar's initial query, and the options behind its ⋯ button. */
 import { byFilter, FILTERS } from '#common/text/listFilters';
 import type { QueryField, QueryFix } from '#protocol/check';
-import { defaultQuery, type ListQuery } from '#protocol/model';
+import { defaultQuery, type ListQuery, type ResourceEntry } from '#protocol/model';
 import type { Ability } from '#protocol/sources';
 import type { ConnectionStatus } from '#protocol/status';
 
@@ -70,4 +70,12 @@ export function resetUnsupported(query: ListQuery, status: ConnectionStatus): Pa
     (name) => lacks(status, optionNeeds[name]) && query[name] !== emptyQuery[name],
   );
   return Object.fromEntries(unsupported.map((name) => [name, emptyQuery[name]]));
+}
+
+/** Resolves a name such as `po` or `Pod` to `pods`. An unknown one stays as it is. */
+export function fullResourceName({ resource }: ListQuery, known: readonly ResourceEntry[]): string {
+  const typed = resource.trim();
+  const hasAlias = ({ name, kind, shortNames = [] }: ResourceEntry): boolean =>
+    [name.split('.')[0], kind.toLowerCase(), ...shortNames].includes(typed.toLowerCase());
+  return (known.find(({ name }) => name === typed) ?? known.find(hasAlias))?.name ?? typed;
 }

@@ -64,7 +64,7 @@ function workText({ keys, scanned }: ServerWork): string {
 }
 
 export const figureTexts = (figures: PinnedFigures): string[] => [
-  counted(figures.requests, 'request'),
+  counted(figures.requests, 'request') + (figures.run.served ? ' to the API server' : ''),
   workText(figures),
   bytesText(figures.bytes),
 ];

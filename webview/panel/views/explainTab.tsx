@@ -1,11 +1,10 @@
-/** The Explain tab: the answer, who pays, and cheaper ways. The rest is folded. */
+/** The Explain tab: who serves the list, cheaper ways, and who pays. The rest is folded. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { cellText } from '#common/text/escape';
 import { counted } from '#common/text/numbers';
-import type { Chain, ExplainedList, ListSummary } from '#protocol/explain';
+import type { Chain, ExplainedList } from '#protocol/explain';
 import type { ExplainState } from '../explain/explainState';
-import { basisText } from '../explain/explainer';
 import { hidesRun } from '../state';
 import { whyRun } from '../run/whyRun';
 import { EstimateView } from './estimateView';
@@ -15,27 +14,30 @@ import type { ViewProps } from './view';
 
 export function ExplainTab(view: ViewProps): VNode {
   const { state, controller } = view;
-  const { tab, run, explain } = state;
+  const { tab, run, explain, whyPresses } = state;
   const { answer, failure, given, givenBy } = explain;
   const why = tab === 'explain' && run && !hidesRun(state) && !explain.inLog ? whyRun(run) : '';
-  const { notes = [], chains = [], alternatives = [] } = answer ?? {};
-  const exceptions = answer?.verdict.exceptions ?? [];
-  const toTheEnd = answer?.summary.toTheEnd ?? [];
+  const { summary, notes = [], chains = [], alternatives = [] } = answer ?? {};
   const estimate = useRef<HTMLDetailsElement>(null);
   // Figures that a command passes in must be seen.
   useLayoutEffect(() => {
     if (estimate.current && givenBy === 'user') estimate.current.open = true;
   }, [given]);
+  // The first answer pushes the fold down, so it is scrolled to again.
+  useLayoutEffect(() => {
+    if (whyPresses === 0) return;
+    const fold = document.getElementById('why-run');
+    fold?.setAttribute('open', '');
+    fold?.querySelector('p')?.scrollIntoView({ block: 'nearest' });
+  }, [whyPresses, answer === null]);
   return (
     <div class="explain-tab">
-      <details class="explain-fold" id="why-run" hidden={why === ''}>
-        <summary>Why this run cost what it did</summary>
-        <p>{why}</p>
-      </details>
       <div class="explain-verdict">
         {fromLog(explain)}
-        {answer && verdictOf(answer, { state, controller })}
+        {answer && verdictOf(answer, view)}
       </div>
+      {summary && <CheaperWays {...view} summary={summary} />}
+      {summary && <CostList {...view} summary={summary} />}
       <div>
         {notes.map((note) => (
           <p>{`Note: ${note}`}</p>
@@ -45,34 +47,17 @@ export function ExplainTab(view: ViewProps): VNode {
       <p class="failure-sentence" role="alert" hidden={failure === null}>
         {failure?.sentence}
       </p>
-      {answer && <CheaperWays {...view} summary={answer.summary} />}
-      {answer && figuresFold(answer.summary)}
-      <details class="explain-fold" hidden={toTheEnd.length === 0}>
-        <summary>Later pages</summary>
-        {toTheEnd.map((text) => (
-          <p>{text}</p>
-        ))}
-      </details>
-      <details class="explain-fold" hidden={exceptions.length === 0}>
-        <summary>When it reads etcd</summary>
-        <ul>
-          {exceptions.map((text) => (
-            <li>{`If ${text}.`}</li>
-          ))}
-        </ul>
-      </details>
-      <details class="explain-fold">
-        <summary>The API server's steps</summary>
+      {whyFold(why, answer)}
+      <details class="explain-fold" ref={estimate}>
+        <summary>Estimate for another size, and the API server's steps</summary>
+        <EstimateView {...view} />
+        <h2>The request</h2>
         <p class="quiet">{answer?.request}</p>
         <p>{answer?.served}</p>
         <div class="chains">
           {chains.map(chainOf)}
           {alternatives.length > 0 && alternativesOf(alternatives)}
         </div>
-      </details>
-      <details class="explain-fold" ref={estimate}>
-        <summary>Estimate for another size</summary>
-        <EstimateView {...view} />
       </details>
     </div>
   );
@@ -99,11 +84,8 @@ function fromLog({ inLog, answer }: ExplainState): VNode | null {
   );
 }
 
-function verdictOf(
-  { summary, versionFrom }: ExplainedList,
-  { state, controller }: ViewProps,
-): VNode {
-  const { heading, answer, contradiction, needsCounts } = summary;
+function verdictOf({ summary, versionFrom }: ExplainedList, { controller }: ViewProps): VNode {
+  const { heading, answer, contradiction } = summary;
   const chooseVersion = (): void =>
     controller.send('openSetting', { id: 'etcdList.kubernetesVersion' });
   return (
@@ -121,19 +103,32 @@ function verdictOf(
         )}
       </p>
       {contradiction !== undefined && <p class="explain-contradiction">{contradiction}</p>}
-      <CostList {...summary} />
-      {needsCounts && summary.costs.length > 0 && <p class="quiet">{basisText(summary, state)}</p>}
     </>
   );
 }
 
-function figuresFold(summary: ListSummary): VNode {
-  const { basis, costs, needsCounts } = summary;
+/** The fold that Why? opens. It explains the run's bars first, and then the answer's figures. */
+function whyFold(why: string, answer: ExplainedList | null): VNode {
+  const { basis = '', costs = [], toTheEnd = [], needsCounts } = answer?.summary ?? {};
+  const exceptions = answer?.verdict.exceptions ?? [];
+  const hasFigures = !needsCounts && costs.length > 0 && basis !== '';
+  const isEmpty = why === '' && !hasFigures && toTheEnd.length + exceptions.length === 0;
   return (
-    <details class="explain-fold" hidden={needsCounts ?? (costs.length === 0 || basis === '')}>
-      <summary>The figures, and where they come from</summary>
-      <p class="quiet">{basis}</p>
-      <FiguresTable {...summary} />
+    <details class="explain-fold" id="why-run" hidden={isEmpty}>
+      <summary>Why it costs this much</summary>
+      <p hidden={why === ''}>{why}</p>
+      {hasFigures && <p class="quiet">{basis}</p>}
+      {hasFigures && answer && <FiguresTable {...answer.summary} />}
+      <h2 hidden={toTheEnd.length === 0}>Later pages</h2>
+      {toTheEnd.map((text) => (
+        <p>{text}</p>
+      ))}
+      <h2 hidden={exceptions.length === 0}>When it reads etcd</h2>
+      <ul hidden={exceptions.length === 0}>
+        {exceptions.map((text) => (
+          <li>{`If ${text}.`}</li>
+        ))}
+      </ul>
     </details>
   );
 }

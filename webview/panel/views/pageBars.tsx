@@ -106,7 +106,7 @@ interface PageBarsProps {
 export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
   const { pages, scale, width, sizeTitle, hasMatches, omitted = 0, titleOf, pinned = [] } = drawing;
   const onlyPinned = pinned.slice(pages.length).map(() => ({ asked: 0, keys: 0, matched: 0 }));
-  const layout = layoutChart([...pages, ...onlyPinned], width - LEFT, scale);
+  const layout = layoutChart([...pages, ...onlyPinned], width - LEFT, scale, pinned);
   const { middle } = layout;
   const barOf = (bar: ChartBar): VNode => {
     const { keysHeight, unusedHeight } = bar;
@@ -122,7 +122,14 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
       </g>
     );
   };
-  const height = BASE + (hasMatches ? 2 : 1) * ROW_HEIGHT + 1;
+  const lastRow = (hasMatches ? 2 : 1) + (pinned.length > 0 ? 1 : 0);
+  const outlineOf = (bar: ChartBar): VNode[] => {
+    const keys = pinned[bar.index]?.keys ?? 0;
+    const outline = rectangle('outline', bar, heightOf(keys, scale));
+    if (!bar.isLabelled) return [outline];
+    return [outline, label('pinned-keys', bar.x + bar.width / 2, lastRow, thousands(keys))];
+  };
+  const height = BASE + lastRow * ROW_HEIGHT + 1;
   const usedWidth = Math.min(width, LEFT + layout.extent + GAP);
   return (
     <svg class="chart" role="img" aria-label={summary} width={usedWidth} height={height}>
@@ -130,11 +137,8 @@ export function PageBars({ drawing, summary, onSelect }: PageBarsProps): VNode {
       {hasMatches && label('row-title', -LEFT, 2, 'matched')}
       {layout.bars.some(({ unusedHeight }) => unusedHeight > 0) && hatch()}
       {layout.bars.filter(({ index }) => index < pages.length).map(barOf)}
-      {layout.bars.map(
-        (bar) =>
-          bar.index < pinned.length &&
-          rectangle('outline', bar, heightOf(pinned[bar.index]?.keys ?? 0, scale)),
-      )}
+      {pinned.length > 0 && label('row-title', -LEFT, lastRow, 'pinned keys')}
+      {layout.bars.filter(({ index }) => index < pinned.length).flatMap(outlineOf)}
       {middle &&
         onlyPinned.length === 0 &&
         label('more', middle.x + middle.width / 2, 1, `${thousands(middle.count + omitted)} more`)}

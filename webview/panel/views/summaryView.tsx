@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { CheaperRow, ListSummary, WayFigures } from '#protocol/explain';
 import { cheaperRun } from '../explain/cheaperRun';
+import { basisText } from '../explain/explainer';
 import { CostTable } from './costTable';
 import type { ViewProps } from './view';
 
@@ -13,15 +14,20 @@ interface SummaryProps extends ViewProps {
 const SEATS =
   'An API server has a fixed number of seats, and a request waits while others hold them all.';
 
-export function CostList({ costs }: ListSummary): VNode | null {
+export function CostList({ state, summary }: SummaryProps): VNode | null {
+  const { costs, needsCounts } = summary;
   if (costs.length === 0) return null;
   return (
-    <dl class="explain-costs">
-      {costs.flatMap(({ payer, text }) => [
-        <dt>{payer}</dt>,
-        <dd title={payer === 'Flow control' ? SEATS : undefined}>{text}</dd>,
-      ])}
-    </dl>
+    <div class="explain-payers">
+      <h2>What it costs</h2>
+      <dl class="explain-costs">
+        {costs.flatMap(({ payer, text }) => [
+          <dt>{payer}</dt>,
+          <dd title={payer === 'Flow control' ? SEATS : undefined}>{text}</dd>,
+        ])}
+      </dl>
+      {needsCounts && <p class="quiet">{basisText(summary, state)}</p>}
+    </div>
   );
 }
 
@@ -59,15 +65,9 @@ export function CheaperWays({ state, controller, summary }: SummaryProps): VNode
     );
   };
   return (
-    <section
-      class="cheaper"
-      aria-label="Cheaper ways"
-      tabIndex={-1}
-      ref={box}
-      hidden={cheaper.length === 0}
-    >
-      <h2>Cheaper</h2>
-      <ul>{cheaper.map(row)}</ul>
+    <section class="cheaper" aria-label="Cheaper ways" tabIndex={-1} ref={box}>
+      <h2 hidden={cheaper.length === 0}>Cheaper</h2>
+      <ul hidden={cheaper.length === 0}>{cheaper.map(row)}</ul>
       <button type="button" class="link" onClick={() => controller.send('openCheaperGuide', null)}>
         Guide: Make a list cheaper
       </button>

@@ -78,8 +78,7 @@ function Figures({ state, controller, run }: ViewProps & { readonly run: Run }):
   const { counting, tab, detailsOpen } = state;
   const source = sourceText(run, state);
   const explain = (): void => {
-    store.dispatch({ type: 'tab', tab: 'explain' });
-    document.getElementById('why-run')?.setAttribute('open', '');
+    store.dispatch({ type: 'why' });
     // The button is hidden while Explain is open.
     focusById('tab-explain');
   };

@@ -81,3 +81,9 @@ describe('the chart', () => {
     expect(sizesText([page(0, { keys: 10 }), page(0, { keys: 20 })])).toBe('10 → 20');
   });
 });
+
+it('labels fewer bars if the sizes of a pinned run need more room', () => {
+  const pages = Array.from({ length: 25 }, () => page(100));
+  expect(layoutChart(pages, 800, 6400).middle).toBeUndefined();
+  expect(layoutChart(pages, 800, 6400, doubling(100, 7)).middle).toMatchObject({ count: 16 });
+});

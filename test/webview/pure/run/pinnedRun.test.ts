@@ -50,6 +50,11 @@ describe('a pinned run', () => {
     expect(drawing?.pinned?.map(({ keys }) => keys)).toEqual([100, 200, 400, 800]);
   });
 
+  it('says that its requests went to the API server, if they did', () => {
+    expect(figureTexts(figuresOf(doubled(3)))[0]).toBe('1 request to the API server');
+    expect(figureTexts(figuresOf(onEtcd()))[0]).toBe('7 requests');
+  });
+
   it("says that an API server's requests and bytes are not etcd's", () => {
     const [etcd, context] = [figuresOf(onEtcd()), figuresOf(doubled(7))];
     expect(cautions(etcd, context)).toEqual([

@@ -471,7 +471,15 @@ describe('the state', () => {
 
   it('is saved and restored without rows', () => {
     const saved = savedState(reduce(running, { type: 'tab', tab: 'token' }));
-    expect(Object.keys(saved)).toEqual(['query', 'tab', 'tokenText', 'details', 'run', 'pinned']);
+    expect(Object.keys(saved)).toEqual([
+      'query',
+      'tab',
+      'tokenText',
+      'details',
+      'run',
+      'pinned',
+      'isPinAutomatic',
+    ]);
     expect(initialState(saved)).toMatchObject({ tab: 'token', run: null });
   });
 

@@ -1,4 +1,4 @@
-/** What a reload keeps of the run and the pin. */
+/** What a reload keeps of the run and the pin, and when a pin ends. */
 import { describe, expect, it } from 'vitest';
 import { defaultQuery } from '#protocol/model';
 import type { ListDone, ListEvent, ListQuery } from '#protocol/model';
@@ -14,7 +14,7 @@ import { runDetails } from '../../../../webview/panel/run/runDetails';
 import { afterDone, afterEvents } from '../../../../webview/panel/run/runEvents';
 import { MAX_SAVED_RUN_LENGTH, savedRun } from '../../../../webview/panel/run/savedRun';
 import { readSaved, savedState } from '../../../../webview/panel/savedState';
-import { initialState } from '../../../../webview/panel/state';
+import { initialState, reduce } from '../../../../webview/panel/state';
 import { sentenceOf } from '../../../../webview/panel/run/totalsText';
 import { whyRun } from '../../../../webview/panel/run/whyRun';
 import * as data from '../../support/data';
@@ -73,6 +73,52 @@ const shown = (run: Run) => ({
   why: whyRun(run),
   chart: chartContent(run)?.summary,
   figures: figureTexts(figuresOf(run)),
+});
+
+describe('a pin', () => {
+  const compared = reduce(stateOf(doubling), { type: 'pinToCompare' });
+  const own = reduce(stateOf(doubling), { type: 'pin', isOn: true });
+  const resources = [
+    { name: 'pods.metrics.k8s.io', kind: 'PodMetrics', namespaced: true, stored: false },
+    { name: 'pods', kind: 'Pod', shortNames: ['po'], namespaced: true, stored: true },
+  ];
+  const pinAfter = (state: PanelState, change: Partial<ListQuery>) =>
+    reduce(
+      { ...state, resources },
+      {
+        type: 'run',
+        cause: 'fresh',
+        continueToken: '',
+        listId: 'b',
+        at,
+        follow: false,
+        query: { ...query, ...change },
+      },
+    ).pinned;
+
+  it.each(['events', 'pods.metrics.k8s.io'])('of Compare ends with a run of %s', (resource) => {
+    expect(pinAfter(compared, { resource })).toBeNull();
+    expect(pinAfter(reload(compared), { resource })).toBeNull();
+    const { entry } = savedRun(ran([], data.done(), { resource }))!;
+    expect(reduce(compared, { type: 'past', entry }).pinned).toBeNull();
+  });
+
+  it.each([{ namespace: 'web' }, { limit: '5' }, { resource: 'po' }, { resource: 'Pod ' }])(
+    'of Compare stays for a run with %j',
+    (change) => {
+      expect(pinAfter(compared, change)).toMatchObject({ keys: 12_700 });
+    },
+  );
+
+  it.each([
+    ['the user made it', own],
+    ['the user made it before Compare', reduce(own, { type: 'pinToCompare' })],
+    ['the user made it after Compare', reduce(compared, { type: 'pin', isOn: true })],
+    ['the user made it before a reload', reload(own)],
+    ['an earlier release stored it', open({ query, tokenText: '', pinned: savedRun(doubling) })],
+  ])('stays for another resource if %s', (_, state) => {
+    expect(pinAfter(state, { resource: 'events' })).toMatchObject({ keys: 12_700 });
+  });
 });
 
 describe('a reload', () => {
