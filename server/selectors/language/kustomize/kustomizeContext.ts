@@ -1,6 +1,6 @@
 /** Finds the kustomizations that build a file, and leaves out the diagnostics that they make wrong. */
 import { readdir, realpath } from 'node:fs/promises';
-import { dirname, join, parse } from 'node:path';
+import { basename, dirname, join, parse } from 'node:path';
 import { decodeText } from '#common/decodedText';
 import { readAtOnce, SKIPPED_FOLDERS } from '#common/manifestFiles';
 import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
@@ -29,7 +29,7 @@ export const MAX_FOLDERS = 2_000;
 
 interface Folder {
   readonly folders: readonly string[];
-  readonly kustomizations: readonly (readonly [path: string, summary: FileSummary])[];
+  readonly kustomizations: readonly string[];
 }
 
 type Analysis = Pick<DocumentAnalysis, 'diagnostics' | 'omitted' | 'buildFolders'>;
@@ -121,6 +121,7 @@ function addsLabel({ labels }: Changes, { label, isSelector }: Omission): boolea
 /** Searches the disk only for what the index does not explain, and reads each folder once. */
 export class KustomizeContext {
   private readonly folders = new Map<string, Promise<Folder>>();
+  private readonly summaries = new Map<string, Promise<FileSummary | undefined>>();
   private readonly charts = new Map<string, Promise<boolean>>();
   /** The last result of `overlaysNear`, which costs a pass over the whole index. */
   private near: { base: Overlays; key: string; all: Overlays } | undefined;
@@ -150,7 +151,10 @@ export class KustomizeContext {
     for (const path of new Map(paths.map((each) => [dirname(each), each])).values()) {
       const found = (await this.foldersNear(path)).flatMap((each) => each.kustomizations);
       // The index has the unsaved edits.
-      for (const [at, summary] of found) if (!overlays.at(at)) more.set(at, { summary });
+      for (const at of found.filter((each) => !overlays.at(each))) {
+        const summary = await this.summarize(at);
+        if (summary !== undefined) more.set(at, { summary });
+      }
     }
     if (more.size === 0) return overlays;
     // The index does not know which files these kustomizations use.
@@ -171,7 +175,7 @@ export class KustomizeContext {
     const folders = new Set([top]);
     for (const folder of folders) {
       if (folders.size > MAX_FOLDERS || (await this.realPath(folder, top)) === undefined) continue;
-      const overlay = (await this.read(folder)).kustomizations[0]?.[1].overlay;
+      const overlay = (await this.kustomizationIn(folder))?.[1].overlay;
       if (overlay?.hasCharts === true) return true;
       for (const each of overlay?.resources ?? []) folders.add(each);
     }
@@ -209,7 +213,7 @@ export class KustomizeContext {
         yield UNKNOWN_KIND;
         return;
       }
-      const [at = resource, saved] = (await this.read(resource)).kustomizations[0] ?? [];
+      const [at = resource, saved] = (await this.kustomizationIn(resource)) ?? [];
       const { overlay, objects } = index.summaryOf(at) ?? saved ?? {};
       if (overlay === undefined)
         yield* objects?.length ? objects.map(({ kind }) => kind) : kindsInFile(real);
@@ -247,7 +251,25 @@ export class KustomizeContext {
 
   private read(folder: string): Promise<Folder> {
     this.signal.throwIfAborted();
-    return cached(this.folders, folder, () => readFolder(folder, this.signal));
+    return cached(this.folders, folder, () => readFolder(folder));
+  }
+
+  private async kustomizationIn(folder: string): Promise<[string, FileSummary] | undefined> {
+    for (const path of (await this.read(folder)).kustomizations) {
+      const summary = await this.summarize(path);
+      if (summary !== undefined) return [path, summary];
+    }
+    return undefined;
+  }
+
+  /** Parses a saved kustomization. Undefined if it cannot be read. */
+  private summarize(path: string): Promise<FileSummary | undefined> {
+    this.signal.throwIfAborted();
+    return cached(this.summaries, path, async () => {
+      const bytes = await readSmallFile(path, { signal: this.signal }).catch(() => undefined);
+      const place = { fileName: basename(path), folder: dirname(path) };
+      return bytes && summarizeFile(decodeText(bytes), place, []);
+    });
   }
 }
 
@@ -265,20 +287,15 @@ function kindsInFile(path: string): string[] {
   return kinds.length > 0 ? kinds : [UNKNOWN_KIND];
 }
 
-/** Reads a folder's kustomizations and lists its subfolders. Follows no links, and skips what cannot be read. */
-async function readFolder(folder: string, signal: AbortSignal): Promise<Folder> {
+/** Lists a folder's kustomizations and subfolders. Follows no links, and skips what cannot be read. */
+async function readFolder(folder: string): Promise<Folder> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  const kustomizations: [string, FileSummary][] = [];
-  for (const { name } of entries.filter((each) => each.isFile() && isKustomization(each.name))) {
-    const path = join(folder, name);
-    const bytes = await readSmallFile(path, { signal }).catch(() => undefined);
-    const summary = bytes && summarizeFile(decodeText(bytes), { fileName: name, folder }, []);
-    if (summary !== undefined) kustomizations.push([path, summary]);
-  }
   return {
     folders: entries
       .filter((entry) => entry.isDirectory() && !SKIPPED_FOLDERS.has(entry.name))
       .map(({ name }) => join(folder, name)),
-    kustomizations,
+    kustomizations: entries
+      .filter((entry) => entry.isFile() && isKustomization(entry.name))
+      .map(({ name }) => join(folder, name)),
   };
 }

@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { parseKustomization } from '#selectors/language/kustomize/kustomization';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
+import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
 import { write } from '../../../../support/overlayTrees';
 import { analyseYaml, marks } from './support';
 
@@ -194,4 +195,23 @@ it('joins the index with outer kustomizations once, until either differs', async
     each.set(join(root, name), { objects: [], editedKeys: ['app'] });
     expect((await near(name, each)).files.has(join(root, name))).toBe(true);
   }
+});
+
+it('reads a saved kustomization only when the index lacks it, and only once', async () => {
+  const fileName = 'kustomization.yaml';
+  const folder = write({ '.git': '', [fileName]: 'namespace: first' });
+  const [context, index, path] = [
+    new KustomizeContext(),
+    new ObjectIndex(),
+    join(folder, fileName),
+  ];
+  const namespace = async () => (await context.overlaysNear([path], index)).at(path)?.namespace;
+  index.set(path, summarizeFile('namespace: unsaved', { fileName, folder }, []));
+  expect(await namespace()).toBe('unsaved');
+  index.set(path, undefined);
+  writeFileSync(path, 'namespace: second');
+  expect(await namespace()).toBe('second');
+  writeFileSync(path, 'namespace: third');
+  const other = await context.overlaysNear([path], new ObjectIndex());
+  expect(other.at(path)?.namespace).toBe('second');
 });
