@@ -224,12 +224,19 @@ describe.skipIf(noBrowser)('the grid', () => {
       'Show owner',
       'Copy name',
       'Copy row with headers',
+      'Copy as kubectl',
+      'Copy as kubectl --raw',
       'Filter by app=nginx',
       'Filter by tier=web',
       'Filter by pod-template-hash=5d59d67564',
     ]);
-    await items.filter({ hasText: /^Copy name$/ }).click();
-    await expect.poll(copied).toEqual(['nginx-000000']);
+    await items.filter({ hasText: /^Copy as kubectl$/ }).click();
+    await expect.poll(copied).toEqual([data.commands.kubectl]);
+    expect(panel.host.called('commands')[0]).toMatchObject({
+      namespace: 'web',
+      fieldSelector: 'metadata.name=nginx-000000',
+      named: true,
+    });
     await panel.page.keyboard.press('Shift+ArrowDown');
     await panel.page.keyboard.press('Shift+F10');
     await items.filter({ hasText: 'Copy 2 names' }).click();
