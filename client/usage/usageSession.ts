@@ -138,13 +138,10 @@ export class UsageSession extends ReportSession<UsageReport> {
       // The page opens the blamed row by itself, and a reload must not read a cluster.
       if (this.outdatedBy === 'reload' && isInside(this.report?.blamed, list))
         throw refused('Refresh the page to read these objects.');
-      const handle = await this.setup.connections.ensureOpen(this.source, token);
+      const { lsp, connections } = this.setup;
+      const handle = await connections.ensureOpen(this.source, token);
       const params = { runId: randomUUID(), isExact: this.isExact, scope: list, wholeBytes };
-      const { objects } = await this.setup.lsp.request(
-        'etcdList/usage',
-        { ...params, handle },
-        token,
-      );
+      const { objects } = await lsp.request('etcdList/usage', { ...params, handle }, token);
       row = { list, objects };
     } catch (error) {
       row = { list, objects: [], failure: failureOfRequest(error).sentence };

@@ -145,7 +145,9 @@ export async function contextIdentity(
   };
   const { fields, path = context.path } = users.get(names.output.user) ?? {};
   const files = CREDENTIAL_FILES.map((key) => textAt(fields as JsonValue, key)).filter(Boolean);
-  const stored = [fields, ...(await Promise.all(files.map((file) => read(path, file))))];
+  // kubectl sorts the fields and adds their defaults whenever it writes the file.
+  const user = v.is(UserFields, fields) ? v.parse(UserFields, fields) : fields;
+  const stored = [user, ...(await Promise.all(files.map((file) => read(path, file))))];
   return {
     cluster,
     // Read the content: a cluster that is made again writes its new CA to the same path.

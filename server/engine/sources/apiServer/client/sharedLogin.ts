@@ -4,7 +4,7 @@ import type { Clock } from '#common/clock';
 import { SharedWork, type Call, type StartedPrograms } from './call';
 import type { ContextSettings } from './contextSettings';
 import type { Deadline } from './deadline';
-import { KubeconfigGoneError } from './errors';
+import { KubeconfigChangedError, KubeconfigGoneError } from './errors';
 import type { KubectlOptions } from './kubectl';
 import { logIn, sameCredentials, type Login } from './login';
 import { LoginWait, type ShowLogin } from './loginWait';
@@ -37,6 +37,8 @@ export class SharedLogin {
   private readonly deadlines = new Set<Deadline>();
   /** Whether the latest plugin has printed a message, such as a device code. */
   private hasMessage = false;
+  /** The kubeconfig last named another cluster or user, whose token may now be in our token file. */
+  private isOutdated = false;
 
   constructor(
     private settings: ContextSettings,
@@ -102,9 +104,11 @@ export class SharedLogin {
     this.failure = undefined;
     this.hasMessage = false;
     this.settings = await this.readSettings(options).catch((error: unknown) => {
-      if (error instanceof KubeconfigGoneError) return this.settings;
+      if (error instanceof KubeconfigGoneError && !this.isOutdated) return this.settings;
+      this.isOutdated ||= error instanceof KubeconfigChangedError;
       throw error;
     });
+    this.isOutdated = false;
     const wait = new LoginWait(showLogin, () => {
       if (this.options.limitsLogin === true) return;
       this.hasMessage = true;

@@ -1031,6 +1031,7 @@ describe('over TLS', () => {
       const { url, change, read } = await startForbidden({ exec });
       for (const edit of [
         () => change({ exec }),
+        () => change({ exec: { provideClusterInfo: false, env: null, ...exec } }),
         () => change({ tokenFile: 'missing' }),
         () => change({ tokenFile: write('empty', '') }),
         () => change(renewed, `${url}/other`),
@@ -1067,6 +1068,27 @@ describe('over TLS', () => {
       clock.ms += 60_000;
       await expect(get()).rejects.toThrow(KubeconfigChangedError);
       expect(sent()).toEqual(['Bearer new']);
+    });
+
+    it('does not return to its last settings if the file of another cluster is removed', async () => {
+      const user = { tokenFile: write('token', 'new') };
+      const { url, file, change, sent } = await start(user);
+      const clock = manualClock();
+      const get = open({ clock });
+      await get();
+      write('token', 'other');
+      change(user, { server: `${url}/other` });
+      clock.ms += 60_000;
+      await expect(get()).rejects.toThrow('another cluster');
+      rmSync(file);
+      await expect(get()).rejects.toThrow('missing or empty');
+      expect(sent()).toEqual(['Bearer new']);
+      write('token', 'new');
+      change(user);
+      await get();
+      rmSync(file);
+      clock.ms += 60_000;
+      expect(await get()).toBe('ok');
     });
 
     it('keeps the name and namespace, also for a later client', async () => {
