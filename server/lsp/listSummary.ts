@@ -82,7 +82,7 @@ function lookAheadText(cost: RequestCost | undefined, { known }: EstimateBasis):
   const { matches } = known;
   if (cost?.way !== 'watchCache' || !cost.scanned || matches?.kind !== 'run') return '';
   const extra = cost.scanned.likely - (matches.checkpoints.at(-1)?.keys ?? 0);
-  if (extra < 1 || extra > (cost.requests?.likely ?? 1)) return '';
+  if (cost.otherwise || extra < 1 || extra > (cost.requests?.likely ?? 1)) return '';
   return `After a full page the cache looks at the next object, so it scans ${thousands(extra)} more than this run checked.`;
 }
 

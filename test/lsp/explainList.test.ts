@@ -150,7 +150,8 @@ it('bases the answer on a run, for one page or for all', async () => {
     /it scans 19,902 Pods and sends 200\. .*so it scans 1 more than this run checked\. Based on this run: 20,000 keys of /,
   );
   expect(await answer('500', false)).not.toContain('more than this run checked');
-  expect(await answer('50', true)).toMatch(/: over ~?\d pages it scans /);
+  expect(await answer('50', true)).toMatch(/: over ~?\d pages it sends /);
+  expect(await answer('50', true)).not.toContain('scans');
 });
 
 it('leaves the advice on missing counts to the panel', async () => {

@@ -12,6 +12,8 @@ export interface SampleRequest extends Filters {
   readonly isCached: boolean;
   /** The limit of the list to estimate; 0 if it does not matter where the matches are. */
   readonly limit: number;
+  /** The most matches that the list sends; undefined if their size does not matter. */
+  readonly maxSent?: number | undefined;
   /** Mean stored size, if the server's metrics have it. */
   readonly storedBytes: number | undefined;
 }
@@ -40,6 +42,8 @@ export interface ServedSample {
   readonly sizes: readonly SizedPlace[];
   /** Undefined without a selector, and if finding out would cost too much. */
   readonly matches: ServedMatches | undefined;
+  /** How many matches the list sends, and the sizes of some. Undefined if they were not measured. */
+  readonly sent: Pick<ServedSample, 'keys' | 'sizes'> | undefined;
   /** Positions of the matches, from 1; only if the metadata of all objects was read. */
   readonly at: readonly number[] | undefined;
   /** Set if all matches were read, and they are in one namespace. */

@@ -125,7 +125,7 @@ const isEtcd = (way: ServingWay | undefined): boolean => way?.startsWith('etcd')
 export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
   if (plan.asked.unknown?.some((name) => name !== 'resourceVersion')) return '';
   if (cost.kind === 'watch') return ': it sends only later changes';
-  const { way, laterWay, requests, scanned, sent } = cost;
+  const { way, laterWay, requests, scanned, sent, otherwise } = cost;
   const { bound, keys } = etcdFigures(cost);
   const rules = describeWork(plan);
   const objects = (figure: Figure): string => objectsText(figure, plan.asked.resource);
@@ -134,7 +134,7 @@ export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
     way === 'watchCache' && (scanned ? `scans ${objects(scanned)}` : rules.scans),
     readsEtcd && (keys ? `reads ${bound}${countText(keys, 'key')}` : rules.reads),
   ].filter(Boolean);
-  const isNamed = scanned !== undefined && !readsEtcd;
+  const isNamed = scanned !== undefined && !readsEtcd && !otherwise;
   const count = sent.objects && (isNamed ? numberText : objects)(sent.objects);
   const sends =
     cost.kind === 'deleteCollection'
@@ -145,6 +145,8 @@ export function servedWorkText(plan: CostedPlan, cost: RequestCost): string {
     requests && (requests.likely > 1 || requests.doubt)
       ? `over ${countText(requests, 'page')} `
       : '';
+  // Only the server knows whether its cache has the snapshot, which decides what it reads.
+  if (otherwise) return `: ${pages}it ${sends}`;
   return `: ${pages}it ${reads.join(', ')} and ${sends}`;
 }
 

@@ -18,10 +18,14 @@ export function findBasis(
   stored: StoredKeys | undefined,
 ): EstimateBasis {
   const ofFacts = asked ? countedBasis(asked, facts) : { known: {}, text: '' };
-  if (stored === undefined) return ofFacts;
+  const text = stored ? sourceText(stored, asked) : ofFacts.text;
   // The user's figures may be for another cluster.
-  const base = stored.source.kind === 'given' ? {} : ofFacts.known;
-  return { known: { ...base, ...stored }, text: sourceText(stored, asked) };
+  if (stored?.source.kind === 'given') return { known: stored, text };
+  const known = { ...ofFacts.known, ...stored };
+  if (!asked?.labelSelector && !asked?.fieldSelector) return { known, text };
+  const origin = facts.stored.get(requestedResourceOf(asked).name)?.origin;
+  const isContext = stored?.source.kind === 'served' || origin?.kind === 'context';
+  return { known: isContext ? { matchSizes: 'unknown', ...known } : known, text };
 }
 
 function countedBasis(asked: ExplainRequest, { stored }: ServerFacts): EstimateBasis {

@@ -8,9 +8,10 @@ import type { ListRequest } from '#engine/lists/request';
 import type { SampleRequest, ServedSample, SizedPlace } from '#engine/lists/servedSample';
 import type { ListTarget } from '#engine/lists/targets/target';
 import { planRequest, type CostedPlan } from '#explain/cost/plan';
+import { stopsAtLimit } from '#explain/cost/rules';
 import { contradictionOf } from '#explain/ways/contradiction';
 import { isGiven } from '#explain/facts/origin';
-import type { Matches, StoredKeys } from '#explain/cost/estimateModel';
+import type { Matches, SampledSizes, StoredKeys } from '#explain/cost/estimateModel';
 import { indexedKeys } from './estimateSample';
 import { meanOf } from '#explain/cost/estimateShare';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
@@ -83,7 +84,8 @@ async function measureServed(
   const target = await source.findTarget(written, options);
   const asked = withTarget(written, target);
   if (asked.servedBy === 'otherServer') return { asked };
-  if (planRequest(asked, facts) === undefined) return undefined;
+  const plan = planRequest(asked, facts)?.likely;
+  if (plan === undefined) return undefined;
   const latest = planRequest({ ...asked, ...LATEST_PAGE }, facts)?.likely;
   if (latest === undefined || !latest.list.narrowed.recursive) return { asked, stored: ONE_KEY };
   const continueToken = asked.from.kind === 'token' ? asked.from.token : '';
@@ -93,6 +95,7 @@ async function measureServed(
   // In etcd, we count matches only in a range that is small anyway. So they can change a size
   // check only if the cache counts them, and a resourceVersion sends the list itself to etcd.
   const skipsMatches = options.isSizeCheck && !(isCached && asked.resourceVersion !== '');
+  const maxSent = stopsAtLimit(plan) && asked.from.kind !== 'tokenOf' ? plan.limit : Infinity;
   const sample = await source.sampleServed?.(
     {
       target,
@@ -103,6 +106,7 @@ async function measureServed(
       continueToken,
       // Another query's token is not known yet, so the places of the matches would not help.
       limit: asked.from.kind === 'tokenOf' ? 0 : Number(asked.limit),
+      maxSent: options.isSizeCheck ? undefined : maxSent,
       isCached,
       storedBytes: bytes === undefined || keys === 0 ? undefined : bytes / keys,
     },
@@ -137,24 +141,26 @@ const LATEST_PAGE = {
 function servedKeys(sample: ServedSample, resource: string): StoredKeys {
   const { keys, resourceKeys, sizes, matches, revision, cost, sparedSecrets } = sample;
   const objects = sizes.reduce((sum, place) => sum + place.objects, 0);
-  const metadata = sizes.map((place) => ({ ...place, bytes: place.metadataBytes }));
-  const isAll = objects >= keys;
   // We read only one Secret, which says nothing about the size of the others.
-  const isOneOfMany = resource === 'secrets' && objects === 1 && !isAll;
+  const isOneOfMany = resource === 'secrets' && objects === 1 && keys > 1;
   const isSized = objects > 0 && !isOneOfMany;
   return {
     keys,
     ...(resourceKeys !== undefined && { resourceKeys }),
     ...(sample.namespaceOfMatches && { namespaceOfMatches: sample.namespaceOfMatches }),
-    ...(isSized && {
-      jsonBytes: meanSize(sizes, isAll),
-      metadataBytes: meanSize(metadata, isAll),
-    }),
+    ...(isSized && meanSizes(sample)),
+    ...(sample.sent && { matchSizes: meanSizes(sample.sent) }),
     ...(isOneOfMany && { oneSecretBytes: meanOf(sizes).likely }),
     ...(revision > 0n && { revision: String(revision) }),
     matches: servedMatches(sample),
     source: { kind: 'served', objects, matches, cost, sparedSecrets },
   };
+}
+
+function meanSizes({ keys, sizes }: Pick<ServedSample, 'keys' | 'sizes'>): SampledSizes {
+  const isAll = sizes.reduce((sum, place) => sum + place.objects, 0) >= keys;
+  const metadata = sizes.map((place) => ({ ...place, bytes: place.metadataBytes }));
+  return { keys, jsonBytes: meanSize(sizes, isAll), metadataBytes: meanSize(metadata, isAll) };
 }
 
 function servedMatches({ keys, matches, at }: ServedSample): Matches {

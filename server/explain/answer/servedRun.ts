@@ -33,13 +33,15 @@ export function servedBasis(
   const isStale = shown === undefined && (before.known.keys ?? resourceKeys / namespaces) < seen;
   const keys = isStale ? undefined : (shown ?? before.known.keys);
   const matches = keys === undefined ? undefined : matchesOf(run, keys, before.known.matches);
+  const jsonBytes = exactly(returned > 0 ? bytes / returned : 0);
   const known: KnownObjects = {
     ...before.known,
     keys,
     matches,
     ...((isStale || resourceKeys < seen) && { resourceKeys: undefined }),
     ...(asked.namespace === '' && { resourceKeys: keys }),
-    ...(returned > 0 && { jsonBytes: exactly(bytes / returned) }),
+    ...(returned > 0 && { jsonBytes }),
+    ...(before.known.matchSizes && { matchSizes: { keys: returned, jsonBytes } }),
   };
   // After Next page, the run is neither the first page nor all of them.
   const isWholeRequest = requests === 1 || run.continue === '';

@@ -17,7 +17,7 @@ import { estimateCost } from './estimateCost';
 import { resourceKeysOf } from './knownWork';
 import type { CheaperWay, Format, KnownObjects, RequestCost } from './model';
 import { hidesOptions, isWatch, planRequest, type CostedPlan } from './plan';
-import { sizesOf } from './sizes';
+import { sentSizes, sizesOf } from './sizes';
 
 /** The request that the others are compared with. */
 interface Baseline {
@@ -200,7 +200,9 @@ function resourceVersion0(from: Baseline): CheaperWay | undefined {
 function bytesPerMatch({ list, isFiltered }: CostedPlan, known: KnownObjects): number | undefined {
   // The mean of all Secrets says little about those of a selector, such as Helm's large ones.
   const isSized = list.resource.name !== 'secrets' || !isFiltered || known.jsonBytes;
-  return isSized ? sizesOf(list.resource, known).json?.high : undefined;
+  const [read, sent] = [sizesOf(list.resource, known).json, sentSizes(list.resource, known).json];
+  // A larger limit also enlarges etcd's pages, which hold the other objects too.
+  return isSized && read && sent ? Math.max(read.high, sent.high) : undefined;
 }
 
 function largerPages({ plan, known }: Baseline): CheaperWay | undefined {

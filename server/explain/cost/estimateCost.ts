@@ -9,7 +9,7 @@ import type { CostFigures, KnownObjects, RequestCost, SentCost } from './model';
 import { hidesOptions, requestKind, planRequest, type CostedPlan } from './plan';
 import { describeCosts, describeUnknownCosts } from './rules';
 import { estimateSeats, type SeatInputs } from './seats';
-import { sizesOf, type Sizes } from './sizes';
+import { sentSizes, sizesOf, type Sizes } from './sizes';
 
 export function estimateCost(
   asked: ExplainRequest,
@@ -60,7 +60,7 @@ function price(plan: CostedPlan, known: KnownObjects): RequestCost {
     ...sumSeats(plan, inputs, seats, requests),
     etcd: etcdCost(plan, work, sizes),
     ...onlyKnown({ largestReply: times(work.replyKeys, sizes.stored) }),
-    sent: sentCost(plan, work.returned, requests, sizes),
+    sent: sentCost(plan, work.returned, requests, sentSizes(plan.list.resource, known)),
     rules: describeCosts(plan, rule),
     isWorstCase: work.isWorstCase,
     isPartial: work.isPartial,

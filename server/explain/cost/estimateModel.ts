@@ -27,6 +27,8 @@ export type Matches =
   /** Every object was read: the positions of the matches, from 1. */
   | { readonly kind: 'known'; readonly at: readonly number[] };
 
+export type SampledSizes = Pick<StoredKeys, 'keys' | 'jsonBytes' | 'metadataBytes'>;
+
 /** What is known beyond the list's own keys. The cost model uses whatever is there. */
 export interface ResourceFacts {
   /** Objects of the resource in all namespaces. Seats depend on it. */
@@ -39,6 +41,8 @@ export interface ResourceFacts {
   readonly jsonBytes?: Figure | undefined;
   /** Measured mean size of an object as `PartialObjectMetadata`. */
   readonly metadataBytes?: Figure | undefined;
+  /** The sizes of the matches that the list sends. Only for a list with a selector, on a context. */
+  readonly matchSizes?: SampledSizes | 'unknown';
   /** The size as JSON of the only Secret that was read. No estimate rests on it. */
   readonly oneSecretBytes?: number;
   /** The cluster's namespaces and nodes, which give the size of an average one. */

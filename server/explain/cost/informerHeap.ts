@@ -6,7 +6,7 @@ import { exactly, type Figure } from '#common/text/estimatedFigure';
 import type { ListedResource } from '#explain/ways/parseRequest';
 import { onlyKnown, plus, times } from './figures';
 import type { KnownObjects, InformerHeap } from './model';
-import { sizesOf } from './sizes';
+import { sentSizes } from './sizes';
 
 /** An object needs `fixed` bytes, and `ratio` more for each byte of its size. */
 interface Fit {
@@ -36,7 +36,7 @@ export function estimateHeap(
   objects: Figure | undefined,
   isMetadataOnly = false,
 ): InformerHeap {
-  const { plain, json, metadata } = sizesOf(resource, known);
+  const { plain, json, metadata } = sentSizes(resource, known);
   const heap = (form: InformerHeap['form'], size: Figure | undefined, { fixed, ratio }: Fit) => {
     const bytesPerObject = times(plus(times(size, exactly(ratio)), exactly(fixed)), SPREAD);
     return { form, ...onlyKnown({ bytesPerObject, bytes: times(objects, bytesPerObject) }) };

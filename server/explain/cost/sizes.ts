@@ -39,6 +39,14 @@ export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
   };
 }
 
+/** The mean size of the objects that a list sends. `sizesOf` gives that of the objects that it reads. */
+export function sentSizes(resource: ListedResource, known: KnownObjects): Sizes {
+  const { matchSizes } = known;
+  if (matchSizes !== 'unknown') return sizesOf(resource, { ...known, ...matchSizes });
+  // These kinds hold any amount of data, so the other objects say nothing about the matches.
+  return sizesOf(resource, resource.isCustom || holdsData(resource.name) ? {} : known);
+}
+
 type MeanSizes = Pick<Sizes, 'plain' | 'json'>;
 
 /** A namespace with a smaller share of the objects is not described by their mean size. */

@@ -127,9 +127,9 @@ describe('a get without a resourceVersion', () => {
 it('scans each Pod once in a walk, and does not advise resourceVersion=0', async () => {
   const walk = ['explain', '--keys=2000', '--verbose', 'kubectl get pods -A'];
   const [newest, older] = [await run(...walk), await run(...walk, '--kubernetes-version=1.37')];
-  expect(newest).toContain('over 4 pages it scans 2,000 Pods');
+  expect(newest).toMatch(/API server +scans [^:]+: 2,000 objects/);
   expect(newest).not.toContain('With resourceVersion=0: saves');
-  expect(older).toContain('over 4 pages it scans 5,000 Pods');
+  expect(older).toMatch(/API server +scans [^:]+: 5,000 objects/);
   expect(older).toContain('With resourceVersion=0: saves');
 });
 

@@ -296,7 +296,7 @@ const EDITOR: Budget[] = [
     action: 'measure in the Explain tab',
     after: [connect],
     steps: [explain(WARNINGS, { measure: true })],
-    most: { requests: 6, refused: [1, 0, 0], keys: [1206, 1207, 1207] },
+    most: { requests: 9, refused: [1, 0, 0], keys: [1215, 1216, 1216] },
     shows: /35 keys/,
   },
   {
@@ -370,7 +370,7 @@ const EDITOR: Budget[] = [
     action: 'open an audit log',
     after: [connect],
     steps: [openAuditLog],
-    most: { requests: [3, 11, 11], refused: [2, 1, 0], metrics: 1 },
+    most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },
     shows: /(?=.*poller).*would list Secrets/,
   },
   {
@@ -431,7 +431,7 @@ const COMMANDS: Budget[] = [
   },
   {
     ...inTerminal('explain events -n shop --field-selector=type=Warning --limit=5'),
-    most: { requests: 8, refused: [2, 1, 0], metrics: 1, keys: [1206, 1207, 1207] },
+    most: { requests: 11, refused: [2, 1, 0], metrics: 1, keys: [1215, 1216, 1216] },
     shows: /35 keys/,
   },
   {
@@ -485,7 +485,7 @@ const COMMANDS: Budget[] = [
   },
   {
     ...inTerminal('audit audit.jsonl'),
-    most: { requests: [3, 11, 11], refused: [2, 1, 0], metrics: 1 },
+    most: { requests: [3, 12, 12], refused: [2, 1, 0], metrics: 1 },
     shows: /(?=.*poller).*would list Secrets/,
     isMain: true,
   },
@@ -504,7 +504,7 @@ const MCP_TOOLS: Budget[] = [
     steps: [
       tool('explain', { query: 'list events -n shop --field-selector=type=Warning --limit=5' }),
     ],
-    most: { requests: 8, refused: [2, 1, 0], metrics: 1, keys: [1206, 1207, 1207] },
+    most: { requests: 11, refused: [2, 1, 0], metrics: 1, keys: [1215, 1216, 1216] },
     shows: /35 keys/,
   },
   {

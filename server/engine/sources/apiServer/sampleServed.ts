@@ -21,6 +21,7 @@ import type { JsonValue } from '#engine/kube/decode/jsonValue';
 /** Full objects to read at each place in the key range, to measure their size. */
 const MAX_OBJECTS_PER_PLACE = 3;
 const MAX_EXTRA_PLACES = 5;
+const MAX_MATCH_PLACES = 3;
 /** Up to this many objects, one more list of metadata shows where the matches are. */
 const MAX_LOCATED_OBJECTS = 2000;
 /** Assumed if no object was read whole. */
@@ -30,8 +31,11 @@ const LATEST_REVISION = -1n;
 /** First letters of names, spread over the alphabet, at which a sample can start. */
 const LETTERS = 'bdfhkmprtw'.split('');
 
+type Items = readonly JsonValue[];
+type Found = Pick<ServedSample, 'matches' | 'at' | 'namespaceOfMatches'> & Pick<Page, 'items'>;
+
 interface Page {
-  readonly items: readonly JsonValue[];
+  readonly items: Items;
   readonly token: string;
   /** Undefined if the server does not say, as with a selector. */
   readonly remaining: number | undefined;
@@ -43,7 +47,8 @@ export class ServedSampler {
   private readonly get: GetPath;
   private readonly keyPrefix: Uint8Array;
   private readonly startToken: string;
-  private namespaces: Promise<string[]> | undefined;
+  /** Limits the reads of whole objects. */
+  private readonly budget: SampleBudget;
   private sparedSecrets = false;
 
   constructor(
@@ -54,6 +59,7 @@ export class ServedSampler {
     const { target, namespace, continueToken } = request;
     const { keyPrefix } = listForTarget(plainRequest(target.name, namespace, 1n), target);
     this.keyPrefix = keyPrefix;
+    this.budget = new SampleBudget(byteBudget);
     // The list's own revision may have expired.
     this.startToken =
       continueToken &&
@@ -78,26 +84,21 @@ export class ServedSampler {
       (needsSizes ? undefined : await this.unlessSpared(this.readPage({}, true))) ??
       (await this.readPage({ limit: isSecret ? 1n : BigInt(MAX_OBJECTS_PER_PLACE) }, false));
     const keys = countObjects(first);
-    const later = isSecret || first.token === '' ? [] : await this.readExtraPlaces(first);
-    const sizes = needsSizes ? measureSizes([first, ...later]) : [];
+    const { revision } = first;
+    // Neighbours have similar sizes, so a few more objects come from other parts of the range.
+    const starts = isSecret || first.token === '' ? [] : await this.startPrefixes();
+    const later = await this.readPlaces(pickEvenly(starts, MAX_EXTRA_PLACES), revision);
+    const places = needsSizes ? [first.items, ...later] : [];
+    const sizes = measureSizes(places);
     const isAll = namespace === '' && this.startToken === '';
     const resourceKeys = isAll ? keys : await this.unlessSpared(this.countAll());
     const isFiltered = activeFilters(this.request).length > 0 && keys > 0;
     const found = isFiltered ? await this.unlessSpared(this.findMatches(keys, sizes)) : undefined;
-    const { matches, at, namespaceOfMatches } = found ?? {};
+    const { items, matches, at, namespaceOfMatches } = found ?? {};
+    const sent = items && (await this.measureSent(items, places, revision));
     const { cost, sparedSecrets } = this;
-    const { revision } = first;
-    return {
-      keys,
-      resourceKeys,
-      sizes,
-      matches,
-      at,
-      namespaceOfMatches,
-      revision,
-      cost,
-      sparedSecrets,
-    };
+    const selected = { matches, at, namespaceOfMatches, sent };
+    return { keys, resourceKeys, sizes, ...selected, revision, cost, sparedSecrets };
   }
 
   /** Undefined if the list was not sent, because it would have fetched whole Secrets. */
@@ -124,9 +125,11 @@ export class ServedSampler {
   private async readPage(overrides: Partial<ListRequest>, isMetadata: boolean): Promise<Page> {
     const get = isMetadata ? metadataOnlyRead(this.get) : this.get;
     const request = this.listRequest(overrides);
+    const bytesBefore = this.cost.bytes;
     const reply = await getJson(get, requestPath(this.request.target, request));
     const { token, remaining } = readPageEnd(reply);
     const items = listAt(reply, 'items');
+    if (!isMetadata) this.budget.spend(this.cost.bytes - bytesBefore, items.length);
     if (isShortPage(items.length, request.limit, token)) throw new ClusterError(SHORT_PAGE);
     const count = token === '' ? 0n : remaining;
     return {
@@ -149,34 +152,44 @@ export class ServedSampler {
   private async startPrefixes(): Promise<readonly string[]> {
     const { target, namespace } = this.request;
     if (!target.namespaced || namespace !== '') return LETTERS;
-    const names = await (this.namespaces ??= readNamespaces(this.get));
+    const names = await readNamespaces(this.get);
     return names.length === 0 ? LETTERS : names.toSorted();
   }
 
-  /** Neighbours have similar sizes, so a few more objects come from other parts of the range. */
-  private async readExtraPlaces(first: Page): Promise<Page[]> {
-    const { keyPrefix } = this;
-    const prefixes = await this.startPrefixes();
-    const count = Math.min(MAX_EXTRA_PLACES, prefixes.length);
-    const budget = new SampleBudget(this.byteBudget);
-    const pages: Page[] = [];
-    for (let i = 0, spent = 0, last = first; i < count; i++) {
-      budget.spend(this.cost.bytes - spent, last.items.length);
-      spent = this.cost.bytes;
-      if (budget.isUsedUp || last.token === '' || first.revision === 0n) break;
-      const start = utf8(prefixes[Math.floor(((i + 0.5) * prefixes.length) / count)] ?? '');
-      const continueToken = encodeContinue(
-        concatBytes(keyPrefix, start),
-        keyPrefix,
-        first.revision,
-      );
-      last = await this.readPage(
-        { limit: BigInt(budget.pageSize(MAX_OBJECTS_PER_PLACE)), continueToken },
-        false,
-      );
-      pages.push(last);
+  /** Reads a few whole objects from each of `starts`, which are sorted keys without the list's prefix. */
+  private async readPlaces(starts: readonly string[], revision: bigint): Promise<Items[]> {
+    const { keyPrefix, budget } = this;
+    const places: Items[] = [];
+    for (const start of starts) {
+      if (budget.isUsedUp || revision === 0n) break;
+      const key = concatBytes(keyPrefix, utf8(start));
+      const continueToken = encodeContinue(key, keyPrefix, revision);
+      const limit = BigInt(budget.pageSize(MAX_OBJECTS_PER_PLACE));
+      const { items, token } = await this.readPage({ limit, continueToken }, false);
+      places.push(items);
+      if (token === '') break;
     }
-    return pages;
+    return places;
+  }
+
+  /** Measures the matches that the list sends, which may be far larger than the others in `places`. */
+  private async measureSent(
+    matches: Items,
+    places: readonly Items[],
+    revision: bigint,
+  ): Promise<ServedSample['sent']> {
+    const { target, namespace, maxSent } = this.request;
+    if (maxSent === undefined) return undefined;
+    const keyOf = target.namespaced && namespace === '' ? objectId : objectName;
+    const sent = new Set(matches.slice(0, maxSent).map(keyOf));
+    const read = new Set(places.flat().map(keyOf));
+    const unread = [...sent].filter((key) => !read.has(key));
+    if (target.name === 'secrets' && unread.length > 0) return undefined;
+    // These lists have no selector, which could make etcd send the whole range again.
+    const more = await this.readPlaces(pickEvenly(unread, MAX_MATCH_PLACES), revision);
+    const own = [...places, ...more].map((items) => items.filter((item) => sent.has(keyOf(item))));
+    const sizes = measureSizes(own);
+    return sizes.length === 0 && sent.size > 0 ? undefined : { keys: sent.size, sizes };
   }
 
   /**
@@ -186,7 +199,7 @@ export class ServedSampler {
   private async findMatches(
     keys: number,
     sizes: readonly SizedPlace[],
-  ): Promise<Pick<ServedSample, 'matches' | 'at' | 'namespaceOfMatches'> | undefined> {
+  ): Promise<Found | undefined> {
     const { isCached, storedBytes = 0 } = this.request;
     const fromEtcd = new SampleBudget(this.byteBudget);
     const sent = new SampleBudget(this.byteBudget, MAX_METADATA_BYTES);
@@ -208,6 +221,7 @@ export class ServedSampler {
     // A list that its matches cannot fill reads the whole range, wherever they are.
     const canFill = this.request.limit > 0 && this.request.limit <= matched;
     return {
+      items,
       matches: { by: 'server', objects: Math.max(keys, matched), matched, places: 1 },
       namespaceOfMatches: sharedNamespace(
         items.map((item) => textAt(item, 'metadata', 'namespace')),
@@ -217,7 +231,7 @@ export class ServedSampler {
   }
 
   /** The positions of the matches among all objects, from 1. Undefined if objects came or went between our lists. */
-  private async locate(matches: readonly JsonValue[], keys: number): Promise<number[] | undefined> {
+  private async locate(matches: Items, keys: number): Promise<number[] | undefined> {
     const { items, token } = await this.readPage({ limit: BigInt(keys) }, true);
     const ids = new Set(matches.map(objectId));
     const at = items.flatMap((item, i) => (ids.has(objectId(item)) ? i + 1 : []));
@@ -225,8 +239,14 @@ export class ServedSampler {
   }
 }
 
+const objectName = (item: JsonValue): string => textAt(item, 'metadata', 'name');
 const objectId = (item: JsonValue): string =>
-  `${textAt(item, 'metadata', 'namespace')}/${textAt(item, 'metadata', 'name')}`;
+  `${textAt(item, 'metadata', 'namespace')}/${objectName(item)}`;
+
+function pickEvenly(all: readonly string[], most: number): string[] {
+  const length = Math.min(most, all.length);
+  return Array.from({ length }, (_, i) => all[Math.floor(((i + 0.5) * all.length) / length)] ?? '');
+}
 
 function countObjects({ items, remaining }: Page): number {
   if (remaining !== undefined) return items.length + remaining;
@@ -234,11 +254,11 @@ function countObjects({ items, remaining }: Page): number {
 }
 
 /** Adds up the JSON bytes of the objects at each sampled place. Places can overlap, and an object counts once. */
-function measureSizes(pages: readonly Page[]): SizedPlace[] {
+function measureSizes(places: readonly Items[]): SizedPlace[] {
   const seen = new Set<string>();
   const jsonBytes = (value: JsonValue): number => Buffer.byteLength(compactJson(value));
   const type = { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1' };
-  return pages.flatMap(({ items }) => {
+  return places.flatMap((items) => {
     const place = { objects: 0, bytes: 0, metadataBytes: 0 };
     for (const item of items) {
       const id = objectId(item);

@@ -117,3 +117,16 @@ it('does not call a list small if its run received much more than estimated', ()
   const { answer } = summarize({ explanation: explain(asked, facts), facts, asked, basis });
   expect(answer).not.toContain('This list is small');
 });
+
+it.each([
+  ['kubectl get pods -A', ': over 18 pages it sends 9,000 Pods.'],
+  [
+    'GET /api/v1/pods?limit=5&resourceVersion=5&resourceVersionMatch=Exact',
+    'the revision: it sends 5 Pods.',
+  ],
+])('leaves keys and scans to the rows if a snapshot decides: %s', (query, work) => {
+  const { answer, costs } = explained(query, 500);
+  expect(answer).toContain(work);
+  expect(costs[0]?.text).toMatch(/If .* reads [\d,]+ keys/);
+  expect(costs[1]?.text).toMatch(/scans .*: [\d,]+ objects/);
+});

@@ -1,0 +1,164 @@
+/** On a context, the bytes sent come from the matches, and etcd's bytes from the whole range. */
+import { Readable } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { utf8, utf8Lossy } from '#common/bytes';
+import { systemClock } from '#common/clock';
+import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import { decodeContinue } from '#engine/store/tokens/continueToken';
+import { findBasis } from '#explain/answer/basis';
+import { indexedKeys } from '#explain/answer/estimateSample';
+import { explain } from '#explain/answer/explain';
+import { measureSource } from '#explain/answer/measureSource';
+import { servedBasis } from '#explain/answer/servedRun';
+import { summarize, type Summary } from '#explain/answer/summary';
+import type { StoredKeys } from '#explain/cost/estimateModel';
+import { gatherFacts } from '#explain/facts/gatherFacts';
+import { explainRequestOfQuery } from '#explain/ways/explainRequest';
+import { request } from '../../selectors/language/query/support';
+
+const origin = { kind: 'context' } as const;
+const server = gatherFacts([{ origin, version: 'v1.34.3' }]);
+const parse = (query: string) => explainRequestOfQuery(request(query)!);
+
+function summaryOf(query: string, stored: StoredKeys | undefined, facts = server): Summary {
+  const asked = parse(query);
+  const basis = findBasis(asked, facts, stored);
+  return summarize({ explanation: explain(asked, facts), facts, asked, basis });
+}
+
+const advisesLargerPages = ({ cheaper }: Summary): boolean =>
+  cheaper.some(({ name }) => name === 'largerPages');
+const sentMegabytes = ({ cost }: Summary): number => cost!.sent.json!.likely / 1e6;
+
+describe('a sample', () => {
+  const group = (letter: string, length: number, bytes: number) =>
+    Array.from({ length }, (_, i) => ({
+      metadata: { namespace: 'shop', name: `${letter}${10 + i}` },
+      data: 'x'.repeat(bytes),
+    }));
+
+  /** A selector names first letters. The range's sample meets only the objects `a` and `z`. */
+  async function measure(query: string, { isSizeCheck = false, others = 10, budget = -1 } = {}) {
+    const objects = [
+      ...group('a', 3, others),
+      ...group('b', 20, 100_000),
+      ...group('c', 20, 10),
+      ...group('z', 3, others),
+    ];
+    const wholeReads: URLSearchParams[] = [];
+    const get = (path: string, options?: { readonly accept?: string | undefined }) => {
+      const { pathname, searchParams: params } = new URL(path, 'https://server.example');
+      const isWhole = !options?.accept?.includes('PartialObjectMetadata');
+      if (isWhole) wholeReads.push(params);
+      const token = params.get('continue');
+      const start = token ? utf8Lossy(decodeContinue(token, utf8('/')).key) : '';
+      const prefix = pathname.includes('/shop/') ? '/' : '/shop/';
+      const letters = params.get('labelSelector') ?? 'abcz';
+      const rest = objects.filter(
+        ({ metadata: { name } }) => prefix + name >= start && letters.includes(name[0]!),
+      );
+      const page = rest.slice(0, Number(params.get('limit')));
+      const remainingItemCount = rest.length - page.length;
+      const more = remainingItemCount > 0 && { continue: 'more', remainingItemCount };
+      const items = isWhole ? page : page.map(({ metadata }) => ({ metadata }));
+      const reply = { metadata: { resourceVersion: '9', ...more }, items };
+      return Readable.from([JSON.stringify(reply)]);
+    };
+    const source = new ApiServerSource({ get, close: () => undefined }, systemClock, budget);
+    const options = { signal: new AbortController().signal, notice: () => undefined, isSizeCheck };
+    const list = await measureSource(parse(query), source, server, options);
+    return { ...summaryOf(query, list?.stored), wholeReads };
+  }
+
+  it.each(['-n shop', '-A'])('sizes large matches in three more lists, with %s', async (scope) => {
+    const all = await measure(`list configmaps ${scope}`);
+    const large = await measure(`list configmaps ${scope} -l b`);
+    expect(sentMegabytes(large)).toBeCloseTo(2);
+    expect(large.answer).not.toContain('is small');
+    expect(large.wholeReads).toHaveLength(all.wholeReads.length + 3);
+    expect(large.wholeReads.filter((params) => params.has('labelSelector'))).toEqual([]);
+  });
+
+  it("keeps the range's sizes for etcd", async () => {
+    const { cost } = await measure('list events -n shop');
+    expect((await measure('list events -n shop -l b')).cost?.etcd).toEqual(cost?.etcd);
+  });
+
+  it('sizes only the matches of the page, unless the server ignores the limit', async () => {
+    const url = 'GET /api/v1/namespaces/shop/configmaps?labelSelector=ab&limit=3';
+    expect(sentMegabytes(await measure(url))).toBeCloseTo(0);
+    const whole = await measure(`${url}&resourceVersion=0`);
+    expect(sentMegabytes(whole)).toBeGreaterThan(1.5);
+    expect(whole.informer?.bytes?.likely).toBeGreaterThan(1e6);
+  });
+
+  it.each([
+    ['matches that it has read', 'configmaps -l az', 2],
+    ['no match', 'configmaps -l x', 2],
+    ['no matching Secret', 'secrets -l x', 1],
+    ['small matches', 'configmaps -l c', 5],
+  ])('calls a list small with %s', async (_, list, reads) => {
+    const { answer, wholeReads } = await measure(`list ${list} -n shop`);
+    expect(answer).toContain('is small');
+    expect(wholeReads).toHaveLength(reads);
+  });
+
+  it.each([
+    ['Secrets', 'secrets -l ab', {}, 1],
+    ['a size check', 'configmaps -l b --resource-version=5', { isSizeCheck: true }, 2],
+    ['a spent budget', 'configmaps -l b', { others: 10_000, budget: 35_000 }, 1],
+  ])('reads no match and gives no size for %s', async (_, list, options, reads) => {
+    const { missing, wholeReads } = await measure(`list ${list} -n shop`, options);
+    expect(missing).toBe('objectSize');
+    expect(wholeReads).toHaveLength(reads);
+  });
+
+  it.each([
+    ['c', 10, true],
+    ['b', 10, false],
+    ['c', 100_000, false],
+  ])('allows larger pages of %s among objects of %i bytes: %s', async (label, others, isSafe) => {
+    const query = `kubectl get configmaps -n shop -l ${label} --chunk-size=2`;
+    expect(advisesLargerPages(await measure(query, { others }))).toBe(isSafe);
+  });
+});
+
+describe("the resource's mean size", () => {
+  const counted = indexedKeys({ keys: 40, objects: 40, places: 1, matched: 30 });
+  const withMean = (resource: string, kind: 'context' | 'etcd') => ({
+    ...server,
+    stored: new Map([[resource, { keys: 40, bytes: 20_000, origin: { kind } }]]),
+  });
+
+  it.each([
+    ['secrets', '-l a', 'context', false],
+    ['secrets', '--field-selector=type=a', 'context', false],
+    ['configmaps', '-l a', 'context', false],
+    ['carts.example.com', '-l a', 'context', false],
+    ['secrets', '', 'context', true],
+    ['pods', '-l a', 'context', true],
+    ['configmaps', '-l a', 'etcd', true],
+  ] as const)('sizes %s %s on %s: %s', (resource, selector, kind, isSized) => {
+    const [query, facts] = [`kubectl get ${resource} -A ${selector}`, withMean(resource, kind)];
+    const { answer, cost } = summaryOf(query, counted, facts);
+    expect(cost?.sent.json !== undefined).toBe(isSized);
+    expect(answer.includes('is small')).toBe(isSized);
+    expect(advisesLargerPages(summaryOf(`${query} --chunk-size=2`, counted, facts))).toBe(isSized);
+  });
+
+  it('gives way to the size that a run received', () => {
+    const [asked, facts] = [parse('list secrets -A -l a'), withMean('secrets', 'context')];
+    const basis = servedBasis(asked, facts, {
+      servedBy: 'apiServer',
+      requests: 1,
+      returned: 2,
+      bytes: 16_000,
+      durationMs: 1,
+      resourceVersion: '7',
+      continue: '',
+      remainingItemCount: null,
+    });
+    const { cost } = summarize({ explanation: explain(asked, facts), facts, asked, basis });
+    expect(cost?.sent.protobuf?.likely).toBeGreaterThan(10_000);
+  });
+});
