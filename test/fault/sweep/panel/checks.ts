@@ -53,7 +53,8 @@ export function wrongFileOutput({ kind, handle, text }: FileOutput, clusters: Cl
   if (kind === 'command') return flags.every((flag) => text.includes(flag)) ? [] : fault;
   const all = pods.filter((each) => each.startsWith('shop/'));
   const expected = [...all.slice(0, 4), ...all].join();
-  const rows = [...text.matchAll(/^shop +(\S+)/gm)].map(([, name]) => `shop/${name}`).join();
+  // A row begins with NAME and READY.
+  const rows = [...text.matchAll(/^(\S+) +\d+\/\d+ /gm)].map(([, name]) => `shop/${name}`).join();
   const isEnded = /connection (?:changed|was closed)|Not connected|server ended/.test(text);
   const isNamed = text.match(/^### .*/gm)?.every((title) => title.endsWith(handle.name));
   return isNamed && (isEnded ? expected.startsWith(rows) : rows === expected) ? [] : fault;
