@@ -52,7 +52,7 @@ async function startCluster(userFields: object) {
   write('old', 'token');
   restore();
   vi.stubEnv('KUBECONFIG', at('earlier') + delimiter + at('config'));
-  vi.stubEnv('PATH', dirname(kubectl!) + delimiter + process.env['PATH']);
+  vi.stubEnv('PATH', [dirname(kubectl!), process.env['PATH']].join(delimiter));
   const gotNewToken = () => requests.some(({ headers }) => headers.authorization === 'Bearer new');
   return { state, url, at, config, write, restore, gotNewToken };
 }
@@ -112,7 +112,7 @@ const HARMLESS: Change[] = [
   ['a second authority', ({ at }) => appendFileSync(at('ca'), readFileSync(certificates.wrongCa))],
 ];
 const GONE: Change[] = [
-  ['missing', ({ at }) => [rmSync(at('config')), rmSync(at('ca'))]],
+  ['missing', ({ at }) => ['config', 'ca'].forEach((name) => rmSync(at(name)))],
   ['empty', ({ write }) => write('')],
 ];
 const FOREIGN: Change[] = [

@@ -11,7 +11,6 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { Editor } from '#lsp/editor';
-import type { LabelStore } from '#lsp/labelIndexes/labelStore';
 import { registerLanguage, type Language } from '#lsp/language/registerLanguage';
 import { defaultSettings } from '#protocol/settings';
 import { inProcessWorker, nothingStored, Timers } from './support';
@@ -45,7 +44,7 @@ export class EditorSession {
       editor,
       documents,
       worker: inProcessWorker().worker,
-      stored: nothingStored as LabelStore,
+      stored: nothingStored as never,
       after: this.timers.after,
       startProgress: () => ({ report: ignore, end: ignore, signal: new AbortController().signal }),
       hasExtension: true,

@@ -6,6 +6,7 @@ function settings(cluster: object, env: ProgramEnvironment) {
   const only = (name: string, fields: object) => new Map([[name, { fields, folder: '' }]]);
   const config = {
     paths: [],
+    filled: new Set<string>(),
     currentContext: '',
     contexts: only('prod', { cluster: 'c' }),
     clusters: only('c', cluster),
