@@ -61,8 +61,9 @@ function parseRequest(
 ): ExplainRequest {
   const request = toListRequest(query, follow);
   if (request.resource === '') throw new RequestError({ kind: 'noResource' });
-  const servedBy = run?.served?.workedOut?.why === 'otherServer' ? 'otherServer' : undefined;
-  const why = whyNoResource(request.resource) ?? whyNotServed({ ...request, servedBy });
+  const { why: reason, message } = run?.served?.workedOut ?? {};
+  const server = reason === 'otherServer' && { servedBy: reason, definitionError: message };
+  const why = whyNoResource(request.resource) ?? whyNotServed({ ...request, ...server });
   if (why !== undefined) throw badRequest(asSentence(why));
   const asked = withFileContext(explainRequestOf(request), inFile);
   return { ...asked, ...knownResource(request.resource, connection) };

@@ -48,7 +48,7 @@ const STATE_LABEL =
 const LABEL_VALUES = /\([^()]*\)|(?<==)[^,]*/g;
 
 /** Whether a list looks for objects in some state. The next such object can be in any namespace. */
-function selectsState({ labelSelector, fieldSelector }: Selectors): boolean {
+export function selectsState({ labelSelector, fieldSelector }: Selectors): boolean {
   return (
     STATE_FIELD.test(fieldSelector) || STATE_LABEL.test(labelSelector.replace(LABEL_VALUES, ''))
   );

@@ -72,7 +72,7 @@ export type WhyNoPages = TypeOf<typeof WhyNoPages>;
 export const WorkedOut = record({
   etcd: v.exactOptional(EtcdPages),
   why: v.exactOptional(WhyNoPages),
-  /** With `failed`: the error's message. */
+  /** The error's message: with `failed`, and with `otherServer` if the definition could not be read. */
   message: v.exactOptional(text()),
   /** Our own requests for one row each: at most two. */
   ownRequests: listOf(ServedPage, 2),

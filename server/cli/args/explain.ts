@@ -156,7 +156,7 @@ function parseSubject(
   const [first, ...others] = words;
   if (first === undefined) {
     throw usageError(
-      'QUERY is missing: name a resource, a kubectl, GET or list query, an error or a file',
+      'QUERY is missing: name a resource, a kubectl, GET or list query, an error, a file, or - for standard input',
     );
   }
   if (/Git\/(?:apis?|registry)\//.test(first) && !canRead?.(first)) refuseRewrittenPath(first);

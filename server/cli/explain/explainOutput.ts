@@ -32,6 +32,7 @@ const MAX_NAME_LENGTH = 47;
 /** With these errors the server read nothing, so the cost of the request is beside the point. */
 const NEVER_SERVED = new Set([...DENIALS, 'cache-behind', 'connection-fails', 'unknown-resource']);
 const IF_SERVED = 'A refused read never reaches storage. If it were served, it would cost this:';
+const MAY_HAVE_FAILED = 'This request may have failed: we understood only its URL in the text.';
 const VERBOSE_HINT = 'add --verbose';
 
 export function explainOutput(
@@ -47,6 +48,7 @@ export function explainOutput(
     (NEVER_SERVED.has(error.reason) || all.every(({ asked }) => asked?.named)) &&
     plan.cost.kind === 'none' &&
     !plan.verbose;
+  if (all.some(({ mayHaveFailed }) => mayHaveFailed)) parts.push(MAY_HAVE_FAILED);
   const lead = paste.isRefused ? `${IF_SERVED}\n` : '';
   if (all.length > 0 && !isMoot) parts.push(lead + queriesText(all, plan));
   return parts.join('\n');
@@ -161,6 +163,7 @@ function jsonText(
     const { name, explanation, estimate, facts } = one;
     const { answer, way, cost, informer, cheaper, basis, toTheEnd } = summarizeQuery(one);
     const { etcdVersion, origins } = facts;
+    const doubt = one.mayHaveFailed && MAY_HAVE_FAILED;
     return {
       ...(name === '' ? {} : { name }),
       // The steps of a watch are those of a list, which may be served in another way.
@@ -169,7 +172,7 @@ function jsonText(
       ...explanation,
       notes: notesOnSteps(explanation),
       ...(estimate && { estimate }),
-      answer: [lead, isRefused && IF_SERVED, answer].filter(Boolean).join(' '),
+      answer: [lead, doubt, isRefused && IF_SERVED, answer].filter(Boolean).join(' '),
       ...(cost && { cost }),
       ...(informer && { informer }),
       ...(basis !== '' && { basis }),

@@ -62,6 +62,8 @@ export interface Explained {
   readonly asked?: ExplainRequest;
   /** The text has the time or the status of this request. */
   readonly isMeasured?: boolean;
+  /** The request is all that we understood of a log line. */
+  readonly mayHaveFailed?: boolean;
   readonly explain?: (asked: ExplainRequest) => Explanation;
 }
 
@@ -161,6 +163,7 @@ export async function explainQueries(
           ...explainer(known),
           name: query.name ?? '',
           isMeasured,
+          mayHaveFailed: isPaste && !isExplained && !startsLikeQuery(text),
         });
       }
       if (isExplained || !isQuery) return [];

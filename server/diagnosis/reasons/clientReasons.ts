@@ -13,7 +13,7 @@ export const CLIENT_REASONS: readonly Reason[] = [
     minCount: 2,
     title: () => 'the paged list outlasts compaction',
     meaning:
-      'One 410 Gone loses the whole list. The client starts again, or falls back to one list without pages.',
+      'After 410 Gone, the client starts again, or lists without pages. A token in the error can also continue at the latest revision, but the list is then inconsistent.',
     advice: 'Use larger pages, and fetch all of them before working on the objects.',
   },
   {

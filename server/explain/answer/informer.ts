@@ -47,7 +47,9 @@ export function explainInformer(
 
   const withHeap = (way: CheaperWay, { sent }: RequestCost): CheaperWay => {
     const informer = estimateHeap(list.resource, known, sent.objects, way.format === 'metadata');
-    const size = heapText(informer);
+    // The heap of an average node or namespace says little about the one that the user would choose.
+    const isAverage = way.name === 'indexedField' || way.name === 'oneNamespace';
+    const size = isAverage ? undefined : heapText(informer);
     const changes = size ? `${way.changes} An informer holds ${size}.` : way.changes;
     return { ...way, changes, informer };
   };

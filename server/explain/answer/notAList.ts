@@ -26,10 +26,13 @@ export function whyNoResource(word: string): string | undefined {
   return `"${excerpt(word)}" is a field, not a resource: explain ${excerpt(name.slice(0, at))} for its lists, or use kubectl explain for the field`;
 }
 
-type ListedName = Pick<ExplainRequest, 'resource' | 'servedBy'>;
+type ListedName = Pick<ExplainRequest, 'resource' | 'servedBy' | 'definitionError'>;
 
 /** Says that the API server computes a resource, or asks another server. Undefined for a resource that etcd can store. */
-export function whyNotStored({ resource, servedBy }: ListedName): string | undefined {
+export function whyNotStored(list: ListedName): string | undefined {
+  const { resource, servedBy, definitionError } = list;
+  if (definitionError !== undefined)
+    return `Another server probably answers ${excerpt(resource)}, since discovery shows no storage version for it. It could also be a custom resource, but reading its definition failed: ${definitionError}`;
   if (isKeyPrefix(resource) || !(servedBy === 'otherServer' || isNotStored(resource)))
     return undefined;
   return `The API server does not read ${excerpt(resource)} from etcd: it computes them, or asks another server.`;

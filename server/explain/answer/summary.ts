@@ -1,5 +1,6 @@
 /** The short answer of the command line, the panel and the hover: who serves a request, and its costs. */
 import { exactly } from '#common/text/estimatedFigure';
+import { isKeyPrefix } from '#common/text/keyPrefix';
 import { counted } from '#common/text/numbers';
 import type { ServingWay } from '#protocol/estimate';
 import { cheaperWays, isSmallList } from '#explain/cost/cheaperWays';
@@ -19,6 +20,7 @@ import { costLines, isLoggedRange, showsJsonEstimate, type CostLine } from './co
 import { ESTIMATE_MARK } from './figureText';
 import { explainInformer } from './informer';
 import { toTheEnd, type RunPace } from './toTheEnd';
+import { excerpt } from '#explain/ways/excerpt';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
 import { likelyPath, type Explanation } from '#explain/ways/model';
@@ -89,7 +91,8 @@ export function summarize(subject: Subject): Summary {
   const plan = { ...plans.likely, laterWay: cost.laterWay };
   // A run that got its answer did not fail.
   const failure = sent === undefined ? futureVersionText(plan, known) || tooLargeText(cost) : '';
-  const answer = `${failure} ${answerText({ explanation, plan, cost })}`.trimStart();
+  const texts = [customFieldText(plan, basis), failure, answerText({ explanation, plan, cost })];
+  const answer = texts.filter(Boolean).join(' ');
   const costs = costLines(plan, cost, sent?.bytes);
   if (isLoggedRange(asked))
     return {
@@ -122,6 +125,17 @@ export function summarize(subject: Subject): Summary {
     missing: missingInput(informer && cost.kind === 'watch' ? informer.start : cost, known),
     cheaper: asked.isOwn ? [] : (informer?.cheaper ?? ways),
   };
+}
+
+/** Warns that a custom resource's own field may not be selectable. Empty if a run or a sample has selected by it. */
+function customFieldText({ asked, list }: CostedPlan, { known, sent }: EstimateBasis): string {
+  const hasSelected =
+    sent !== undefined || (asked.path !== undefined && known.matches !== undefined);
+  if (!list.resource.isCustom || isKeyPrefix(asked.resource) || hasSelected) return '';
+  const fields = list.predicate.field?.requirements.map(({ field }) => field) ?? [];
+  const own = fields.filter((field) => !/^metadata\.name(?:space)?$/.test(field));
+  if (own.length === 0) return '';
+  return `This fails unless the resource's definition lists ${excerpt(own.join(', '))} in selectableFields.`;
 }
 
 /** Finds cheaper requests. A run's full page has the same size in another format, however many more objects match. */

@@ -3,6 +3,7 @@ import { sum } from '#common/sum';
 import { exactly } from '#common/text/estimatedFigure';
 import { counted } from '#common/text/numbers';
 import type { PreparedList } from '#engine/lists/prepare';
+import { activeFilters } from '#engine/lists/request';
 import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
 import type { EtcdCost } from '#protocol/etcdCost';
 import type { EtcdPages, ServedTotal, WhyNoPages } from '#protocol/served';
@@ -44,6 +45,8 @@ export function whoServes(
   const who = measured ?? byDefault;
   const scanned = who?.isEtcd ? undefined : byDefault?.scanned;
   const texts = [who?.text, hasChart ? '' : work && etcdWorkText(work, who)];
+  if (work?.pages.length === 0 && activeFilters(request).length > 0)
+    texts.push('etcd may send more keys than are evaluated.');
   // The API server counts only the lists of what it stores.
   if (!measured && texts.some(Boolean)) texts.push(customResourceText(asked));
   return {

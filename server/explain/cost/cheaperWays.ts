@@ -4,12 +4,12 @@ import { isKeyPrefix } from '#common/text/keyPrefix';
 import type { Figure } from '#common/text/estimatedFigure';
 import { bytesText, counted } from '#common/text/numbers';
 import { indexedFields } from '#engine/store/cache/fieldIndex';
-import { isAtLeast } from '#engine/store/cache/versions/version';
 import {
   ADVISED_LIMIT,
   mayNameNamespace,
   mayRaiseLimit,
   needsLargerPages,
+  selectsState,
 } from '#protocol/cheaperList';
 import type { ExplainRequest } from '#explain/ways/explainRequest';
 import type { ServerFacts } from '#explain/facts/serverFacts';
@@ -53,7 +53,7 @@ export function cheaperWays(
   return ways.length > 1 ? [...ways.slice(1), ways[0]] : [];
 }
 
-/** The functions that each suggest a cheaper request, ordered by the work that they usually save the server. */
+/** The functions that each suggest a cheaper request: less work for the same rows, then fewer rows, then formats. */
 function waysBySaving({ plan, cost }: Baseline): FindWay[] {
   if (!plan.list.narrowed.recursive) return [resourceVersion0];
   const formats = [metadataOnly, protobuf];
@@ -70,8 +70,8 @@ function waysBySaving({ plan, cost }: Baseline): FindWay[] {
       resourceVersion0,
     ];
   const lessWork = readsEtcd(plan)
-    ? [resourceVersion0, inNamedNamespace, largerPages, ...fewerRows, largerEtcdPages, inPages]
-    : [largerPages, inNamedNamespace, ...fewerRows, resourceVersion0];
+    ? [resourceVersion0, inNamedNamespace, largerPages, largerEtcdPages, ...fewerRows, inPages]
+    : [largerPages, inNamedNamespace, resourceVersion0, ...fewerRows];
   return [watchFromVersion, ...lessWork, ...formats];
 }
 
@@ -99,10 +99,16 @@ function forKubectl(ways: readonly CheaperWay[], asked: ExplainRequest): Cheaper
 
 function kubectlFlag({ name, namespace }: CheaperWay, asked: ExplainRequest): string | undefined {
   if (name === 'oneNamespace') return `-n ${shellWord(namespace ?? 'NAMESPACE')} instead of -A`;
-  if (name === 'indexedField')
-    return `--field-selector ${shellWord(withNode(asked, 'spec.nodeName'))}`;
-  const isPaging = name === 'pages' || name === 'largerPages';
-  return isPaging && asked.followedBy !== 'deletes' ? `--chunk-size=${ADVISED_LIMIT}` : undefined;
+  const isDelete = asked.followedBy === 'deletes';
+  if (name === 'indexedField') {
+    const flag = `--field-selector ${shellWord(withNode(asked, 'spec.nodeName'))}`;
+    // kubectl refuses --all beside a selector.
+    const hasAll = isDelete && asked.labelSelector === '' && asked.fieldSelector === '';
+    return hasAll ? `${flag} instead of --all` : flag;
+  }
+  if (isDelete || (name !== 'pages' && name !== 'largerPages')) return undefined;
+  const flag = `--chunk-size=${ADVISED_LIMIT}`;
+  return asked.isSorted ? `${flag} instead of --sort-by, and sort the rows yourself` : flag;
 }
 
 const withNode = ({ fieldSelector }: ExplainRequest, field: string): string =>
@@ -116,16 +122,9 @@ function priced(
   from: Baseline,
   way: Omit<CheaperWay, 'cost' | 'format'>,
   change: Partial<ExplainRequest>,
-  known = from.known,
 ): CheaperWay {
-  const cost = estimateCost({ ...from.plan.asked, ...change }, from.plan.facts, known);
+  const cost = estimateCost({ ...from.plan.asked, ...change }, from.plan.facts, from.known);
   return { ...way, saves: savingText(from.cost, cost) ?? way.saves, format: 'json', cost };
-}
-
-/** Adds to a suggestion that its saving assumes a namespace or node of average size, if the saving has a figure. */
-function forAverage(from: Baseline, way: CheaperWay): CheaperWay {
-  if (savingText(from.cost, way.cost) === undefined) return way;
-  return { ...way, changes: `${way.changes} The saving assumes one of average size.` };
 }
 
 /** The likely saving between two figures. Undefined if nothing is saved, or a figure is unknown or in doubt. */
@@ -177,20 +176,19 @@ function resourceVersion0(from: Baseline): CheaperWay | undefined {
   const { plan } = from;
   const { asked, limit, laterWay } = plan;
   if (!plan.hasCache || isWatch(plan.kind) || asked.from.kind !== 'beginning') return undefined;
-  // An old cache scans all namespaces, which can cost more than reading one from etcd.
-  const { recursive, namespace } = plan.list.narrowed;
-  if (recursive && namespace !== '' && !isAtLeast(plan.facts.version, '1.31')) return undefined;
   // Do not replace one page from the cache: version 0 would send everything and save little.
   const scansAgain = laterWay !== undefined && !plan.stopsScan;
   const helps = readsEtcd(plan) || scansAgain || (plan.asksRevision && limit === 0);
   if (!helps) return undefined;
   const inCache = limit > 0 ? 'the scans for later pages' : "the request for etcd's revision";
   const paging = limit > 0 ? ', and paging ends: all objects come in one response' : '';
+  const scansOthers = plan.scansResource && plan.list.narrowed.namespace !== '';
+  const scan = scansOthers ? ' The cache may then scan all namespaces.' : '';
   const way = {
     name: 'resourceVersion0',
     title: 'With resourceVersion=0',
     saves: readsEtcd(plan) ? `${from.cost.otherwise ? 'any' : 'all'} reads from etcd` : inCache,
-    changes: `The result may be stale${paging}.`,
+    changes: `The result may be stale${paging}.${scan}`,
   } as const;
   const whole = priced(from, way, { resourceVersion: '0', resourceVersionMatch: '' });
   // One page from etcd can cost less than all objects from the cache.
@@ -281,12 +279,14 @@ function byIndex(from: Baseline): CheaperWay | undefined {
   } as const;
   // With another condition the matches are not known, so only the scan has a figure.
   const fieldSelector = withNode(asked, field);
-  return forAverage(from, priced(from, way, { fieldSelector }, { ...known, matches: undefined }));
+  const average = { ...known, matches: undefined };
+  const cost = estimateCost({ ...asked, fieldSelector }, plan.facts, average);
+  return { ...way, format: 'json', cost };
 }
 
 function takesNamespace({ list: { resource, narrowed, asked }, index }: CostedPlan): boolean {
   if (resource.namespaced === false || narrowed.namespace !== '') return false;
-  return index === undefined && asked.from.kind === 'beginning';
+  return index === undefined && asked.from.kind === 'beginning' && !selectsState(asked);
 }
 
 function namespaceToName({ plan: { asked, way }, known }: Baseline): string | undefined {
@@ -328,7 +328,8 @@ function inNamespace(from: Baseline): CheaperWay | undefined {
   } as const;
   const matches = known.matches?.kind === 'share' ? known.matches : undefined;
   const average = { ...known, keys: undefined, resourceKeys: resourceKeysOf(plan, known), matches };
-  return forAverage(from, priced(from, way, { namespace: 'namespace' }, average));
+  const cost = estimateCost({ ...plan.asked, namespace: 'namespace' }, plan.facts, average);
+  return { ...way, format: 'json', cost };
 }
 
 function inFormat(

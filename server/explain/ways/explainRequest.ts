@@ -14,6 +14,7 @@ export interface ExplainRequest
   /** Storage path of a resource that was looked up, such as `/pods`. */
   readonly path?: string;
   readonly servedBy?: ListTarget['servedBy'];
+  readonly definitionError?: ListTarget['definitionError'];
   readonly from: ListStart;
   /** A get of one object, whose name is in the field selector. */
   readonly named: boolean;

@@ -173,10 +173,10 @@ function narrowed(
 
 export function withTarget(
   asked: ExplainRequest,
-  { kind, name, namespaced, path, servedBy }: ListTarget,
+  { kind, name, namespaced, path, servedBy, definitionError }: ListTarget,
 ): ExplainRequest {
   const { isCustom, mayBeCustom } = requestedResourceOf(asked);
   if (kind === 'values' || !(isCustom || mayBeCustom)) return asked;
   const namespace = asked.isNamespaceAssumed && !namespaced ? '' : asked.namespace;
-  return { ...asked, resource: name, namespace, namespaced, path, servedBy };
+  return { ...asked, resource: name, namespace, namespaced, path, servedBy, definitionError };
 }

@@ -170,6 +170,7 @@ describe('explain', () => {
 
   it.each([
     [[], 'QUERY is missing'],
+    [[], 'or - for standard input'],
     [['list'], 'fix its errors first'],
     [
       ['kubectl', 'get', 'pods', '..'],

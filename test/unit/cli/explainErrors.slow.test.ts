@@ -74,11 +74,12 @@ describe('etcd-list explain with an error', () => {
 
   it('adds the reason to the explanation of a request', async () => {
     const text = `${THROTTLED} ${REQUEST}`;
-    const [reason, request] = [await explain(THROTTLED), await explain(REQUEST)];
+    const query = 'GET /api/v1/pods?limit=500';
+    const [reason, request] = [await explain(THROTTLED), await explain(query)];
     const named = reason.stdout.replace('1.2 s', '1.2 s for a list of Pods in all namespaces');
     expect((await explain(text)).stdout).toBe(`${named}\n${request.stdout}`);
     expect(await explainJson(text)).toMatchObject({
-      ...(await explainJson(REQUEST)),
+      ...(await explainJson(query)),
       reason: 'client-rate-limit',
     });
   });

@@ -187,12 +187,14 @@ describe('cheaper ways', () => {
     );
   });
 
-  it('mark a saving as an estimate if it is based on an average', async () => {
+  it('give no figure for the saving of an average Node', async () => {
     const scrape = ['pods"} 3000', 'nodes"} 50']
       .map((end) => `apiserver_storage_objects{resource="${end}\n`)
       .join('');
     const printed = await explain(['--metrics=-', 'GET /api/v1/pods'], scrape);
-    expect(printed).toContain('spec.nodeName: saves about 2,940 scanned objects');
+    expect(printed).toContain(
+      'spec.nodeName: saves scanning and sending the objects of other nodes',
+    );
   });
 
   it('are not offered for a list without objects', async () => {

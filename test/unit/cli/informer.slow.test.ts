@@ -91,7 +91,8 @@ describe('explain', () => {
       const way = (name: string) => cheaper.find((each) => each.name === name)!;
       const all = informer!.bytes!.likely;
       expect(way('oneNamespace').informer!.bytes!.likely).toBe(all / 100);
-      expect(way('oneNamespace').changes).toContain('An informer holds ~1.6 MB.');
+      expect(way('oneNamespace').changes).not.toContain('An informer holds');
+      expect(way('metadataOnly').changes).toContain('An informer holds');
       expect(way('metadataOnly').informer!.bytes!.likely).toBeLessThan(all / 3);
       expect(way('labelSelector').informer).toEqual({
         form: 'typed',

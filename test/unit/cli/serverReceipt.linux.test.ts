@@ -57,7 +57,9 @@ describe("etcd's pages", () => {
 
   it('are only a sum of keys for a walk', async () => {
     const { said } = await list('--chunk-size=1');
-    expect(said).toContain('it evaluates 20 keys in all.\nworked out from 1 one-row request');
+    expect(said).toContain(
+      'it evaluates 20 keys in all. etcd may send more keys than are evaluated.\nworked out from 1 one-row request',
+    );
   });
 
   it('do not delay a watch', async () => {

@@ -75,6 +75,8 @@ export interface ListTarget extends Pick<CustomDefinition, 'servedBy'> {
   readonly columns?: TableColumns;
   /** Only for a custom resource: the columns that its definition declares. */
   readonly printerColumns?: readonly ColumnDefinition[];
+  /** Why the definition could not be read, if that makes `servedBy` a guess. */
+  readonly definitionError?: string | undefined;
 }
 
 /** The kind of a target's objects, such as `Pod`. Empty for a custom resource without a definition. */

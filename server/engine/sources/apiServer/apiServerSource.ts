@@ -211,7 +211,7 @@ export class ApiServerSource implements Source {
     });
     const resolved = await catalog
       .resolveServer(target.name, target.version, target.servedBy)
-      .then((servedBy) => ({ ...target, servedBy }), ignoreReadFailure);
+      .then((server) => ({ ...target, ...server }), ignoreReadFailure);
     return resolved ?? target;
   }
 

@@ -33,6 +33,7 @@ const ACCEPT_AGGREGATED = ['v2', 'v2beta1']
   .join(',');
 
 type ServedBy = CustomDefinition['servedBy'];
+type FoundServer = Pick<ListTarget, 'servedBy' | 'definitionError'>;
 
 interface GroupVersion {
   readonly version: string;
@@ -118,15 +119,19 @@ export class Discovery implements Catalog {
   }
 
   /** Tells a custom resource from an aggregated API, where the verbs and the name do not. */
-  async resolveServer(name: string, version: string, known: ServedBy): Promise<ServedBy> {
-    if (known !== 'unknown') return known;
+  async resolveServer(name: string, version: string, known: ServedBy): Promise<FoundServer> {
+    if (known !== 'unknown') return { servedBy: known };
     const [plural, group] = splitDefinitionName(name);
-    if (await this.hasStorageHash(group, version, plural)) return undefined;
+    if (await this.hasStorageHash(group, version, plural)) return { servedBy: undefined };
     // Some servers and proxies publish no hashes at all.
-    if (!(await this.hasStorageHash('', 'v1', 'pods'))) return 'unknown';
+    if (!(await this.hasStorageHash('', 'v1', 'pods'))) return { servedBy: 'unknown' };
     // A custom resource has no hash either if its storage version is not served.
-    const definition = await this.readFullDefinition(name).catch(ignoreReadFailure);
-    return definition ? undefined : 'otherServer';
+    try {
+      return { servedBy: (await this.readFullDefinition(name)) ? undefined : 'otherServer' };
+    } catch (error) {
+      if (!this.isReadFailure(error)) throw error;
+      return { servedBy: 'otherServer', definitionError: error.message };
+    }
   }
 
   /** Reads the version's own document, since aggregated discovery has no `storageVersionHash`. */

@@ -125,7 +125,7 @@ async function countResources(
     for (const each of waiting) {
       try {
         const [name, version] = [definitionName(each), each.versions[0]?.name ?? 'v1'];
-        const servedBy = await discovery.resolveServer(name, version, each.servedBy);
+        const { servedBy } = await discovery.resolveServer(name, version, each.servedBy);
         if (servedBy === 'otherServer') counts.delete(name);
         else counts.set(name, await countObjects(get, each, version));
       } catch (error) {

@@ -8,7 +8,10 @@ import type { Clock } from '#common/clock';
 import { listAt } from '#engine/lists/targets/jsonFields';
 import { keyPrefixOf, type PreparedList } from '#engine/lists/prepare';
 import { parseFilters, parseShard, plainRequest, type ListRequest } from '#engine/lists/request';
-import type { ServerDescription } from '#engine/store/cache/versions/serverDescription';
+import {
+  isCachedByDefault,
+  type ServerDescription,
+} from '#engine/store/cache/versions/serverDescription';
 import { decodeIfValid, encodeContinue } from '#engine/store/tokens/continueToken';
 import { narrowList } from '#engine/store/options/narrow';
 import { isUnfiltered } from '#engine/store/items/predicate';
@@ -54,8 +57,10 @@ export async function workOutPages(
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const counter = new KeyCounter(server, list, AbortSignal.any([signal, timeout]));
   const { ownRequests } = counter;
+  const { servedBy, definitionError: message } = list.target;
+  if (servedBy === 'otherServer')
+    return { why: servedBy, ...(message && { message }), ownRequests };
   try {
-    if (list.target.servedBy === 'otherServer') throw new NoPages('otherServer');
     if (end === undefined) throw new NoPages('oneKey');
     if (hasShortPage) throw new NoPages('shortPage');
     const { keys, evaluated } = await countKeys(list, end, counter);
@@ -85,8 +90,8 @@ async function countKeys(
   const { path: resourcePath, namespaced } = target;
   const range = narrowList({ resourcePath, namespaced, namespace: request.namespace, predicate });
   if (request.name !== undefined || !range.recursive) throw new NoPages('oneKey');
-  if (/^0+$/.test(request.resourceVersion) && continueToken === '')
-    throw new NoPages('anyRevision');
+  const isAnyRevision = /^0+$/.test(request.resourceVersion) && continueToken === '';
+  if (isAnyRevision && isCachedByDefault(target.groupResource)) throw new NoPages('anyRevision');
   if (limit > 0n && end.rows > limit) throw new NoPages('limitIgnored');
 
   const prefix = keyPrefixOf(target, range.key);

@@ -294,6 +294,7 @@ function remarksOf(request: ParsedRequest): Partial<QueryRequest> {
     ...(logged && { logged }),
     ...(deleteCollection && { deleteCollection }),
     ...(followedBy && { followedBy }),
+    ...(request.isSorted && { isSorted: true }),
     ...(events &&
       isTrueOption(options.get('watch')) && { sendInitialEvents: isTrueOption(events) }),
   };

@@ -102,6 +102,7 @@ function listRequest(command: ParsedCommand, hasCleanWords: boolean): ParsedRequ
     pageSize: isNamed ? 0n : chunk,
     paging: chunk > 0n && !isNamed ? 'toEnd' : 'one',
     ...((uses.isOn('watch') || uses.isOn('watch-only')) && { followedBy: 'watch' }),
+    ...(Boolean(uses.stated('sort-by')?.text.text) && { isSorted: true }),
     mayBeMissing: uses.isOn('ignore-not-found'),
     diagnostics,
     semanticTokens: [

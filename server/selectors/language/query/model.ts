@@ -33,6 +33,8 @@ export interface RequestRemarks {
   readonly deleteCollection?: boolean;
   /** What kubectl does after the list. */
   readonly followedBy?: 'watch' | 'deletes';
+  /** kubectl has `--sort-by`, so it ignores `--chunk-size`. */
+  readonly isSorted?: true;
 }
 
 /** What etcd's log says of the answer to a range. */

@@ -130,3 +130,15 @@ it.each([
   expect(costs[0]?.text).toMatch(/If .* reads [\d,]+ keys/);
   expect(costs[1]?.text).toMatch(/scans .*: [\d,]+ objects/);
 });
+
+it.each([
+  ['nothing was selected', {}, true],
+  ['a run selected by it', { sent: { objects: 1, bytes: 900 } }, false],
+  ['a sample selected by it', { known: { matches: { kind: 'all' } } }, false],
+] as const)("doubts a custom resource's field unless it worked: %s", (_, more, doubts) => {
+  const query = request('list nests.birds.example --field-selector spec.tree=oak')!;
+  const asked = { ...explainRequestOfQuery(query), namespaced: true, path: '/birds.example/nests' };
+  const basis = { known: {}, text: '', ...more };
+  const { answer } = summarize({ explanation: explain(asked, facts), facts, asked, basis });
+  expect(answer.includes('selectableFields')).toBe(doubts);
+});

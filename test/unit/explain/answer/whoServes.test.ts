@@ -13,6 +13,7 @@ import type { EtcdPages, ServerCounts } from '#protocol/served';
 const pages = [5, 10, 20, 40, 80].map((keys) => ({ limit: keys, keys }));
 const WORK: EtcdPages = { keys: 250, evaluated: 148, pages };
 const FROM_ETCD = 'From etcd, it takes 5 requests and 155 keys.';
+const MORE = 'etcd may send more keys than are evaluated.';
 const CACHE = 'answers this list from its watch cache by default';
 const IF_KEPT = 'answers this list from its watch cache if the cache still has the revision';
 const LATER =
@@ -93,7 +94,12 @@ describe('whoServes', () => {
   ])('gives only the sum of keys for a walk on %s', (version, expected) => {
     expect(
       summaryOf(list(), { version }, { requests: 3 }, { keys: 250, evaluated: 250, pages: [] }),
-    ).toBe(`Kubernetes ${expected}. From etcd, it would evaluate 250 keys in all.`);
+    ).toBe(`Kubernetes ${expected}. From etcd, it would evaluate 250 keys in all. ${MORE}`);
+  });
+
+  it('knows that etcd sends no extra keys for a walk without a selector', () => {
+    const walk = { ...WORK, pages: [] };
+    expect(summaryOf(list({ labelSelector: '' }), {}, { requests: 3 }, walk)).toMatch(/in all\.$/);
   });
 
   it.each([
@@ -127,12 +133,11 @@ describe('whoServes', () => {
         { ...WORK, pages: [] },
       );
     expect(walk('events')).toEqual({
-      summary:
-        'Kubernetes 1.34 serves this list from etcd by default. There, it evaluates 148 keys in all.',
+      summary: `Kubernetes 1.34 serves this list from etcd by default. There, it evaluates 148 keys in all. ${MORE}`,
       isFromEtcd: true,
     });
     expect(walk('secrets')).toEqual({
-      summary: `Kubernetes 1.34 answers the first page from its watch cache by default. ${LATER}. From etcd, it would evaluate 148 keys in all.`,
+      summary: `Kubernetes 1.34 answers the first page from its watch cache by default. ${LATER}. From etcd, it would evaluate 148 keys in all. ${MORE}`,
     });
   });
 

@@ -8,7 +8,9 @@ const FORMATS = ['metadataOnly', 'protobuf'];
 describe('cheaper ways', () => {
   it.each([
     ['1.30', 'pods', ['resourceVersion0', 'oneNamespace', ...FORMATS]],
-    ['1.30', 'namespaces/a/pods', FORMATS],
+    ['1.30', 'namespaces/a/pods', ['resourceVersion0', ...FORMATS]],
+    ['1.34', 'events?fieldSelector=type%3DWarning', ['pages', ...FORMATS]],
+    ['1.34', 'events?fieldSelector=involvedObject.name%3Da', ['oneNamespace', 'pages', ...FORMATS]],
     ['1.30', 'namespaces/a/pods/b', ['resourceVersion0']],
     [
       '1.34',
@@ -34,14 +36,25 @@ describe('cheaper ways', () => {
     const ways = cheaperWays(asked('pods?limit=500', WALK), server('1.31'), known);
     expect(ways.map(({ saves }) => saves)).toEqual([
       '1,500 keys from etcd',
-      'about 1,500 keys from etcd, 1,900 scanned objects, 5.7 MB sent',
-      'about 1,500 keys from etcd, 1,800 scanned objects, 5.4 MB sent',
+      'scanning and sending the objects of other nodes',
+      'scanning and sending the objects of other namespaces',
       'about 2.6 MB sent',
       'about 2.2 MB sent',
     ]);
     expect(ways[0]?.changes).toContain('paging ends');
-    expect(ways[1]?.changes).toContain('assumes one of average size');
-    expect(ways[2]?.changes).toContain('assumes one of average size');
+    expect(ways.slice(1, 3).map(({ cost }) => cost.scanned?.likely)).toEqual([100, 200]);
+  });
+
+  it.each([
+    ['1.30', 'namespaces/a/configmaps', true],
+    ['1.30', 'namespaces/a/configmaps/b', false],
+    ['1.30', 'namespaces/a/pods', false],
+    ['1.30', 'configmaps', false],
+    ['1.31', 'namespaces/a/configmaps', false],
+  ])('on %s for %s warn that version 0 may scan all namespaces: %s', (version, uri, warns) => {
+    const ways = cheaperWays(asked(uri), server(version));
+    const way = ways.find(({ name }) => name === 'resourceVersion0');
+    expect(way?.changes.includes('may then scan all namespaces')).toBe(warns);
   });
 
   const IN_SHOP = { matches: share(0.02), namespaces: 10, namespaceOfMatches: 'shop' };
@@ -53,7 +66,8 @@ describe('cheaper ways', () => {
     ['1.34', 'pods?labelSelector=a', IN_SHOP, 'In the namespace shop'],
     ['1.30', 'pods?labelSelector=a', IN_SHOP, 'With resourceVersion=0'],
     ['1.34', 'nodes?limit=500', {}, 'With resourceVersion=0'],
-    ['1.34', 'pods?labelSelector=status', IN_SHOP, 'In one namespace'],
+    ['1.34', 'pods?labelSelector=status', IN_SHOP, 'Metadata only'],
+    ['1.34', 'pods?limit=500', {}, 'With resourceVersion=0'],
     ['1.30', 'secrets?labelSelector=a&resourceVersion=0', IN_SHOP, 'Metadata only'],
     ['1.34', 'secrets?labelSelector=a', { ...IN_SHOP, matches: share(0.99) }, 'Metadata only'],
     ['1.34', 'namespaces/a/pods', { keys: 60, resourceKeys: 1000, nodes: 10 }, 'Metadata only'],
@@ -104,6 +118,11 @@ describe('cheaper ways', () => {
       for (const more of [{}, WALK])
         expect(savings(asked(failed(4), more))).toEqual(['about 6 requests to etcd']);
       expect(savings(asked(failed(1), WALK), at())).toEqual(['about 8 requests to etcd']);
+    });
+
+    it('offer it before a namespace, which drops rows', () => {
+      const ways = cheaperWays(asked('events?labelSelector=a&limit=4'), server('1.34'), RARE);
+      expect(ways.map(({ name }) => name)).toEqual(['largerPages', 'oneNamespace']);
     });
 
     it('offer it only once to a client that also reads many pages', () => {

@@ -86,9 +86,9 @@ async function listed(api: Api, needsColumns = false) {
   const ignore = () => Promise.resolve();
   const handlers = { rows: ignore, page: ignore, request: vi.fn(), notice: vi.fn() };
   await runList(list, handlers, { ...opened, ...options });
-  const { etcd, why } = await opened.workOutPages!(options.signal);
+  const { etcd, why, message } = await opened.workOutPages!(options.signal);
   const { summary, isFromEtcd } = whoServes(list, SERVER, { requests: 1 }, etcd);
-  return { why, summary, isFromEtcd };
+  return { why, summary, isFromEtcd, message };
 }
 
 async function explained(api: Api): Promise<string> {
@@ -109,12 +109,16 @@ it.each<[string, Api, RegExp, string?]>([
   [
     'lacks a hash and a readable definition',
     { hashed: ['pods'], forbids: /definitions/ },
-    ELSEWHERE,
+    /^Another server probably answers nests.*no storage version.*definition failed: 403$/,
     'otherServer',
   ],
   ['has no verbs in discovery', { verbs: [] }, IF_CUSTOM],
 ])('get and explain agree on a resource that %s', async (_, api, text, why) => {
-  expect(await listed(api)).toEqual({ why, summary: expect.stringMatching(text) as string });
+  expect(await listed(api)).toEqual({
+    why,
+    message: api.forbids && '403',
+    summary: expect.stringMatching(text) as string,
+  });
   expect(await explained(api)).toMatch(text);
 });
 

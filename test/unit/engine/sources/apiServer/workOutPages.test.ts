@@ -76,6 +76,13 @@ it.each<[string, Partial<ListRequest>, object[], number[], number]>([
   ['no limit', { limit: 0n }, [page('abc'), count(5)], [5], 5],
   ['an empty range', {}, [page(''), page('')], [0], 0],
   ['a full page without a token', {}, [page('ab'), count(5), count(3)], [2], 2],
+  [
+    'Events at version 0',
+    { resource: 'events', resourceVersion: '0' },
+    [page('a'), count(5)],
+    [2, 3],
+    5,
+  ],
   ['a walk', { toEnd: true }, [full('ab'), page('cd'), count(5)], [], 5],
 ])('sends no more than it needs for %s', async (_, request, replies, sizes, evaluated) => {
   const own = replies.length - (request.toEnd ? 2 : 1);

@@ -1,0 +1,77 @@
+/** `explain` claims only what its input shows, and the flags that it advises have an effect. */
+import { expect, it } from 'vitest';
+import { runCommand } from '../../cli/inProcess';
+
+interface Printed {
+  readonly answer: string;
+  readonly request: string;
+  readonly way: string;
+  readonly cheaper: readonly { readonly changes: string }[];
+}
+
+async function explain(...words: string[]): Promise<Printed> {
+  const figures = ['--keys=8000', '--object-size=1KiB', '--match-rate=50%'];
+  const { stdout } = await runCommand(['explain', '-ojson', ...figures, ...words]);
+  return JSON.parse(stdout) as Printed;
+}
+
+const ADVISED_FLAG = /^Use (-.+?)(?: instead of ([\w-]+))?[.,] /;
+
+it.each([
+  ['get pods -A --chunk-size=20', 3],
+  ['get pods -A -w --field-selector=spec.restartPolicy=Never', 2],
+  ['get events -A --chunk-size=0', 2],
+  ['get events -A --sort-by=.count', 2],
+  ['get events -n marsh --sort-by=.count --chunk-size=20', 1],
+  ['delete events -A --all', 1],
+  ['delete pods -A --all', 2],
+  ['delete pods -A -l app', 2],
+  ['delete pods -A --field-selector=spec.restartPolicy=Never', 2],
+])('each flag that is advised for kubectl %s changes the request', async (command, count) => {
+  const before = await explain(`kubectl ${command}`);
+  const advice = before.cheaper.filter(({ changes }) => changes.startsWith('Use '));
+  expect(advice).toHaveLength(count);
+  for (const { changes } of advice) {
+    const [, flag = '', replaced] = ADVISED_FLAG.exec(changes) ?? [];
+    expect(command).toContain(replaced ?? '');
+    const kept = command.split(' ').filter((word) => word.split('=')[0] !== replaced);
+    const changed = `kubectl ${kept.join(' ')} ${flag.replace('NAMESPACE', 'marsh')}`;
+    // kubectl refuses this pair.
+    expect(changed).not.toMatch(/--all .*--field-selector/);
+    const after = await explain(changed);
+    expect(after.way, changed).not.toBe('refused');
+    expect(after.request, changed).not.toBe(before.request);
+  }
+});
+
+it.each([
+  ['nests.birds.example', 'metadata.name!=a,spec.tree=oak', true],
+  ['nests.birds.example', 'metadata.name!=a,metadata.namespace!=b', false],
+  ['pods', 'spec.nodeName=a', false],
+  ['/registry/pods/', 'spec.nodeName=a', false],
+])('says first whether %s by %s needs selectableFields', async (resource, selector, needs) => {
+  const { answer } = await explain(resource, '--field-selector', selector);
+  expect(/^This fails unless .* lists spec\.\w+ in selectableFields/.test(answer)).toBe(needs);
+});
+
+it.each([
+  ['heron gave up on url: /api/v1/pods (no luck)', true],
+  ['GET /api/v1/pods', false],
+  ['$ kubectl get pods\nNAME READY\nweb 1/1', false],
+  ['curl https://192.0.2.1/api/v1/pods', false],
+  [
+    'I0304 08:00:00.0 1 httplog.go:134] "HTTP" verb="LIST" URI="/api/v1/pods" latency="2s" resp=200',
+    false,
+  ],
+])('says first whether the request of %j may have failed', async (text, doubts) => {
+  const { stdout } = await runCommand(['explain', text]);
+  for (const answer of [stdout, (await explain(text)).answer]) {
+    expect(answer.indexOf('This request may have failed')).toBe(doubts ? 0 : -1);
+    expect(answer).toContain('watch cache');
+  }
+});
+
+it('says that an expired list can go on, and at what price', async () => {
+  const { stdout } = await runCommand(['explain', 'The provided continue parameter is too old']);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/token .* latest revision, but .* inconsistent/);
+});
