@@ -76,7 +76,7 @@ function contextOf(group: ServerGroup): Context {
   };
 }
 
-export function findingsOf(groups: readonly ServerGroup[]): Findings {
+export function findingsOf(groups: readonly ServerGroup[], scale?: number): Findings {
   const results = groups.map(contextOf).map((context) => {
     const { server, diagnosis, times, sample } = context;
     const named = (text: string): string => (server === '' ? text : `${server}: ${text}`);
@@ -105,7 +105,7 @@ export function findingsOf(groups: readonly ServerGroup[]): Findings {
   const causes = results.flatMap((each) => each.causes);
   return {
     findings: results.flatMap((each) => each.findings),
-    health: checkHealth({ traffic }, passedOn, causes, false),
+    health: checkHealth({ traffic }, passedOn, causes, false, scale),
     requests: countOf(rowsOf(traffic)),
     timeSpent: results.flatMap((each) => each.timeSpent),
     minor: results.flatMap((each) => each.minor),

@@ -1,12 +1,12 @@
 /** Fits a report to an input that is not a whole scrape of an API server. */
 import { groupBy } from '#common/groupBy';
 import { sum } from '#common/sum';
-import { perSecondText } from '#common/text/figures';
 import { counted, thousands } from '#common/text/numbers';
 import { shortened } from '#common/text/shorten';
 import type { ScrapedMember } from '#engine/scrape/etcdMetrics';
 import type { QueryGuess } from '#engine/scrape/model';
 import { openWatches } from '#engine/scrape/openWatches';
+import { unscaledText } from '#diagnosis/questions/checkHealth';
 import { totalsOf } from '#diagnosis/questions/groups';
 import { AFFECTED, WARM_UP_MS } from '#diagnosis/questions/tuning';
 import { sortBySeverity } from '#diagnosis/questions/verdict';
@@ -165,8 +165,7 @@ function dominantRequests(
   scale: number,
   isRate: boolean,
 ): string[] {
-  const amount = (count: number): string =>
-    scale > 1 ? perSecondText(count / scale) : thousands(count);
+  const amount = (count: number): string => unscaledText(count, scale);
   const byName = groupBy(
     all,
     ({ kind, resource }) => `${NOUNS[kind][1]}${resource && ` of ${resource}`}`,

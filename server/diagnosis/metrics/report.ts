@@ -94,7 +94,8 @@ function reportOnCounters(
     ? increases(before.servers, now.servers, options.seconds)
     : sinceStart(now.servers);
   const { servers, roughSeconds: lengths } = span;
-  const seconds = newer[0]?.guess?.kind === 'rate' ? RATE_SECONDS : span.seconds;
+  const { kind, scale } = newer[0]?.guess ?? {};
+  const seconds = kind === 'rate' ? RATE_SECONDS : span.seconds;
   const period = periodOf(servers, seconds, lengths);
   // `increases` returns a server unchanged if its counters fell.
   const unchanged = new Set(isBetween ? now.servers : []);
@@ -120,7 +121,7 @@ function reportOnCounters(
   const groups = options.byServer
     ? servers.map((one) => groupOf([one], one.name))
     : [groupOf(servers, '')];
-  const { requests, timeSpent, minor, requestRows, ...ofCounters } = findingsOf(groups);
+  const { requests, timeSpent, minor, requestRows, ...ofCounters } = findingsOf(groups, scale);
   const findings = withLiveFindings(ofCounters.findings, options.health);
   const isQuiet = findings.length === 0;
   const roles = presentRoles(servers);

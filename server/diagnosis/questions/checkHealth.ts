@@ -1,5 +1,5 @@
 /** How fast the server answered, and how many requests failed or were throttled. */
-import { shareText } from '#common/text/figures';
+import { perSecondText, shareText } from '#common/text/figures';
 import { counted, thousands } from '#common/text/numbers';
 import { duration } from '#common/text/time';
 import type { HealthCheck } from '#protocol/report';
@@ -20,15 +20,21 @@ const MAX_FAST_MS = 200;
 export const isInTail = (count: number, total: number): boolean =>
   count > Math.max(1, AFFECTED.share * total);
 
+/** Formats a count as the input had it. The values of a query result may have been multiplied by `scale`. */
+export const unscaledText = (count: number, scale: number): string =>
+  scale > 1 ? perSecondText(count / scale) : thousands(count);
+
 /**
  * The checks of a report's health line. `otherRows` belong to no `Traffic`: a log's table was full, or a
  * scrape's requests went to an aggregated API. `mayLackFailures` says that failed ones may be missing.
+ * The rows' counts are `scale` times those of the input.
  */
 export function checkHealth(
   input: Pick<CountedInput, 'traffic' | 'singleRequests'>,
   otherRows: readonly CountedRow[],
   causes: readonly Cause[],
   mayLackFailures: boolean,
+  scale = 1,
 ): HealthCheck[] {
   const traffic = input.traffic.filter(({ isSlowOnly }) => isSlowOnly !== true);
   const symptoms = causes.flatMap(symptomsOf);
@@ -49,9 +55,13 @@ export function checkHealth(
     const count = countOf(rows.filter(isError));
     const share = shareText(count, total);
     const probes = countOf(probeRows.filter(isError));
-    const ofProbes = probes > 0 ? `, including ${counted(probes, 'health check')}` : '';
+    const ofProbes =
+      probes > 0 ? `, including ${counted(Math.ceil(probes / scale), 'health check')}` : '';
     if (count > AFFECTED.share * total || reportedErrors.some(isError))
-      return { status: 'trouble', text: `${thousands(count)} ${verb} (${share})${ofProbes}` };
+      return {
+        status: 'trouble',
+        text: `${unscaledText(count, scale)} ${verb} (${share})${ofProbes}`,
+      };
     const text = `${count === 0 ? 'none' : share} ${verb}`;
     return mayLackFailures
       ? { status: 'unknown', text: `${text} in these rows` }
@@ -65,7 +75,7 @@ export function checkHealth(
   const denials = rows.filter(({ status }) => status === 401 || status === 403);
   const denied = countOf(denials) - countExpectedRefusals(traffic, symptoms);
   if (denied > Math.max(AFFECTED.count, AFFECTED.share * total)) {
-    const text = `${thousands(denied)} denied with 401 or 403 (${shareText(denied, total)})`;
+    const text = `${unscaledText(denied, scale)} denied with 401 or 403 (${shareText(denied, total)})`;
     checks.push({ status: 'trouble', text });
   }
   return checks;

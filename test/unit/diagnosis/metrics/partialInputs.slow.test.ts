@@ -28,6 +28,22 @@ describe('the result of a Prometheus query', () => {
   const json = (result: object[]) => JSON.stringify({ status: 'success', data: { result } });
 
   it.each([
+    ['whole counts', 'Value', '800'],
+    ['a fraction', 'Value', '800.4'],
+    ['rates', 'rps', '800'],
+  ])("has the input's own figures in the health line: %s", (_, column, served) => {
+    const rows = [`200,${served}`, '500,500', '429,400', '403,300'].map(
+      (row) => `GET,nodes,${row}`,
+    );
+    const { health } = metrics(`verb,resource,code,${column}\n${rows.join('\n')}\n`);
+    expect(health?.slice(1).map(({ text }) => text)).toEqual([
+      '500 failed (25 %)',
+      '400 throttled (20 %)',
+      '300 denied with 401 or 403 (15 %)',
+    ]);
+  });
+
+  it.each([
     [
       'JSON',
       json([
