@@ -16,7 +16,7 @@ import { UNREAD_COUNTS, type CutExport, type LogReport, type SkipKind } from './
 const TRACES =
   'Traces show only requests of over 500 ms, without their user, selectors and status. The audit log has all requests.';
 const ETCD_LOG =
-  "etcd's log shows only slow requests, names no client, and lacks all that the watch cache answers. etcd 3.7 does not log slow streams. The audit log has the clients, except those of keys-only reads.";
+  "etcd's log shows only slow requests, names no client, and lacks all that the watch cache answers. etcd 3.7 does not log slow streams. A read may be for a client or for the API server itself. The audit log has the clients, except those of keys-only reads.";
 const NO_REQUESTS =
   'This log has no requests, so it cannot show who loads the server or who suffers. The audit log has them.';
 

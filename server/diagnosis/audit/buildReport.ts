@@ -139,7 +139,8 @@ export async function buildReport(
     ...findBlindSpots(tally, span, missedLists(tally, facts, names)),
     ...(facts.newerServer === undefined ? [] : [{ sentence: facts.newerServer, isMinor: true }]),
   ];
-  const advise = adviser(model);
+  // A read in etcd's log may be the API server's own, which no client can change.
+  const advise = tally === etcdLog ? () => '' : adviser(model);
   const programs = await describeSelected(selected, findings, tally, advise, options);
   const inputs = { tally, rows, facts, anonymize, sampled: samples.size };
   const sentBytes = addSentBytes(selected.flatMap((program) => program.rows));

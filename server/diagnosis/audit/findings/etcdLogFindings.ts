@@ -104,7 +104,7 @@ function rangeFinding(
     change:
       verb === KEYS_ONLY
         ? 'No audit log has its client: the API server reads keys for its size estimates, and so do tools that reach etcd directly.'
-        : "Find the client in the audit log, or in the API server's traces of that time.",
+        : "Look for a client in the audit log of that time. These may also be the API server's own reads.",
     evidence: `Together, they returned ${sizePer(1)}.`,
   });
 }

@@ -171,6 +171,21 @@ describe("etcd's log", () => {
     expect(report).toMatchObject({ status: 'unknown', findings: [] });
   });
 
+  it("gives no advice for a client, since a read may be the API server's own", async () => {
+    const report = await audit([slowRange(1, `${PODS}limit:10000 `)]);
+    expect(report.programs.flatMap(({ rows }) => rows)).toMatchObject([{ advice: '' }]);
+    expect(report.findings[0]?.nextStep).toContain("the API server's own reads");
+    expect(report.blindSpots.join()).toContain('for a client or for the API server itself');
+  });
+
+  it("keeps the advice for a client of the API server's log beside it", async () => {
+    const report = await audit([
+      line('a', { requestURI: '/api/v1/events', objectRef: undefined }),
+      slowRange(2),
+    ]);
+    expect(report.programs[0]?.rows[0]?.advice).toContain('in pages');
+  });
+
   it('adds findings but no requests to an audit log', async () => {
     const report = await audit([line('a'), slowRange(2), slowSync(3)]);
     expect(report.total.requests).toBe(1);
