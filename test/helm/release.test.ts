@@ -67,6 +67,57 @@ describeHelm('a named release', (helm) => {
   });
 });
 
+describeHelm("the release's namespace", (helm) => {
+  const OWN = '{{ .Release.Namespace }}';
+  const placed = (text: string, namespace: string): string =>
+    namespace ? text.replace('metadata:\n', `metadata:\n  namespace: ${namespace}\n`) : text;
+  const serving = (ofService: string, ofPods: string, selector?: string) => ({
+    [SERVICE]: placed(service(selector), ofService),
+    'templates/deployment.yaml': placed(deployment(), ofPods),
+  });
+  const monitoring = (kind: string, spec: string): string =>
+    `apiVersion: monitoring.coreos.com/v1\nkind: ${kind}\nmetadata:\n  name: {{ include "oven.name" . }}\nspec:\n  ${spec}\n`;
+  const monitor = (watched: string) => ({
+    'templates/monitor.yaml': monitoring(
+      'PodMonitor',
+      `selector:\n    matchLabels:\n      release: {{ .Release.Name }}\n  namespaceSelector:\n    matchNames: ["${watched}"]`,
+    ),
+  });
+  const prometheus = (selector: string) => ({
+    ...monitor(OWN),
+    'templates/server.yaml': placed(
+      monitoring('Prometheus', `podMonitorSelector: ${selector}`),
+      'shop',
+    ),
+  });
+
+  it.each([
+    ['Pods without a namespace', serving('shop', '')],
+    ['Pods in it', serving('shop', OWN)],
+    ['a Service in it', serving(OWN, 'shop')],
+    ['a monitor of another namespace', monitor('shop')],
+    ['a monitor of it', { ...serving('shop', 'shop'), ...monitor(OWN) }],
+    ['a Prometheus in another namespace', prometheus('{}')],
+  ])('is compared only if the user names it: %s', async (_, files) => {
+    const root = ovenWith(files);
+    expect((await lintHelm(helm, [root])).found).toEqual([]);
+    expect((await lintHelm(helm, [root, '-n', 'default'])).message).toContain(' namespace ');
+  });
+
+  it.each([
+    ['two written namespaces', serving('shop', 'depot'), 'in namespace depot'],
+    [
+      'those of a monitor',
+      { ...serving('depot', 'depot'), ...monitor('shop') },
+      'in namespace depot',
+    ],
+    ['a wrong label', serving(OWN, OWN, 'app: ovne'), 'app=oven'],
+    ["a Prometheus' label", prometheus('{matchLabels: {team: a}}'), 'asks for team=a'],
+  ])('is not needed to report %s', async (_, files, text) => {
+    expect((await lintHelm(helm, [ovenWith(files)])).message).toContain(text);
+  });
+});
+
 it('does not turn Helm on for a chart of the file', async () => {
   const { code, stdout } = await runCommand([
     'lint',

@@ -96,6 +96,7 @@ export class RenderChecker {
     const diagnostics = found
       .filter((each) => !isUnread(each) && (isError(each) || !output.isInTest(each.span.start)))
       .filter((each) => this.isCertain(each, ownerAt(summary, output, each.span.start)))
+      .filter((each) => !this.assumesNamespace(each, ownerAt(summary, output, each.span.start)))
       .filter((each) => !this.isForDependency(each, output, alone))
       .map((each) => {
         const origin = this.originOf(each, output, alone);
@@ -125,6 +126,17 @@ export class RenderChecker {
       !this.render.mayBeAbsent(target) ||
       nameStem(near.name ?? '') === nameStem(owner?.name ?? '\n')
     );
+  }
+
+  /** Whether a selector misses only in the namespace that we made up, because the user named none. */
+  private assumesNamespace(found: Diagnostic, owner: ObjectSummary | undefined): boolean {
+    const { code, omission, related } = found;
+    if (this.render.namespace !== undefined) return false;
+    if (!omission?.isNamespace || omission.patchedKeys?.length) return false;
+    const asked = owner?.selections.flatMap((each) => each.matchNames?.names ?? each.namespace);
+    const own = code === 'no-prometheus' ? [owner?.namespace] : (asked ?? []);
+    const near = related?.[0] && this.objectAt(related[0]);
+    return [...own, near?.namespace].includes(RELEASE.namespace);
   }
 
   /** Whether a missing dependency may bring the Pods that a selector misses, or the value that it lacks. */

@@ -205,7 +205,7 @@ function findSelectorsByShape(
 }
 
 /** The name says that the field selects by something other than labels. */
-const OTHER_SELECTOR = /(?:scope|field|annotation)s?Selectors?$/i;
+const OTHER_SELECTOR = /(?:field|annotation)s?Selectors?$/i;
 
 /** A path into an object, such as `.spec.nodeName`. */
 const OBJECT_PATH = /^[$({]*\.[a-z]\w*[.[]/;
@@ -213,9 +213,10 @@ const OBJECT_PATH = /^[$({]*\.[a-z]\w*[.[]/;
 /** Whether `matchExpressions` has a quota's scopes, paths as keys, or items of another form. */
 function hasOtherExpressions(tree: YamlTree, { name, value }: Place): boolean {
   return tree.itemsAt(value, 'matchExpressions').some((item) => {
+    const key = tree.field(item, 'key')?.node;
+    if (key === undefined && /scopes?Selectors?$/i.test(name)) return true;
     // Policies list CEL expressions here. In a selector, a text is a mistake.
     if (isScalar(item.node)) return !/selector|affinity|preference/i.test(name);
-    const key = tree.field(item, 'key')?.node;
     if (isScalar(key)) return OBJECT_PATH.test(String(key.value));
     const members = tree.entries(item);
     // `- app: web` is a mistake in a label selector, but no label has a map as its value.
