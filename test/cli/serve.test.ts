@@ -49,11 +49,11 @@ it('gives the program its input and only our cluster, and removes the kubeconfig
   expect(stderr).toContain('no watch cache protects this etcd');
 });
 
-it('prints the receipt of one list, also inside demo', async () => {
+it('prints the short receipt of one list, also inside demo', async () => {
   const args = ['demo', '--pods=30', 'serve', node, client, '/api/v1/pods?limit=500'];
   const { stdout, stderr } = await cli.run(args);
   expect(stdout).toBe('200\n');
-  expect(stderr).toMatch(/^list pods: limit 500\n +# +operation.*\n +1 .* 30 /m);
+  expect(stderr).toMatch(/^list pods: limit 500\n30 keys · 1 request · .*\n(?!.)/m);
   expect(stderr).not.toContain('watch cache');
 });
 

@@ -61,7 +61,7 @@ export function printReceipt(served: ClientList, form: ReceiptForm, context: Con
   const whole = summarizeWhole(served);
   const title = `${describeLists(whole)}: ${limitText(whole)}${marksText(whole, error)}`;
   context.notes.line(form === 'json' ? JSON.stringify(json) : `list ${title}`);
-  const reporter = new Reporter(context, form, limit);
+  const reporter = new Reporter(context, form === 'json' ? form : 'brief', limit);
   for (const request of requests) reporter.request(request, 'done');
   if (error !== undefined) totals.failed(commandError(error), '');
   reporter.finish(totals);
