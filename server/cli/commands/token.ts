@@ -121,7 +121,7 @@ function decodeOrFail(token: string, prefix: string): DecodedToken {
 }
 
 const RELATIVE =
-  "start key  relative to the list's prefix: add --prefix /registry/pods/ to see the whole key";
+  "start key  relative to the list's prefix: to see it, add --prefix /registry/RESOURCE/[NAMESPACE/]";
 
 function decodeLines(token: string, prefix: string | undefined): string[] {
   const { resourceVersion, start } = decodeOrFail(token, prefix ?? '/');
