@@ -15,6 +15,7 @@ import type { WriteBytes } from './output/rows';
 export interface Writable {
   readonly isTTY?: boolean;
   readonly columns?: number | undefined;
+  readonly rows?: number | undefined;
   write(text: string | Buffer, done?: (error?: Error | null) => void): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
 }
@@ -22,6 +23,8 @@ export interface Writable {
 export interface RowOutput {
   readonly isTTY: boolean;
   readonly columns: number | undefined;
+  /** A terminal's number of lines, or 0 if it reports none. */
+  readonly height?: number | undefined;
   /** Another program reads the rows, and may print to the terminal at any time. */
   readonly isPipe?: boolean;
   /** Resolves once the text is written; rejects with `StoppedError` when the reader has closed the stream. */
@@ -101,6 +104,7 @@ export function rowOutput(
     isTTY: stream.isTTY ?? false,
     isPipe: !stream.isTTY && stream instanceof Socket,
     columns: widthOf(stream),
+    height: stream.rows,
     write,
     writeBytes: write,
     outliveReader() {

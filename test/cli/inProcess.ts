@@ -31,11 +31,12 @@ class KeptOutput implements Writable {
 export async function runCommand(
   argv: readonly string[],
   { env = {}, input = '' }: Pick<RunOptions, 'env' | 'input'> = {},
+  terminal: Pick<Writable, 'isTTY' | 'columns' | 'rows'> = {},
 ): Promise<CliResult> {
   const stop = new AbortController();
   const [stdout, stderr] = [new KeptOutput(), new KeptOutput()];
   const notes = messageOutput(stderr);
-  const rows = rowOutput(stdout, stop, () => {
+  const rows = rowOutput(Object.assign(stdout, terminal), stop, () => {
     notes.clearStatus();
   });
   const stdin = Readable.from([Buffer.from(input)]);

@@ -11,6 +11,7 @@ import {
   needsLogEnd,
   type AuditOfLogs,
 } from '#diagnosis/audit/auditLogs';
+import { terminalReport } from '#diagnosis/audit/layOutAudit';
 import { listLogFiles } from '#diagnosis/audit/log/logFiles';
 import { UNREAD_COUNTS, UnreadableLog, type LogReport } from '#diagnosis/audit/log/logReport';
 import { logNotes, logWarnings, type NameLog } from '#diagnosis/audit/log/logWarnings';
@@ -27,6 +28,7 @@ import { note, warn, type Context } from '../context';
 import { failure, usageError, type CliError } from '../exit';
 import { interruptible } from '../interruptible';
 import { noteUsageCommand } from '../noteUsageCommand';
+import { repeatVerdict } from '../repeatVerdict';
 import type { RequestFilter } from '#protocol/requestFilter';
 
 export async function runAudit(plan: AuditPlan, context: Context): Promise<void> {
@@ -39,13 +41,15 @@ export async function runAudit(plan: AuditPlan, context: Context): Promise<void>
   const cutError = cutErrorOf(logs, plan);
   for (const text of report.warnings) warn(context, text);
   if (isEmpty(report)) throw cutError ?? nothingFound(audit, plan);
-  await context.rows.write(
+  const output =
     plan.output === 'html'
       ? await auditPage(audit, plan)
-      : await interruptible(() => printed(audit, plan, context), context.signal),
-  );
+      : await interruptible(() => printed(audit, plan, context), context.signal);
+  await context.rows.write(output);
   for (const text of notesOf(audit, plan)) note(context, text);
   if (plan.asksSource && !plan.anonymize) noteUsageCommand(report.findings, context);
+  const layout = { top: 1, isVerbose: false, hasCounts: false };
+  if (plan.output === 'table') repeatVerdict(output, [terminalReport(report, layout)], context);
   if (cutError !== undefined) throw cutError;
 }
 

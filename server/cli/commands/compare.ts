@@ -32,6 +32,7 @@ import { isUnreadable } from '#engine/store/errors';
 import { unreadableText } from '../describeError';
 import { noteEmptyRoot, noticePrinter } from '../notices';
 import { CliError, ExitCode, failure, usageError } from '../exit';
+import { repeatVerdict } from '../repeatVerdict';
 import { sameSourceCommand } from '../sameSourceCommand';
 import { listEngine, requireEtcd, withSession, type CommandSession } from '../session';
 
@@ -135,7 +136,10 @@ async function printComparison(
     await context.rows.write(withoutWebTokens(json));
     return;
   }
-  await context.rows.write(reportText(describeComparison(comparison, subject, true), context.rows));
+  const report = describeComparison(comparison, subject, true);
+  const text = reportText(report, context.rows);
+  await context.rows.write(text);
+  repeatVerdict(text, [report], context);
 }
 
 /** Prints the results so far to standard error, because standard output may be closed by now. */

@@ -10,6 +10,7 @@ import { note, type Context } from '../context';
 import { ExitCode } from '../exit';
 import { warnIfNotReady, writeAnswer } from '../liveServer';
 import { pageHtml } from '../pageHtml';
+import { repeatVerdict } from '../repeatVerdict';
 import { sameSourceCommand } from '../sameSourceCommand';
 import { sourceName, withSource } from '../session';
 import { commandLine } from '../shell';
@@ -54,7 +55,9 @@ export async function runOverview(plan: OverviewPlan, context: Context): Promise
     json: () => overviewJson(overview, commands),
     html: () => overviewHtml(overview, reading.name),
   };
-  await writeAnswer(await formats[plan.output](), context);
+  const output = await formats[plan.output]();
+  await writeAnswer(output, context);
+  if (plan.output === 'table') repeatVerdict(output, overview.parts, context);
   return overview.parts.length === 0 ? ExitCode.failed : ExitCode.done;
 }
 

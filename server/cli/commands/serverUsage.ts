@@ -11,6 +11,7 @@ import { failAfterAnswer } from '../describeError';
 import { failure } from '../exit';
 import { readScrapeFile } from '../readScrapeFile';
 import { shownName, streamText } from '../readText';
+import { repeatVerdict } from '../repeatVerdict';
 import { sourceName, withSource } from '../session';
 import { printUsage } from '../usage/printUsage';
 import { serverUsageCsv, serverUsageJson } from '../usage/serverFormats';
@@ -28,17 +29,15 @@ export async function runServerUsage(plan: ServerUsagePlan, context: Context): P
     : readFile(scrapeFile, context));
   if (plan.output === 'csv') for (const gap of describeLostGroups(usage)) warn(context, gap);
   const now = context.clock.now();
+  const report = serverReport(usage, { top, now, isBrief: !verbose });
   const formats = {
-    table: () =>
-      printUsage(
-        serverReport(usage, { top, now, isBrief: !verbose }),
-        verbose,
-        lineWidth(context.rows),
-      ),
+    table: () => printUsage(report, verbose, lineWidth(context.rows)),
     csv: () => serverUsageCsv(usage),
     json: () => serverUsageJson(usage, now),
   };
-  await context.rows.write(formats[plan.output]());
+  const text = formats[plan.output]();
+  await context.rows.write(text);
+  if (plan.output === 'table') repeatVerdict(text, [report], context);
 }
 
 function askServer({ connection }: ServerUsagePlan, context: Context): Promise<ServerUsage> {

@@ -14,6 +14,7 @@ import type { UsagePlan } from '../args/usage';
 import { confirmFullRead } from '../confirmFullRead';
 import { note, warn, type Context } from '../context';
 import { noteEmptyRoot } from '../notices';
+import { repeatVerdict } from '../repeatVerdict';
 import { requireEtcd, withSource } from '../session';
 import { usageCsv, usageJson } from '../usage/etcdFormats';
 import { printUsage } from '../usage/printUsage';
@@ -37,14 +38,16 @@ async function measure(source: Source, plan: UsagePlan, context: Context): Promi
   notes.clearStatus();
   if (usage.resources.length === 0 && !usage.isNarrowed) await noteEmptyRoot(source, context);
   if (output === 'csv') noteLeftOut(usage, context);
+  const report = etcdReport(usage, { top, isVerbose });
   const formats = {
-    table: () =>
-      printUsage(etcdReport(usage, { top, isVerbose }), isVerbose, lineWidth(context.rows)),
+    table: () => printUsage(report, isVerbose, lineWidth(context.rows)),
     csv: () => usageCsv(usage),
     json: () => usageJson(usage),
   };
-  await context.rows.write(formats[output]());
+  const text = formats[output]();
+  await context.rows.write(text);
   note(context, readCostText(usage));
+  if (output === 'table') repeatVerdict(text, [report], context);
 }
 
 /** Prints what the CSV leaves out: alarms, gaps, notes, and keys outside of the root. */
