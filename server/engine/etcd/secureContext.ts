@@ -47,16 +47,25 @@ export function secureContext(tls: TlsConfig): SecureContext {
   const cert = tls.clientCertificate && pem(tls.clientCertificate, 'cert');
   const key = tls.clientKey && decryptedKey(tls.clientKey, tls.passphrase);
   try {
-    return createSecureContext({
+    const context = createSecureContext({
       minVersion: 'TLSv1.2',
       ...signatureOptions(),
       ...(ca && { ca }),
       ...(cert && { cert }),
       ...(key && { key }),
     });
+    // OpenSSL accepts a key of another type than the certificate's, and then sends no certificate.
+    if (!cert || !key || new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+      return context;
   } catch (error) {
-    throw unusable(error);
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') throw unusable(error);
   }
+  throw new ConnectionConfigError(
+    'The client key does not belong to the client certificate.',
+    undefined,
+    'key',
+  );
 }
 
 /** The client certificate's common name, which is etcd's user without a login. Of several, Go takes the last. */
@@ -69,13 +78,6 @@ export function commonName(tls: TlsConfig | undefined): string | undefined {
 }
 
 function unusable(error: unknown): ConnectionConfigError {
-  if ((error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') {
-    return new ConnectionConfigError(
-      'The client key does not belong to the client certificate.',
-      error,
-      'key',
-    );
-  }
   return new ConnectionConfigError(
     `The certificates cannot be used: ${tlsReason(error) ?? errorText(error)}. Check that the key belongs to the certificate.`,
     error,

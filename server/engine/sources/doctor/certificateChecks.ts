@@ -74,7 +74,7 @@ export function clientCertificate(
   return {
     field: 'clientCertificate',
     text: `the server refuses the client certificate (${cellText(reason)})`,
-    fix: `Set ${words.clientCertificate} to a client certificate signed by this etcd's CA.`,
+    fix: `Set ${words.clientCertificate} to a client certificate signed by this etcd's CA, with the usage clientAuth.`,
   };
 }
 

@@ -13,7 +13,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeError } from '#cli/describeError';
 import { systemClock } from '#common/clock';
 import { connect } from '#engine/etcd/connect';
-import { signatureOptions } from '#engine/etcd/secureContext';
+import { secureContext, signatureOptions } from '#engine/etcd/secureContext';
 import { tlsFault, tlsReason } from '#engine/etcd/tlsErrors';
 import { translateFailure } from '#engine/etcd/translate';
 import { ContextClient } from '#engine/sources/apiServer/client/contextClient';
@@ -143,6 +143,24 @@ describe('a TLS error', () => {
       expect([tlsReason(message), tlsFault(message)]).toEqual([undefined, undefined]);
     },
   );
+});
+
+describe('a client key', () => {
+  const ca = { commonName: 'ca', ...generateKeyPairSync('ec', { namedCurve: 'P-256' }) };
+
+  it.each([
+    ['RSA', generateKeyPairSync('rsa', { modulusLength: 2048 })],
+    ['Ed25519', generateKeyPairSync('ed25519')],
+    ['P-384', generateKeyPairSync('ec', { namedCurve: 'P-384' })],
+  ])('of type %s must belong to the first certificate of its file', (_, pair) => {
+    const key = pair.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    const own = issueCertificate({ commonName: 'client', ...pair }, ca);
+    const other = issueCertificate(ca, ca);
+    const load = (file: string) => () =>
+      secureContext({ clientCertificate: Buffer.from(file), clientKey: Buffer.from(key) });
+    for (const file of [own, own + other, key + own]) expect(load(file)).not.toThrow();
+    expect(load(other)).toThrow('does not belong to the client certificate');
+  });
 });
 
 describe("the server's name in the handshake", () => {

@@ -256,7 +256,7 @@ describe('a diagnosis with TLS', () => {
       clientKey: read(`${files.dir}/wrong-ca.key`),
     };
     const refused = failure(await diagnosed(endpoint, { tls: { ...tls, ...pair } }));
-    expect(refused).toMatch(/^TLS: the server refuses the client certificate/);
+    expect(refused).toMatch(/^TLS: the server refuses the client certificate.*clientAuth/);
     const later = Date.now() + 1000 * 24 * 3600 * 1000;
     const expired = failure(await diagnosed(endpoint, { tls: { ...tls, ...pair } }, later));
     expect(expired).toMatch(/^TLS: the client certificate expired on .*kubeadm certs renew/);
