@@ -63,6 +63,12 @@ export interface GivenQuery {
   readonly onEnd: (ended: Pick<LastRun, 'total' | 'failure' | 'etcdCost'>) => void;
 }
 
+interface GivenRun extends GivenQuery, Pick<ListDone, 'total'> {
+  readonly listId: string;
+  /** The query was run again, so this run's cost must not replace the newer result. */
+  isOutdated?: true;
+}
+
 export interface BridgeSetup {
   readonly lsp: LspClient;
   readonly status: StatusStore;
@@ -89,7 +95,7 @@ export class Bridge {
   /** Whether the page knows what it starts with. */
   private ready = false;
   private given: GivenQuery | undefined;
-  private givenRun?: { listId: string; total: ListDone['total']; onEnd: GivenQuery['onEnd'] };
+  private givenRun?: GivenRun;
   private disposed = false;
 
   /** `post` sends to the page; what it cannot send is lost with the page. */
@@ -292,13 +298,14 @@ export class Bridge {
   }
 
   private async list(params: Params<'list'>, token: CancellationToken): Promise<ListDone> {
-    const { given } = this;
+    const { given, givenRun } = this;
+    if (givenRun && runsGivenQuery(givenRun, params)) givenRun.isOutdated = true;
     const onEnd = given && runsGivenQuery(given, params) ? given.onEnd : undefined;
     try {
       const done = await this.runs.list(params, token);
       const { total, failure } = done;
       onEnd?.({ total, ...(failure && { failure }) });
-      if (onEnd) this.givenRun = { listId: params.listId, total, onEnd };
+      if (given && onEnd) this.givenRun = { ...given, listId: params.listId, total };
       return done;
     } catch (error) {
       onEnd?.({ failure: failureOfRequest(error) });
@@ -309,7 +316,7 @@ export class Bridge {
   private async etcdCost(listId: string): Promise<EtcdCost> {
     const run = this.givenRun;
     const etcdCost = await this.runs.etcdCost(listId);
-    if (run?.listId === listId) run.onEnd({ total: run.total, etcdCost });
+    if (run?.listId === listId && !run.isOutdated) run.onEnd({ total: run.total, etcdCost });
     return etcdCost;
   }
 

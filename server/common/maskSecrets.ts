@@ -12,8 +12,9 @@ const SECRETS: readonly RegExp[] = [
   /\b(?:(?:proxy-)?authorization|cookie|x-(?:auth|vault|api)-(?:token|key))\b["']?[ \t]*[:=][ \t]*["']?(?:(?:bearer|basic)[ \t]+)?([^"'\r\n]+)/gi,
   /\bbearer[ \t]+(?!tokens?\b(?![.-]\w))([^\s"']+)/gi,
   // Flags of kubectl and curl.
-  /(?<=^|\s)--?(?:token|password|pass|oauth2-bearer|proxy-user)(?:=|[ \t]+)["']?([^\s"']+)/gi,
-  /(?<=^|\s)(?:-u|--user)(?:=|[ \t]*)["']?[^\s"':]*:([^\s"']+)/g,
+  /(?<=^|[\s"'])(?:--?|[–—])(?:token|password|pass|oauth2-bearer|proxy-user|cookie)(?:=|[ \t\u00a0]+)(?:["'](?=[^\s"']))?((?<=["'])[^"'\r\n]+(?=["'])|[^\s"']+)/gi,
+  /(?<=\s)-b[ \t]+["']?[\w-]+=([^\s"']+)/g,
+  /(?<=^|\s)(?:-[fikLsSv]{0,7}u|--user)(?:=|[ \t]*)["']?[^\s"':]*:([^\s"']+)/g,
   ...URL_SECRETS,
 ];
 

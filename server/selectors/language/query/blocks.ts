@@ -2,6 +2,8 @@
 import type { Span } from '#engine/kube/selectors/index';
 import { skipBlanks, trimEnd, linesBetween } from '#common/sourceText/lines';
 import type { WrittenName } from './references';
+import { commandHeading } from './requestHeading';
+import { startsAddress, startsCommand } from './requestStart';
 
 export interface Block {
   /** From its separator, which the first block may lack, to before the next one. */
@@ -92,7 +94,9 @@ function addLine(block: Block, text: string, line: Span, number: number): void {
   const end = Math.min(line.end, start + MAX_COMMENT_LENGTH);
   if (isSeparator(text, start)) {
     block.separator = line;
-    block.title = text.slice(start, end).replace(SEPARATOR, '').trim();
+    const title = text.slice(start, end).replace(SEPARATOR, '').trim();
+    // A command that is commented out with `###` may hold a token.
+    block.title = startsCommand(title) || startsAddress(title) ? commandHeading(title) : title;
   } else if (text.charAt(start) !== '#' && block.request === undefined) {
     block.request = start;
     block.line = number;

@@ -181,7 +181,22 @@ function readRequest(text: string, start: number, end: number, mayCut: boolean):
   const { request } = read;
   const next = mayCut ? findNextRequest(text, read.end, end) : undefined;
   const diagnostics = textAfterRequest(text, read.end, next ?? end);
+  // A pasted `curl` command or log reaches to the end of its block.
+  const unread = request.form === 'get' ? lineEnd : read.end;
+  if (mayCut) diagnostics.push(...skippedCommand(text, unread, next ?? end));
   return { anchor: request.anchor, request, diagnostics, next };
+}
+
+/** Reports the first command that counts as part of a pasted text, and so does not run. */
+function skippedCommand(text: string, from: number, end: number): Diagnostic[] {
+  for (const line of linesBetween(text, from, end)) {
+    const start = skipBlanks(text, line.start, line.end);
+    const begin = text.slice(start, Math.min(line.end, start + 200));
+    if (!BEFORE_KUBECTL.test(begin) && !/^(?:list |GET \/)/.test(begin)) continue;
+    const message = 'This command is not run: put ### between it and the pasted text above.';
+    return [diagnostic('no-effect', message, { start, end: trimEnd(text, start, line.end) })];
+  }
+  return [];
 }
 
 function tooLong(start: number): Unparsed {
@@ -287,7 +302,9 @@ function findNextRequest(text: string, from: number, end: number): number | unde
 function missingSeparator(span: Span, at: number | undefined): Diagnostic {
   const title = 'Add ### to start a new query';
   const fixes = at === undefined ? [] : [spanFix(title, { start: at, end: at }, '###\n\n')];
-  return diagnostic('query', 'Only one request per query: separate queries with ###.', span, fixes);
+  const message =
+    'This text is not part of the request: start a new query with kubectl get, GET or list.';
+  return diagnostic('query', message, span, fixes);
 }
 
 /** Reports the first line after a block's request that is neither blank nor a comment. */

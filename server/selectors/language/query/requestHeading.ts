@@ -1,18 +1,24 @@
-import { maskSecrets } from '#common/maskSecrets';
+import { maskMessage, maskSecrets } from '#common/maskSecrets';
+import { lineAt } from '#common/sourceText/lines';
 import { truncate } from '#common/text/escape';
 import type { Query } from './model';
 
 const MAX_HEADING_LENGTH = 200;
+/** More is masked than shown: a password in a URL is known only by the `@` after it. */
+const MAX_MASKED_LENGTH = 4000;
+/** Any text may follow a pipe, a `#` or curl's flag for a header. */
+const FREE_TEXT = /(?:\||\s(?:#|-H|--header)).*/;
 
 /** Masks and shortens a command, which may have been pasted with a token. */
 export const commandHeading = (command: string): string =>
   truncate(maskSecrets(command), MAX_HEADING_LENGTH);
 
 /** The first line of a query's request, masked and shortened. */
-export function requestHeading(text: string, { anchor: { start }, span }: Query): string {
-  const excerpt = text.slice(start, Math.min(span.end, start + MAX_HEADING_LENGTH + 1));
-  const end = excerpt.search(/[\r\n]/);
-  const line = (end < 0 ? excerpt : excerpt.slice(0, end)).trimEnd();
+export function requestHeading(text: string, { anchor: { start }, span, request }: Query): string {
+  const { end } = lineAt(text, start, Math.min(span.end, start + MAX_MASKED_LENGTH));
+  const written = maskSecrets(text.slice(start, end).trimEnd());
+  // In a valid request, `auth=on` is a selector and must stay readable.
+  const line = request ? written.replace(FREE_TEXT, maskMessage) : maskMessage(written);
   // The request continues on the next line.
-  return commandHeading(line.endsWith('\\') ? `${line.slice(0, -1)}…` : line);
+  return truncate(line.endsWith('\\') ? `${line.slice(0, -1)}…` : line, MAX_HEADING_LENGTH);
 }

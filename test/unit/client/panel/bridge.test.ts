@@ -137,6 +137,20 @@ describe('Bridge', () => {
     expect(onEnd.mock.calls).toEqual([[{ total }], [{ total, etcdCost }]]);
   });
 
+  it('does not report a cost that arrives after the query was run again', async () => {
+    const server = new FakeServer({ 'etcdList/list': () => ({ total, unreadable: [] }) });
+    const { bridge, ask } = await setup(server);
+    server.answers['etcdList/etcdCost'] = async () => {
+      await ask('list', list('b'));
+      return { lists: [], summary: '' };
+    };
+    const onEnd = vi.fn();
+    bridge.runQuery({ handle, query, follow: false, onEnd });
+    await ask('list', list('a'));
+    await ask('etcdCost', { listId: 'a' });
+    expect(onEnd.mock.calls).toEqual([[{ total }], [{ total }]]);
+  });
+
   it('passes on the resource names that are found so far', async () => {
     const { lsp, named } = await setup(new FakeServer({}));
     const soFar = [{ name: 'pods', kind: 'Pod', namespaced: true, stored: true }];

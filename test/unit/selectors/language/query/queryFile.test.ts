@@ -178,7 +178,7 @@ describe('a query file', () => {
     [
       'list pods\n-l app=web',
       '-l app=web',
-      'Only one request per query: separate queries with ###.',
+      'This text is not part of the request: start a new query with kubectl get, GET or list.',
     ],
     ['foo bar', 'foo', '"foo" is not a request: start with kubectl get, GET or list.'],
     ['POST /api/v1/pods', 'POST', '"POST" is not a request: start with kubectl get, GET or list.'],
@@ -256,6 +256,27 @@ list nodes --limit 5 --continue {{b.continue}}`;
     ).toEqual(names);
   });
 
+  const curl = 'curl https://h/api/v1/pods';
+  const skipped = (query: string) =>
+    found(query).filter(([, , message]) => message?.startsWith('This command is not run'));
+
+  it.each([
+    [curl, 'kubectl get nodes'],
+    [`list pods\n${curl}`, 'GET /api/v1/nodes'],
+    ['kubectl get nodes -v=6\nI0102 10:00:00.1 1 loader.go:1] Config loaded', 'list pods'],
+  ])('reports a command that does not run after %j', (pasted, command) => {
+    expect(brief(skipped(`${pasted}\n${command}`))).toEqual([['no-effect', command]]);
+  });
+
+  it.each([
+    `${curl}\n###\nlist pods`,
+    `${curl}\n# kubectl get pods`,
+    'GET /api/v1/pods\nlist pods',
+    'kubectl get pods -n \\\n  oc',
+  ])('reports no skipped command in %j', (query) => {
+    expect(skipped(query)).toEqual([]);
+  });
+
   it('reports a second name of the last command', () => {
     expect(found('list pods\n# @name a\nlist nodes\n# @name b')).toEqual([
       ['query', 'b', 'Duplicate name: this query already has one.'],
@@ -277,5 +298,36 @@ list nodes --limit 5 --continue {{b.continue}}`;
     'kubectl get pods -v=6\nI0102 10:11:12.000000 1 loader.go:1] Loaded\nGET /api/v1/pods',
   ])('finds no second request in %j', (query) => {
     expect(open(query).queries()).toHaveLength(1);
+  });
+});
+
+describe("a query's heading", () => {
+  const heading = (query: string) => open(query).symbols()[0]?.name;
+
+  it.each([
+    'export TOKEN=hunter2',
+    'kubectl get pods "--token=hunter2"',
+    "kubectl get pods --password 'my hunter2'",
+    'kubectl get pods —token hunter2',
+    'kubectl get pods --token\u00a0hunter2',
+    'kubectl get pods | curl -d token=hunter2 h',
+    'kubectl get pods # token: hunter2',
+    '### kubectl get pods --token=hunter2\nlist pods',
+    'curl https://h/api/v1/pods -sku me:hunter2',
+    'curl https://h/api/v1/pods -b R_SESS=hunter2',
+    "curl https://h/api/v1/pods -H 'Private-Token: hunter2'",
+    `GET https://me:${'hunter2'.repeat(40)}@h/api/v1/pods`,
+  ])('masks the credential in %j', (query) => {
+    expect(heading(query)).toContain('*******');
+    expect(heading(query)).not.toContain('hunter2');
+  });
+
+  it.each([
+    'kubectl get pods -l auth=on',
+    'kubectl get secret default-token --namespace=web',
+    'kubectl get secrets | grep token',
+    '### Authorization: roles and bindings',
+  ])('keeps %j readable', (query) => {
+    expect(heading(query)).toBe(query.replace('### ', ''));
   });
 });
