@@ -114,6 +114,14 @@ describe('resources', () => {
     ]);
   });
 
+  it('get no extra rows for everyday resources that are empty', () => {
+    const names = `pods services nodes namespaces events configmaps secrets jobs.batch
+      cronjobs.batch deployments.apps daemonsets.apps`.split(/\s+/);
+    const empty = names.map((resource) => ({ ...pods, resource, keys: 0 }));
+    const many = Array.from({ length: 20 }, (_, i) => ({ ...pods, resource: `r${i}` }));
+    expect(resourceNodes([...empty, ...many], false)).toHaveLength(13);
+  });
+
   it('show counts, then sizes', () => {
     const node: StoredNode = { kind: 'resource', namespace: '', ...pods };
     expect(storedTexts(node)).toEqual({ label: 'pods', description: '20,000' });

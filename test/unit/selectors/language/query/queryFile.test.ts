@@ -188,6 +188,11 @@ describe('a query file', () => {
     expect(open(query).queries()[0]?.request).toBeUndefined();
   });
 
+  it('folds the comments above the first ### only if they have a name', () => {
+    expect(open('# @name a\n# more\n###\nlist pods').folds()).toHaveLength(2);
+    expect(open('# about\n# more\n###\nlist pods').folds()).toHaveLength(1);
+  });
+
   it('offers quick fixes', () => {
     expect(fixed('list pods\nk get nodes', 'Add ### to start a new query')).toBe(
       'list pods\n###\n\nk get nodes',
