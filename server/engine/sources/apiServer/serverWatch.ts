@@ -12,7 +12,7 @@ import type { ListWatchEvent, ListWatchOptions } from '#engine/store/watch/watch
 import { getJson, isGet, parseReply, requestPath } from './apiPath';
 import { listError } from './apiServerStore';
 import { requireObject } from './replyForms';
-import { ClusterError, StatusError } from './client/errors';
+import { ClusterError, KubeconfigChangedError, StatusError } from './client/errors';
 import type { GetPath } from './client/kubectl';
 import { resourceVersionOf, servedItem } from './servedItem';
 
@@ -101,7 +101,10 @@ async function* readLines(
 const answers = (get: GetPath): Promise<boolean> =>
   text(get('/version', { silenceMs: API_SERVER_PING_MS, connection: 0 })).then(
     () => true,
-    (error: unknown) => error instanceof StatusError && error.status < 500,
+    // A changed kubeconfig stops the ping before it is sent, which says nothing about the server.
+    (error: unknown) =>
+      error instanceof KubeconfigChangedError ||
+      (error instanceof StatusError && error.status < 500),
   );
 
 function parseEvent(

@@ -2,8 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ApiServerSource } from '#engine/sources/apiServer/apiServerSource';
+import {
+  KubeconfigChangedError,
+  KubeconfigGoneError,
+} from '#engine/sources/apiServer/client/errors';
 import { API_SERVER_PING_MS } from '#engine/store/watch/watchHangs';
 import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiServer';
 import { follow, limit, openContext } from '../../../../support/followedList';
@@ -109,3 +114,28 @@ it('reports a quiet watch as broken if the server fails a ping', async () => {
   await waitFor(() => seen.states.length === 3);
   expect(seen.kinds()).toEqual(['watching', 'broken', 'watching']);
 });
+
+it.each([new KubeconfigGoneError('is missing'), new KubeconfigChangedError('has changed')])(
+  'keeps a quiet watch if no ping is sent because the kubeconfig $message',
+  async (error) => {
+    let watch: ServerResponse | undefined;
+    const { source } = await serve((response) => {
+      watch = response;
+      response.flushHeaders();
+    });
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const seen = await follow(source, {}, noPauses);
+    await waitFor(() => seen.states.length === 1);
+    if (!(source instanceof ApiServerSource)) throw new Error('The source is no API server.');
+    const get = vi.spyOn(source.client, 'get').mockImplementationOnce(async function* () {
+      yield await Promise.reject<never>(error);
+    });
+    vi.advanceTimersByTime(API_SERVER_PING_MS);
+    await waitFor(() => get.mock.calls[0]);
+    await setImmediate();
+    expect(seen.kinds()).toEqual(['watching']);
+    watch?.write(line('MODIFIED', configMap(11)));
+    await expect.poll(seen.events).toEqual(['MODIFIED a']);
+  },
+);
