@@ -154,7 +154,10 @@ function parseBlocks(text: string, written: readonly Block[]): ParsedBlock[] {
     if (whole.request === undefined) blocks.push(whole);
     let rest: Block | undefined = whole;
     while (rest?.request !== undefined) {
-      const { next, ...read } = readRequest(text, rest.request, rest.span.end, cutsLeft > 0);
+      const { next, ...read } = readRequest(text, rest.request, rest.span.end, {
+        mayCut: cutsLeft > 0,
+        isFirst: rest === whole,
+      });
       const [block, after]: [Block, Block?] =
         next === undefined ? [rest] : cutBlock(text, rest, next);
       const { span, line, title } = block;
@@ -172,11 +175,24 @@ interface ReadRequest extends Unparsed {
   readonly next?: number | undefined;
 }
 
-function readRequest(text: string, start: number, end: number, mayCut: boolean): ReadRequest {
+/** A command with a shell's prompt, or with the alias `k`. Each gets its own error and quick fix. */
+const NEAR_COMMAND = /^(?:[$%>][ \t]|k[ \t]+get\b)/;
+
+function readRequest(
+  text: string,
+  start: number,
+  end: number,
+  { mayCut, isFirst }: { readonly mayCut: boolean; readonly isFirst: boolean },
+): ReadRequest {
   const limit = Math.min(end, start + MAX_REQUEST_LENGTH);
   const lineEnd = lineAt(text, start, limit).end;
-  const read = parseRequest(text, start, lineEnd, limit);
-  if (read === undefined) return unknownStart(text, start, lineEnd);
+  const isNearCommand = NEAR_COMMAND.test(text.slice(start, lineEnd));
+  // At the start of a block, such a line may begin a pasted log.
+  const read = isNearCommand && !isFirst ? undefined : parseRequest(text, start, lineEnd, limit);
+  if (read === undefined) {
+    const next = mayCut && isNearCommand ? findNextRequest(text, lineEnd, end) : undefined;
+    return { ...unknownStart(text, start, lineEnd), next };
+  }
   if (limit < end && read.end >= limit) return tooLong(start);
   const { request } = read;
   const next = mayCut ? findNextRequest(text, read.end, end) : undefined;
@@ -292,7 +308,8 @@ function findNextRequest(text: string, from: number, end: number): number | unde
     if (line.start === from || start >= line.end) continue;
     const begin = text.slice(start, Math.min(line.end, start + 200));
     if (LOG_LINE.test(begin)) return undefined;
-    if (startsCommand(begin) || startsAddress(begin)) return comments ?? line.start;
+    if (startsCommand(begin) || startsAddress(begin) || NEAR_COMMAND.test(begin))
+      return comments ?? line.start;
     comments = begin.startsWith('#') ? (comments ?? line.start) : undefined;
   }
   return undefined;

@@ -194,8 +194,8 @@ describe('a query file', () => {
   });
 
   it('offers quick fixes', () => {
-    expect(fixed('list pods\nk get nodes', 'Add ### to start a new query')).toBe(
-      'list pods\n###\n\nk get nodes',
+    expect(fixed('list pods\nget nodes', 'Add ### to start a new query')).toBe(
+      'list pods\n###\n\nget nodes',
     );
     expect(fixed('k get pods -A', 'Change to kubectl')).toBe('kubectl get pods -A');
     expect(fixed('kubctl get pods -A', 'Change to kubectl')).toBe('kubectl get pods -A');
@@ -280,6 +280,16 @@ list nodes --limit 5 --continue {{b.continue}}`;
     'kubectl get pods -n \\\n  oc',
   ])('reports no skipped command in %j', (query) => {
     expect(skipped(query)).toEqual([]);
+  });
+
+  it.each([
+    ['list pods\n$ kubectl get cm\nlist nodes', ['pods', undefined, 'nodes']],
+    [`list nodes\nk get cm\n${curl}`, ['nodes', undefined, 'pods']],
+    ['$ kubectl get cm\n$ kubectl get pods', [undefined, undefined]],
+    [`$ ${curl}`, ['pods']],
+  ])('lets a prompt or an alias fail only its own line in %j', (query, resources) => {
+    const queries = open(query).queries();
+    expect(queries.map(({ request }) => request?.resource)).toEqual(resources);
   });
 
   it('reports a second name of the last command', () => {
