@@ -53,7 +53,7 @@ describe('kubectl get', () => {
 
   it('drops the limit with --sort-by', () => {
     const text = 'kubectl get pods -n web --sort-by=.metadata.name --chunk-size=5';
-    expect(request(text)).toEqual({ ...pods, limit: '0', paging: 'one' });
+    expect(request(text)).toEqual({ ...pods, limit: '0', paging: 'one', isSorted: true });
     expect(brief(faults(text))).toEqual([['no-effect', '--sort-by']]);
   });
 
