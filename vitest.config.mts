@@ -76,9 +76,9 @@ const onCluster = (release: string): Options => ({
   provide: { release },
 });
 
-/** What the API server's release does not change: kubeconfigs, kustomize, our requests, and a second front end. */
+/** What the API server's release does not change: kubeconfigs, kustomize, our requests and samples, and a second front end. */
 const sameOnEveryRelease = [
-  'test/cluster/{changedKubeconfig,contexts,footprint,kustomize,sourcesInEditor}.test.ts',
+  'test/cluster/{changedKubeconfig,contexts,estimates,footprint,kustomize,sourcesInEditor}.test.ts',
 ];
 
 /** Needs the newest API server, for RangeStream. */

@@ -1,16 +1,13 @@
 /** The pages that are worked out on a context are those that the engine reads from its etcd. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import fc from 'fast-check';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import type { WorkedOut } from '#protocol/served';
 import { runCommand } from '../cli/inProcess';
-import { makeCertificates } from '../support/certificates';
 import { startEtcd } from '../support/etcdServer';
 import { startKine } from '../support/kineServer';
-import { waitFor } from '../support/waitFor';
-import { ApiClient, startApiServer } from './apiServer';
-import { findControlPlane } from './programs.mjs';
+import { pathOf, startOwnCluster } from './ownCluster';
 
 /** `PAGES_RELEASE=1.31.4`, `PAGES_KINE=1` and `PAGES_LISTS=200` choose another run. */
 const { PAGES_RELEASE, PAGES_KINE, PAGES_LISTS = '25' } = process.env;
@@ -25,47 +22,15 @@ const KINDS = {
 type Resource = keyof typeof KINDS;
 const RESOURCES = Object.keys(KINDS) as Resource[];
 
-const CARTS = {
-  metadata: { name: 'carts.shop.example.com' },
-  spec: {
-    group: 'shop.example.com',
-    scope: 'Namespaced',
-    names: { plural: 'carts', kind: 'Cart' },
-    versions: [
-      { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
-    ],
-  },
-};
-
-/** This user may not read `/metrics`. */
-const READER = {
-  metadata: { name: 'reader' },
-  roleRef: { kind: 'ClusterRole', name: 'reader' },
-  subjects: [{ kind: 'User', name: 'reader' }],
-};
-
-function pathOf(resource: Resource, namespace: string): string {
-  const [version] = KINDS[resource];
-  return `/${version === 'v1' ? 'api' : 'apis'}/${version}/namespaces/${namespace}/${resource}`;
-}
-
-/** The other files compare the objects of the shared cluster, so this one writes to its own. */
 async function ownCluster() {
-  const certificates = makeCertificates();
-  onTestFinished(() => certificates.remove());
   const etcd = await (PAGES_KINE ? startKine() : startEtcd('3.7'));
   onTestFinished(() => etcd.stop());
-  const server = await startApiServer({
-    binary: join(findControlPlane(PAGES_RELEASE ?? inject('release'))!, 'kube-apiserver'),
+  const { api, create, kubeconfig } = await startOwnCluster({
     etcdUrl: etcd.url,
-    certificates,
-    flags: ['--etcd-cafile=', '--etcd-certfile=', '--etcd-keyfile='],
+    release: PAGES_RELEASE,
+    namespaces: NAMESPACES,
+    resources: RESOURCES,
   });
-  onTestFinished(server.stop);
-  const api = new ApiClient(server);
-  onTestFinished(() => api.close());
-  const create = async (path: string, body: object): Promise<void> =>
-    expect(await api.send('POST', path, {}, body)).toMatchObject({ status: 201 });
   const add = (resource: Resource, i: number): Promise<void> => {
     const [apiVersion, kind, rest] = KINDS[resource];
     const namespace = NAMESPACES[i % 3]!;
@@ -76,25 +41,15 @@ async function ownCluster() {
   };
   const remove = (resource: Resource, i: number) =>
     api.send('DELETE', `${pathOf(resource, NAMESPACES[i % 3]!)}/o${i}`);
-  await create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', CARTS);
-  const rules = [{ apiGroups: ['*'], resources: RESOURCES, verbs: ['list'] }];
-  const rbac = '/apis/rbac.authorization.k8s.io/v1';
-  await create(`${rbac}/clusterroles`, { metadata: READER.metadata, rules });
-  await create(`${rbac}/clusterrolebindings`, READER);
-  for (const name of NAMESPACES) await create('/api/v1/namespaces', { metadata: { name } });
-  await waitFor(async () => (await api.get(pathOf('carts', 'a'))).status === 200, {
-    timeoutMs: 60_000,
-    what: 'the custom resource',
-  });
   await Promise.all(
     RESOURCES.flatMap((resource) => Array.from({ length: OBJECTS }, (_, i) => add(resource, i))),
   );
   return {
     add,
     remove,
-    kubeconfig: server.kubeconfig,
+    kubeconfig,
     etcd: `--endpoints=${etcd.url}`,
-    context: `--kubeconfig=${server.kubeconfig}`,
+    context: `--kubeconfig=${kubeconfig}`,
   };
 }
 
