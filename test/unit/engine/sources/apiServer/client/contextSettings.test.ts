@@ -3,7 +3,8 @@ import { contextSettings } from '#engine/sources/apiServer/client/contextSetting
 import type { ProgramEnvironment } from '#engine/sources/apiServer/client/runProgram';
 
 function settings(cluster: object, env: ProgramEnvironment) {
-  const only = (name: string, fields: object) => new Map([[name, { fields, folder: '' }]]);
+  const only = (name: string, fields: object) =>
+    new Map([[name, { fields, folder: '', path: 'config' }]]);
   const config = {
     paths: [],
     filled: new Set<string>(),
