@@ -10,7 +10,7 @@ export function someOf<T>(cases: readonly T[], step: number): T[] {
   return cases.filter((_, i) => isFull || i % step === 0);
 }
 
-/** How often fast-check runs a property. At the quick size the inputs are the same each time. */
-export function runs(quick: number, full: number): { numRuns: number; seed?: number } {
-  return isFull ? { numRuns: full } : { numRuns: quick, seed: 1 };
+/** How often fast-check runs a property. `propertySeed.ts` sets its seed. */
+export function runs(quick: number, full: number): { numRuns: number } {
+  return { numRuns: bySize(quick, full) };
 }
