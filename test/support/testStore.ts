@@ -69,11 +69,13 @@ export interface ListInput {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   readonly continueToken?: string;
+  readonly settings?: ListOptions['settings'];
 }
 
 export function listOptions(input: ListInput = {}): ListOptions {
   return {
     key: input.key ?? '/pods/',
+    settings: input.settings,
     recursive: input.recursive ?? true,
     resourceVersion: input.resourceVersion ?? '',
     resourceVersionMatch: input.resourceVersionMatch ?? '',

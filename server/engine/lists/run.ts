@@ -2,7 +2,7 @@
 import { isDenied, isEtcdError } from '#engine/etcd/errors';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import { decodeIfValid, mayHaveLostBytes } from '#engine/store/tokens/continueToken';
-import type { ListItem, RangeMeasure, RequestRecord } from '#engine/store/interfaces';
+import type { ListItem, RangeMeasure, ReadSettings, RequestRecord } from '#engine/store/interfaces';
 import { MisplacedNotes, StorageNotes, UnconvertedNotes } from './targets/itemNotes';
 import { findEmptyRoot, type EmptyRoot } from './targets/storedKeys';
 import { wantedForm, type StoredValue } from './targets/target';
@@ -80,7 +80,10 @@ export async function runList(
   if (namespace !== undefined && list.target.namespaced && list.request.limit > 0n) {
     handlers.notice({ kind: 'namespaceField', namespace });
   }
-  const paged = { ...list, store, toEnd: list.request.toEnd };
+  const { stream, skipUnreadable, name, toEnd } = list.request;
+  const maySkip = skipUnreadable && name === undefined;
+  const settings: ReadSettings = { stream, measured, ...(maySkip && { unreadable: 'skip' }) };
+  const paged = { ...list, options: { ...list.options, settings }, store, toEnd };
   let pages = 0;
   const onPage = (page: Page): Promise<void> => {
     if (++pages === 1) {
@@ -91,12 +94,12 @@ export async function runList(
     return handlers.page(page, totals);
   };
   const storage = new StorageNotes(list.target, wantedForm(list.request.resource, list.target));
-  const hooks = { ...createPageHooks(list, handlers, storage, totals), onPage, signal, measured };
+  const hooks = { ...createPageHooks(list, handlers, storage, totals), onPage, signal };
   let outcome = await readPages(paged, hooks, totals);
   if (totals.total?.mayHaveSkipped) handlers.notice({ kind: 'mayHaveSkipped' });
   const readKey = (): Promise<PagesOutcome<StoredValue>> => {
     const predicate = { ...list.options.predicate, limit: 0n };
-    const options = { ...list.options, recursive: false, predicate };
+    const options = { ...paged.options, recursive: false, predicate };
     return readPages({ ...paged, options }, hooks, totals);
   };
   if (mayBeKey(list, outcome)) {
@@ -159,8 +162,6 @@ function createPageHooks(
   const itemNotes = [new MisplacedNotes(target), new UnconvertedNotes(form)];
   let hasFallenBack = false;
   return {
-    stream: request.stream,
-    ...(request.skipUnreadable && request.name === undefined ? { unreadable: 'skip' } : {}),
     onRequest: handlers.request,
     onItems: (items) => {
       for (const notes of itemNotes)

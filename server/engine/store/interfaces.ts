@@ -49,6 +49,7 @@ export interface ListOptions {
   /** Upstream's `Exact` and `NotOlderThan`, empty for the legacy rule; other text is an error. */
   readonly resourceVersionMatch: string;
   readonly predicate: Predicate;
+  readonly settings?: ReadSettings | undefined;
 }
 
 export interface ItemContext {
@@ -235,15 +236,8 @@ export interface RangeMeasure {
   readonly bytes: number;
 }
 
-export interface ListHooks<T> {
-  readonly signal?: AbortSignal;
-  /** Called when a request starts, while its reply arrives, and when it ends. */
-  readonly onRequest?: (record: RequestRecord, state: RequestState) => void;
-  /**
-   * Receives matching rows as they arrive; the result then has no items. Awaited, so a slow
-   * consumer slows the reads. Rows are provisional until the list resolves.
-   */
-  readonly onItems?: (items: readonly ListItem<T>[]) => void | Promise<void>;
+/** How the core reads a list from etcd. Kubernetes' clients cannot choose these. */
+export interface ReadSettings {
   readonly unreadable?: UnreadablePolicy;
   readonly stream?: StreamMode;
   /** Defaults to `doubling`, as upstream. */
@@ -253,10 +247,21 @@ export interface ListHooks<T> {
    * full. Upstream never does this.
    */
   readonly openStream?: boolean;
-  /** Called once when a stream was refused and pages take over. */
-  readonly onFallback?: (reason: string) => void;
   /** A fresh count of the list's whole range. With it, a list without a limit skips its own count. */
   readonly measured?: RangeMeasure | undefined;
+}
+
+export interface ListHooks<T> {
+  readonly signal?: AbortSignal;
+  /** Called when a request starts, while its reply arrives, and when it ends. */
+  readonly onRequest?: (record: RequestRecord, state: RequestState) => void;
+  /**
+   * Receives matching rows as they arrive; the result then has no items. Awaited, so a slow
+   * consumer slows the reads. Rows are provisional until the list resolves.
+   */
+  readonly onItems?: (items: readonly ListItem<T>[]) => void | Promise<void>;
+  /** Called once when a stream was refused and pages take over. */
+  readonly onFallback?: (reason: string) => void;
 }
 
 export interface ListStore<T> {

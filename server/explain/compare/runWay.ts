@@ -7,7 +7,7 @@ import {
   type ListItem,
   type RequestRecord,
   type RequestState,
-  type ListHooks,
+  type ReadSettings,
   type ListOptions,
 } from '#engine/store/interfaces';
 import type { RunFigures, WayName } from './model';
@@ -61,11 +61,10 @@ export async function runWay<T>(
 ): Promise<WayEnd> {
   let bytes = 0;
   let closedEarly = false;
-  const options = firstList(list, way, revision);
+  const options = { ...firstList(list, way, revision), settings: SETTINGS[way] };
   const { totals, last, error } = await readPages(
     { ...list, options },
     {
-      ...READINGS[way],
       signal,
       onItems,
       onRequest: (record, state) => {
@@ -100,9 +99,7 @@ export class TokenLeadError extends Error {
   }
 }
 
-type Reading = Pick<ListHooks<unknown>, 'stream' | 'pageSizing' | 'openStream'>;
-
-const READINGS: Readonly<Record<WayName, Reading>> = {
+const SETTINGS: Readonly<Record<WayName, ReadSettings>> = {
   pages: { stream: 'off', pageSizing: 'doubling' },
   stream: { stream: 'force', openStream: true },
   naive: { stream: 'off', pageSizing: 'fixed' },

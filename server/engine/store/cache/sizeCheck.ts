@@ -5,7 +5,7 @@ import type { KeyValue } from '#engine/etcd/interfaces';
 import { decompressIfReadable } from '#engine/kube/compression';
 import { readSample } from '../reads/guard';
 import { plainReadError } from '../reads/readErrors';
-import { readAndRecord, type RangeContext } from '../receipt/recordedRange';
+import { readAndRecord, type RangeContext } from '../reads/recordedRange';
 import { cacheFull } from './contents';
 import { OBJECT_OVERHEAD_BYTES } from './footprint';
 import type { CacheEstimate } from './interfaces';

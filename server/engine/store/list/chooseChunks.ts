@@ -2,7 +2,7 @@
 import { qualifiedName } from '#common/groupResource';
 import type { Log } from '#common/log';
 import { isLearnerRefusal } from '#engine/etcd/errors';
-import type { ListChunk, ReadContext, ReadRange } from './chunks';
+import type { ListChunk, ReadContext, ReadRange } from '../reads/chunks';
 import { StoreError } from '../errors';
 import type { GroupResource, ListOptions, StreamMode, StreamSupport } from '../interfaces';
 import { pagedChunks } from './pagedChunks';

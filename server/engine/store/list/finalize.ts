@@ -1,6 +1,6 @@
 /** Builds a finished list's token, receipt or error. Upstream: `finalizeList`. */
 import { naiveRequests } from '#common/text/addReceipts';
-import type { ReadContext } from './chunks';
+import type { ReadContext } from '../reads/chunks';
 import { NO_CONTINUE, prepareContinue, type PreparedContinue } from '../tokens/continueToken';
 import { StoreError } from '../errors';
 import { inconsistentReply } from '../errorTexts';

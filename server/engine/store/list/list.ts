@@ -6,7 +6,7 @@
  */
 import { appendChunk } from './appendChunk';
 import { chooseChunks, type ChosenChunks } from './chooseChunks';
-import type { ListChunk } from './chunks';
+import type { ListChunk } from '../reads/chunks';
 import { emptyPage, inconsistentReply } from '../errorTexts';
 import { failList, finalizeList, refuseList } from './finalize';
 import { guardUnlimitedRead } from '../reads/guard';
@@ -77,20 +77,21 @@ function acceptOrRefuse<T>(
 function openChunks<T>(config: StoreConfig<T>, run: ListRun<T>): Promise<ChosenChunks> {
   const { options, hooks, read, position, continueKey, progress } = run;
   const { limit } = options.predicate;
+  const { settings = {} } = options;
   const range = { revision: position.revision, limit, continueKey };
   return chooseChunks({
     read,
     range,
     options,
-    mode: hooks.stream ?? 'auto',
-    openStream: hooks.openStream ?? false,
-    customSize: customPageSizer(hooks.pageSizing ?? 'doubling', limit, progress),
+    mode: settings.stream ?? 'auto',
+    openStream: settings.openStream ?? false,
+    customSize: customPageSizer(settings.pageSizing ?? 'doubling', limit, progress),
     gate: config.gates.etcdRangeStream,
     support: config.streamSupport,
     log: config.log,
     onFallback: hooks.onFallback,
     beforeUnlimitedRead: config.guardUnlimitedReads
-      ? () => guardUnlimitedRead(read, range, hooks.measured)
+      ? () => guardUnlimitedRead(read, range, settings.measured)
       : undefined,
   });
 }

@@ -5,7 +5,7 @@ import type { Log } from '#common/log';
 import type { EtcdReader } from '#engine/etcd/interfaces';
 import type { StoreMetrics } from '#engine/ownMetrics/storeMetrics';
 import type { AppendContext, ListProgress } from './appendChunk';
-import type { ReadContext } from './chunks';
+import type { ReadContext } from '../reads/chunks';
 import { tokenEncoder } from '../tokens/continueToken';
 import { itemErrors, type ItemErrors } from '../items/itemErrors';
 import type {
@@ -76,8 +76,8 @@ export interface ListRun<T> {
   streamed: boolean;
 }
 
-function unreadablePolicy<T>(gates: FeatureGates, hooks: ListHooks<T>): UnreadablePolicy {
-  return hooks.unreadable ?? (gates.allowUnsafeMalformedObjectDeletion ? 'aggregate' : 'abort');
+function unreadablePolicy(gates: FeatureGates, { settings }: ListOptions): UnreadablePolicy {
+  return settings?.unreadable ?? (gates.allowUnsafeMalformedObjectDeletion ? 'aggregate' : 'abort');
 }
 
 const emptyProgress = <T>(): ListProgress<T> => ({
@@ -106,7 +106,7 @@ export function acceptList<T>(
   const { revision, continueKey } = validateListOptions(keyPrefix, options);
   const resourceKey = prefixStart(fullKey(config, resourcePrefix, false));
   const encodeToken = tokenEncoder(options);
-  const errors = itemErrors(unreadablePolicy(config.gates, hooks), groupResource);
+  const errors = itemErrors(unreadablePolicy(config.gates, options), groupResource);
   const { predicate } = options;
   const shared = { groupResource, metrics, clock, signal: hooks.signal };
   return {

@@ -1,12 +1,11 @@
 /** Reads a range in growing pages until the consumer stops (rules P1 to P5). */
-import { compareBytes, nextKey, prefixEnd, prefixStart } from '#common/bytes';
-import { isEtcdError } from '#engine/etcd/errors';
+import { nextKey, prefixEnd, prefixStart } from '#common/bytes';
 import { doublePageSize } from '#protocol/doublingPages';
-import type { ListChunk, ReadContext, ReadRange } from './chunks';
-import { inconsistentReply } from '../errorTexts';
+import type { ListChunk, ReadContext, ReadRange } from '../reads/chunks';
+import { checkPageAdvances, smallerLimit } from '../reads/pageChecks';
 import type { PageSizer } from '../reads/pageSizing';
 import { listReadError } from '../reads/readErrors';
-import { recordedRange, type RecordedReply } from '../receipt/recordedRange';
+import { recordedRange, type RecordedReply } from '../reads/recordedRange';
 
 export interface PageOptions {
   readonly recursive: boolean;
@@ -26,26 +25,6 @@ function readPage(
   if (!recursive) return recordedRange(context, 'get', { key: keyPrefix, limit: 1n, ...shared });
   const key = continueKey ?? prefixStart(keyPrefix);
   return recordedRange(context, 'list', { key, rangeEnd: prefixEnd(keyPrefix), limit, ...shared });
-}
-
-/**
- * Throws if a page ends before its start key. An endpoint that repeats a page would never end the
- * list.
- */
-export function checkPageAdvances(
-  kvs: RecordedReply['reply']['kvs'],
-  continueKey: Uint8Array | undefined,
-): void {
-  const last = kvs.at(-1);
-  if (last === undefined || continueKey === undefined) return;
-  if (compareBytes(last.key, continueKey) < 0) {
-    throw inconsistentReply('etcd returned keys from before the start of the page');
-  }
-}
-
-/** Half the limit if the reply exceeded the byte budget; otherwise undefined. */
-export function smallerLimit(error: unknown, limit: bigint): bigint | undefined {
-  return limit > 1n && isEtcdError(error, 'replyTooLarge') ? limit / 2n : undefined;
 }
 
 /** The key at which the next page starts. It is a copy: a view would keep the whole page in memory. */

@@ -2,7 +2,7 @@
 import { prefixEnd, prefixStart } from '#common/bytes';
 import { goQuote } from '#common/goText';
 import type { RangeStreamChunk } from '#engine/etcd/interfaces';
-import type { ListChunk, ReadContext, ReadRange } from './chunks';
+import type { ListChunk, ReadContext, ReadRange } from '../reads/chunks';
 import type { StoreError } from '../errors';
 import { inconsistentReply } from '../errorTexts';
 import { failureReason } from '../receipt/failureReason';

@@ -1,7 +1,7 @@
 /** Reads etcd's current revision. Upstream: `store.GetCurrentResourceVersion`. */
-import type { ReadContext } from '../list/chunks';
+import type { ReadContext } from './chunks';
 import { inconsistentReply } from '../errorTexts';
-import { readAndRecord, type RangeContext } from '../receipt/recordedRange';
+import { readAndRecord, type RangeContext } from './recordedRange';
 
 /**
  * Gets etcd's current revision by one point read of the resource's key, and passes transport errors

@@ -4,12 +4,12 @@
  */
 import { prefixEnd, prefixStart } from '#common/bytes';
 import type { RangeReply } from '#engine/etcd/interfaces';
-import type { ReadContext, ReadRange } from '../list/chunks';
+import type { ReadContext, ReadRange } from './chunks';
 import { StoreError } from '../errors';
 import type { RangeMeasure } from '../interfaces';
-import { smallerLimit } from '../list/pagedChunks';
+import { smallerLimit } from './pageChecks';
 import { listReadError } from './readErrors';
-import { readAndRecord, type RangeContext } from '../receipt/recordedRange';
+import { readAndRecord, type RangeContext } from './recordedRange';
 
 /** A range with at most this many keys is read without a size estimate. */
 const MAX_SAMPLE_KEYS = 100n;

@@ -3,7 +3,7 @@
  * `pkg/storage/etcd3/errors.go`.
  */
 import { isEtcdError, type EtcdError, type EtcdErrorCode } from '#engine/etcd/errors';
-import type { ReadContext, ReadRange } from '../list/chunks';
+import type { ReadContext, ReadRange } from './chunks';
 import { encodeContinue } from '../tokens/continueToken';
 import { readCurrentRevision } from './currentRevision';
 import { StoreError, type StoreErrorCode } from '../errors';

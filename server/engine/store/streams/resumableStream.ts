@@ -5,8 +5,8 @@
 import { nextKey } from '#common/bytes';
 import { isEtcdError } from '#engine/etcd/errors';
 import type { RangeRequest, RangeStreamChunk, RangeReply } from '#engine/etcd/interfaces';
-import type { ReadContext } from '../list/chunks';
-import { checkPageAdvances, smallerLimit } from '../list/pagedChunks';
+import type { ReadContext } from '../reads/chunks';
+import { checkPageAdvances, smallerLimit } from '../reads/pageChecks';
 import type { OpenRequest, RequestStart } from '../receipt/receipt';
 import { isStreamRefusal } from './streamRefusal';
 import { findStreamRevision } from './streamRevision';

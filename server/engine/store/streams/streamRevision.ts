@@ -1,8 +1,8 @@
 /** Recovers the revision of a broken stream. etcd sends it only in the last message. */
 import { isEtcdError } from '#engine/etcd/errors';
 import type { RangeRequest } from '#engine/etcd/interfaces';
-import type { ReadContext } from '../list/chunks';
-import { readAndRecord } from '../receipt/recordedRange';
+import type { ReadContext } from '../reads/chunks';
+import { readAndRecord } from '../reads/recordedRange';
 
 /** Maximum steps back in history. Each one goes to just before a key was added. */
 const MAX_STEPS = 20;

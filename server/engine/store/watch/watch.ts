@@ -11,7 +11,7 @@ import { ReceiptBuilder } from '../receipt/receipt';
 import type { FeatureGates } from '../interfaces';
 import { checkResourcePrefix, fullKey } from '../options/keys';
 import type { StoreConfig } from '../list/listRun';
-import type { ReadContext } from '../list/chunks';
+import type { ReadContext } from '../reads/chunks';
 import { systemTiming, type RetryTiming } from './watchBackoff';
 import { watchCancelled } from './watchErrors';
 import { parseEvent, syncedObject } from './watchEvents';

@@ -9,13 +9,13 @@ import { isEtcdError } from '#engine/etcd/errors';
 import type { KeyValue } from '#engine/etcd/interfaces';
 import { MAX_PAGE_SIZE } from '#protocol/doublingPages';
 import { markStreamUnsupported } from '../list/chooseChunks';
-import type { ReadContext, ReadRange } from '../list/chunks';
+import type { ReadContext, ReadRange } from '../reads/chunks';
 import { emptyPage } from '../errorTexts';
 import { failureReason } from '../receipt/failureReason';
 import type { StreamSupport } from '../interfaces';
-import { checkPageAdvances, smallerLimit } from '../list/pagedChunks';
+import { checkPageAdvances, smallerLimit } from '../reads/pageChecks';
 import { interpretListError } from '../reads/readErrors';
-import { recordedRange, type RecordedReply } from '../receipt/recordedRange';
+import { recordedRange, type RecordedReply } from '../reads/recordedRange';
 import { noRevisionError, openStream, nextStep, type OpenStream } from '../list/streamChunks';
 import { isUnimplemented } from '../streams/streamRefusal';
 

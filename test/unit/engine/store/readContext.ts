@@ -1,6 +1,6 @@
 /** For tests of the readers below a list. */
 import { systemClock } from '#common/clock';
-import type { ReadContext } from '#engine/store/list/chunks';
+import type { ReadContext } from '#engine/store/reads/chunks';
 import { acceptList } from '#engine/store/list/listRun';
 import { ReceiptBuilder } from '#engine/store/receipt/receipt';
 import { scriptedEtcd, type Script } from '../../../support/scriptedEtcd';

@@ -4,7 +4,7 @@ import { AnswerCheck, FirstAnswer } from '#explain/compare/answers';
 import { compareWays, type CompareHooks } from '#explain/compare/compare';
 import { AnswersDifferError } from '#explain/compare/difference';
 import { ComparisonFailedError, wayNames, type WayName } from '#explain/compare/model';
-import type { ListHooks, ListItem, ListStore } from '#engine/store/interfaces';
+import type { ListItem, ListStore, ReadSettings } from '#engine/store/interfaces';
 import {
   scriptedError,
   scriptedEtcd,
@@ -89,17 +89,18 @@ async function failed(comparing: Promise<unknown>): Promise<ComparisonFailedErro
 /** Changes the items that one way returns. */
 const changing =
   (
-    isOf: (hooks: ListHooks<TestObject>) => boolean,
+    isOf: (settings: ReadSettings) => boolean,
     change: (items: readonly ListItem<TestObject>[]) => readonly ListItem<TestObject>[],
   ) =>
   (store: ListStore<TestObject>): ListStore<TestObject> => ({
     getList: (options, hooks = {}) => {
       const { onItems } = hooks;
-      if (!isOf(hooks) || onItems === undefined) return store.getList(options, hooks);
+      if (!isOf(options.settings ?? {}) || onItems === undefined)
+        return store.getList(options, hooks);
       return store.getList(options, { ...hooks, onItems: (items) => onItems(change(items)) });
     },
   });
-const adapting = ({ pageSizing }: ListHooks<TestObject>): boolean => pageSizing === 'adaptive';
+const adapting = ({ pageSizing }: ReadSettings): boolean => pageSizing === 'adaptive';
 const isNamed = (name: string) => (item: ListItem<TestObject>) => item.object.name === name;
 
 describe('compareWays', () => {
@@ -253,7 +254,7 @@ describe('a comparison whose results differ', () => {
     const between = (store: ListStore<TestObject>): ListStore<TestObject> => ({
       getList: async (options, hooks = {}) => {
         const result = await store.getList(options, hooks);
-        return adapting(hooks) ? { ...result, continueToken: 'other' } : result;
+        return adapting(options.settings ?? {}) ? { ...result, continueToken: 'other' } : result;
       },
     });
     const { cause } = await failed(compared({ between }));

@@ -211,8 +211,7 @@ describe('a streamed list', () => {
     const store = testStore({ etcd: reader });
     const notices: string[] = [];
     for (let i = 0; i < 2; i++) {
-      await store.getList(listOptions(), {
-        stream: 'on',
+      await store.getList(listOptions({ settings: { stream: 'on' } }), {
         onFallback: (reason) => {
           notices.push(reason);
         },
@@ -225,7 +224,7 @@ describe('a streamed list', () => {
   it('fails instead of falling back when forced', async () => {
     const { reader, requests } = paged([reply([0], 1)]);
     const failed = await failureOf(
-      testStore({ etcd: reader }).getList(listOptions(), { stream: 'force' }),
+      testStore({ etcd: reader }).getList(listOptions({ settings: { stream: 'force' } })),
     );
     expect(failed.cause.code).toBe('streamUnsupported');
     expect(requests).toHaveLength(0);
@@ -235,8 +234,7 @@ describe('a streamed list', () => {
   it('is not used for a filtered list with a limit, even when forced', async () => {
     const { reader, streamsOpened } = paged([reply([0], 1)]);
     await testStore({ etcd: reader }).getList(
-      listOptions({ limit: 1n, labelSelector: 'even=yes' }),
-      { stream: 'force' },
+      listOptions({ limit: 1n, labelSelector: 'even=yes', settings: { stream: 'force' } }),
     );
     expect(streamsOpened()).toBe(0);
   });
@@ -295,9 +293,9 @@ describe('a list with an unreadable object', () => {
 
   it('returns it beside the readable rows when set to skip', async () => {
     const { reader } = paged([reply([0, 1, 2], 3)]);
-    const result = await testStore({ etcd: reader, decoder }).getList(listOptions(), {
-      unreadable: 'skip',
-    });
+    const result = await testStore({ etcd: reader, decoder }).getList(
+      listOptions({ settings: { unreadable: 'skip' } }),
+    );
     expect(result.items.map((item) => item.object.name)).toEqual(['pod-0', 'pod-2']);
     expect(result.unreadable.map((item) => item.error.message)).toEqual(['bad bytes']);
     expect(result.receipt.total).toMatchObject({ examined: 3, evaluated: 2, returned: 2 });
@@ -436,7 +434,9 @@ it('names a learner as the reason for pages in place of a stream', async () => {
   const store = testStore({ etcd: reader, stream: true });
   await store.getList(listOptions(), { onFallback: (reason) => reasons.push(reason) });
   expect(reasons).toEqual([expect.stringMatching(/^an etcd learner does not support RangeStream/)]);
-  await expect(store.getList(listOptions(), { stream: 'force' })).rejects.toThrow('a learner');
+  await expect(store.getList(listOptions({ settings: { stream: 'force' } }))).rejects.toThrow(
+    'a learner',
+  );
 });
 
 it('counts no keys before an unlimited read if there is no byte budget', async () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { doublePageSize } from '#protocol/doublingPages';
 import { AdaptivePages } from '#engine/store/reads/adaptivePages';
-import type { ListHooks, ListResult } from '#engine/store/interfaces';
+import type { ListResult, ReadSettings } from '#engine/store/interfaces';
 import { scriptedError, scriptedEtcd, scriptedValue } from '../../../../support/scriptedEtcd';
 import { runs } from '../../../../support/testSize';
 import { listOptions, testStore } from '../../../../support/testStore';
@@ -158,10 +158,10 @@ function readerOf(matches: readonly boolean[]) {
   return { reader, limitsAsked };
 }
 
-async function listed(matches: readonly boolean[], limit: bigint, hooks: ListHooks<TestObject>) {
+async function listed(matches: readonly boolean[], limit: bigint, settings: ReadSettings) {
   const { reader, limitsAsked } = readerOf(matches);
-  const options = listOptions({ key: '/pods/ns', limit, labelSelector: 'a=b' });
-  const result = await testStore({ etcd: reader }).getList(options, hooks);
+  const options = listOptions({ key: '/pods/ns', limit, labelSelector: 'a=b', settings });
+  const result = await testStore({ etcd: reader }).getList(options);
   return { result, limitsAsked };
 }
 
@@ -199,8 +199,8 @@ describe('page sizing', () => {
     // spread.
     ['adaptive', [10, 40, 200, 236]],
   ] as const)('requests the expected page sizes with %s', async (pageSizing, asked) => {
-    const hooks = pageSizing === undefined ? {} : { pageSizing };
-    const { limitsAsked, result } = await listed(every(40, 2000), 10n, hooks);
+    const settings = pageSizing === undefined ? {} : { pageSizing };
+    const { limitsAsked, result } = await listed(every(40, 2000), 10n, settings);
     expect(result.items).toHaveLength(10);
     expect(limitsAsked).toEqual(asked);
   });

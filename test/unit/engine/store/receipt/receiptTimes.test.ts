@@ -33,8 +33,7 @@ async function recordOf(way: 'page' | 'stream', script: Script): Promise<Request
   };
   const records: RequestRecord[] = [];
   await testStore({ etcd, clock, stream: way === 'stream' })
-    .getList(listOptions({ limit }), {
-      ...(script.limit && { stream: 'force' }),
+    .getList(listOptions({ limit, settings: script.limit ? { stream: 'force' } : {} }), {
       onRequest: (record) => records.push(record),
       onItems: () => print?.(clock),
     })

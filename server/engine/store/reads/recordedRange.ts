@@ -1,9 +1,9 @@
 /** One unary etcd read, recorded in the receipt and the metrics. */
 import type { RangeReply, RangeRequest } from '#engine/etcd/interfaces';
-import type { ReadContext } from '../list/chunks';
-import { failureReason } from './failureReason';
+import type { ReadContext } from './chunks';
+import { failureReason } from '../receipt/failureReason';
 import type { Operation } from '../interfaces';
-import type { OpenRequest } from './receipt';
+import type { OpenRequest } from '../receipt/receipt';
 
 export interface RecordedReply {
   readonly reply: RangeReply;
