@@ -3,15 +3,28 @@ import { expect, it } from 'vitest';
 import { describeVSCode, newestVSCode } from './support/describeVSCode';
 import { ListPanel } from './support/panel';
 import { until } from './support/waiting';
+import type { Workbench } from './support/workbench';
 
 const files = { 'notes.txt': 'nothing to see\n' };
 const languageServer = '/dist/server/main.js';
 const demo = '/dist/demo/main.js';
 
 const settings = { 'etcdList.demoPods': 2000 };
-const options = { name: 'recovery', files, settings, newWindow: false } as const;
 
-describeVSCode([newestVSCode], options, (workbench) => {
+/** Each test has its own suite, which resets the window, or opens another if it was closed. */
+function describeRecovery(name: string, test: (workbench: () => Workbench) => void): void {
+  describeVSCode([newestVSCode], { name, files, settings, newWindow: false }, test);
+}
+
+async function listTenPods(code: Workbench): Promise<ListPanel> {
+  const panel = await ListPanel.open(code);
+  await panel.connect('Demo cluster');
+  await panel.run({ labels: 'app=nginx', limit: '10' });
+  await panel.totalsSay(/^10 Pods took /);
+  return panel;
+}
+
+describeRecovery('killed server', (workbench) => {
   it('restarts a language server that is killed during a list, and keeps the rows', async () => {
     const code = workbench();
     const panel = await ListPanel.open(code);
@@ -31,10 +44,12 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.run({ labels: 'app=nginx', limit: '10' });
     expect(await panel.totalsText()).toMatch(/^10 Pods took /);
   });
+});
 
+describeRecovery('hidden panel', (workbench) => {
   it('keeps the panel as it is while another editor hides it', async () => {
     const code = workbench();
-    const panel = await ListPanel.find(code);
+    const panel = await listTenPods(code);
     await code.openFile('notes.txt');
     await code.palette('View: Close Editor');
     const again = await ListPanel.find(code);
@@ -42,9 +57,12 @@ describeVSCode([newestVSCode], options, (workbench) => {
     expect(await again.field('labels').inputValue()).toBe('app=nginx');
     await again.row('Running').waitFor();
   });
+});
 
+describeRecovery('reloaded window', (workbench) => {
   it('restores the query and history after a reload, without connecting', async () => {
     const code = workbench();
+    await listTenPods(code);
     await code.reload();
     // The active editor after a reload depends on when VS Code last saved its state. The activity
     // bar has a tab with the same name.
@@ -66,10 +84,12 @@ describeVSCode([newestVSCode], options, (workbench) => {
     await panel.totalsSay(/^10 Pods took /);
     expect(await panel.footer.innerText()).toContain('from history');
   });
+});
 
+describeRecovery('closed window', (workbench) => {
   it('leaves no process behind when the window is closed', async () => {
     const code = workbench();
-    const panel = await ListPanel.find(code);
+    const panel = await ListPanel.open(code);
     await panel.connect('Demo cluster');
     const programs = [languageServer, demo];
     const running = () => programs.map((program) => code.server.processes(program).length);
