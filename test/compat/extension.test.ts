@@ -42,10 +42,7 @@ import kubeconfigStorage from './samples/storage-1.2.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
 
-vi.mock('vscode', () => ({
-  env: { shell: '' },
-  window: { createTerminal: () => ({ show: () => undefined, sendText: () => undefined }) },
-}));
+vi.mock('vscode', () => import('../support/vscode/fake'));
 
 const root = join(import.meta.dirname, '..', '..');
 const { contributes } = manifest;

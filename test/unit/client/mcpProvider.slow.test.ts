@@ -1,34 +1,14 @@
 import { expect, it, vi } from 'vitest';
 import { registerMcpServer } from '#client/assistant/mcpProvider';
+import { commands, lm, window, workspace } from '../../support/vscode/fake';
 
-interface Definition {
-  readonly parts: [string, string, string[], Record<string, string | null>, string];
-}
+type Definition = Record<'args' | 'env' | 'version', unknown>;
 interface Provider {
   provideMcpServerDefinitions: () => Definition[];
   resolveMcpServerDefinition: () => Promise<Definition | undefined>;
 }
 
-const vscode = vi.hoisted(() => ({
-  McpStdioServerDefinition: class {
-    readonly parts: unknown[];
-    constructor(...parts: unknown[]) {
-      this.parts = parts;
-    }
-  },
-  EventEmitter: class {
-    fire = vi.fn();
-  },
-  lm: { registerMcpServerDefinitionProvider: vi.fn<(id: string, provider: unknown) => void>() },
-  window: { showInformationMessage: vi.fn(() => Promise.resolve('Start now')) },
-  commands: { executeCommand: vi.fn() },
-  workspace: {
-    isTrusted: true,
-    onDidChangeConfiguration: vi.fn(),
-    onDidGrantWorkspaceTrust: vi.fn(),
-  },
-}));
-vi.mock('vscode', () => vscode);
+vi.mock('vscode', () => import('../../support/vscode/fake'));
 
 /** Changes the open connection of the provider that was registered last. */
 let connect: (connectionNumber: number) => void;
@@ -37,7 +17,7 @@ function register(
   source: object | undefined,
   { isTrusted = true, isEnabled = true, details = {} } = {},
 ): Provider {
-  vscode.workspace.isTrusted = isTrusted;
+  workspace.isTrusted = isTrusted;
   const status = source
     ? { state: 'connected', connectionNumber: 1, source, cannot: {}, root: '/registry' }
     : { state: 'disconnected' };
@@ -60,22 +40,22 @@ function register(
     settings: { read: () => ({ 'mcp.enabled': isEnabled }) },
     connections: { detailsOf: () => Promise.resolve(details) },
   } as unknown as Parameters<typeof registerMcpServer>[0]);
-  return vscode.lm.registerMcpServerDefinitionProvider.mock.lastCall![1] as Provider;
+  return lm.registerMcpServerDefinitionProvider.mock.lastCall![1] as Provider;
 }
 
 it('gives a password only to the started server, and not in its arguments', async () => {
   const details = { user: 'ops:reader', password: 'hunter2', passphrase: 'hunter2 too' };
   const provider = register({ kind: 'etcd', id: 'prod' }, { details });
   expect(JSON.stringify(provider.provideMcpServerDefinitions())).not.toMatch(/hunter2|a:2379/);
-  expect((await provider.resolveMcpServerDefinition())?.parts.slice(2, 4)).toMatchObject([
-    ['main.js', 'mcp'],
-    {
+  expect(await provider.resolveMcpServerDefinition()).toMatchObject({
+    args: ['main.js', 'mcp'],
+    env: {
       ETCDCTL_ENDPOINTS: 'https://a:2379',
       ETCDCTL_USER: 'ops:reader',
       ETCDCTL_PASSWORD: 'hunter2',
       ETCD_LIST_KEY_PASSPHRASE: 'hunter2 too',
     },
-  ]);
+  });
 });
 
 it.each([
@@ -84,15 +64,16 @@ it.each([
 ])('passes on the encryption configuration of a source of kind %s', async (kind, more, flags) => {
   const details = { encryptionConfig: '/keys.yaml', ...more };
   const started = await register({ kind, id: 'prod' }, { details }).resolveMcpServerDefinition();
-  expect(started?.parts[2]).toEqual(['main.js', 'mcp', ...flags]);
+  expect(started?.args).toEqual(['main.js', 'mcp', ...flags]);
 });
 
 it('names the open context, and no cluster before the user connects', async () => {
   const started = await register({ kind: 'context', id: 'prod' }).resolveMcpServerDefinition();
-  expect(started?.parts[2]).toEqual(['main.js', 'mcp', '--context', 'prod']);
-  expect((await register(undefined).resolveMcpServerDefinition())?.parts.slice(2, 4)).toMatchObject(
-    [['main.js', 'mcp'], { ETCDCTL_ENDPOINTS: null }],
-  );
+  expect(started?.args).toEqual(['main.js', 'mcp', '--context', 'prod']);
+  expect(await register(undefined).resolveMcpServerDefinition()).toMatchObject({
+    args: ['main.js', 'mcp'],
+    env: { ETCDCTL_ENDPOINTS: null },
+  });
 });
 
 it.each([{ isTrusted: false }, { isEnabled: false }])(
@@ -106,14 +87,15 @@ it.each([{ isTrusted: false }, { isEnabled: false }])(
 
 it('names the version of the extension and the connection in its own version', () => {
   const provider = register(undefined);
-  const version = () => provider.provideMcpServerDefinitions()[0]?.parts[4];
+  const version = () => provider.provideMcpServerDefinitions()[0]?.version;
   expect(version()).toBe('1.2.3, connection none');
   connect(2);
   expect(version()).toBe('1.2.3, connection 2');
 });
 
 it('says once that a new connection stopped a started server, and offers to start it', async () => {
-  const { showInformationMessage } = vscode.window;
+  const { showInformationMessage } = window;
+  showInformationMessage.mockResolvedValue('Start now');
   const provider = register({ kind: 'context', id: 'prod' });
   connect(2);
   expect(showInformationMessage).not.toHaveBeenCalled();
@@ -124,7 +106,7 @@ it('says once that a new connection stopped a started server, and offers to star
     [expect.stringContaining('They start again for "prod" when the chat uses them.'), 'Start now'],
   ]);
   await new Promise(setImmediate);
-  expect(vscode.commands.executeCommand.mock.calls).toEqual([
+  expect(commands.executeCommand.mock.calls).toEqual([
     ['workbench.mcp.startServer', 'us.explorer/etcd LIST Explorer'],
   ]);
 });

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { AuditSession, type Logs } from '#client/audit/auditSession';
 import { Emitter } from '#client/common/emitter';
@@ -7,17 +7,11 @@ import { refused } from '#client/lsp/failure';
 import type { EditorAccess } from '#client/queries/access';
 import type { AuditParams, AuditProgress, AuditRequestsParams } from '#protocol/auditPage';
 import { sameSource, type SourceId } from '#protocol/sources';
+import { window } from '../../../support/vscode/fake';
 import { FakeServer, handle } from '../support';
 
-const mocks = vi.hoisted(() => ({
-  showQuickPick: vi.fn(),
-  chooseSource: vi.fn(),
-  saveFile: vi.fn(),
-}));
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-  window: mocks,
-}));
+const mocks = vi.hoisted(() => ({ chooseSource: vi.fn(), saveFile: vi.fn() }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 vi.mock('#client/commands/choices', () => mocks);
 vi.mock('#client/common/saveFile', () => mocks);
 vi.mock('#common/savedPage', async (original) => ({
@@ -46,10 +40,6 @@ const report = {
     },
   ],
 };
-
-beforeEach(() => {
-  vi.resetAllMocks();
-});
 
 async function open(paths: Logs, connected?: SourceId) {
   const state = { connected };
@@ -186,7 +176,7 @@ it('exports the shown range, and leaves all names out of an anonymized file', as
   const { session, reads } = await open(logs);
   await session.receive({ kind: 'range', range });
   for (const anonymize of [false, true]) {
-    mocks.showQuickPick.mockResolvedValue({ anonymize });
+    window.showQuickPick.mockResolvedValue({ anonymize });
     await session.receive({ kind: 'export' });
   }
   const [named, anonymized] = mocks.saveFile.mock.calls.map((call) => call.join());

@@ -1,22 +1,11 @@
 import { expect, it, vi } from 'vitest';
-import type { QuickPickItem } from 'vscode';
 import { chooseConnection } from '#client/commands/choices';
+import { commands, pick, window } from '../../../support/vscode/fake';
 
-const showQuickPick = vi.hoisted(() =>
-  vi.fn<(items: Promise<readonly QuickPickItem[]>, options: object) => Promise<unknown>>(),
-);
-
-const executeCommand = vi.hoisted(() => vi.fn());
-
-vi.mock('vscode', () => ({
-  QuickPickItemKind: { Separator: -1 },
-  commands: { executeCommand },
-  ThemeIcon: vi.fn(),
-  window: { showQuickPick },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 it('shows the detail of each source and escapes icon syntax', async () => {
-  showQuickPick.mockImplementation(async (items) => (await items)[1]);
+  window.showQuickPick.mockImplementation(async (items) => (await items)[1]);
   const choice = await chooseConnection([
     {
       source: { kind: 'etcd', id: 'prod' },
@@ -26,7 +15,7 @@ it('shows the detail of each source and escapes icon syntax', async () => {
     { source: { kind: 'context', id: 'c' }, name: '$(x)', detail: '$(y):1' },
   ]);
   expect(choice).toEqual({ kind: 'context', id: 'c' });
-  const [offered, options] = showQuickPick.mock.calls[0] ?? [];
+  const [offered, options] = window.showQuickPick.mock.calls[0] ?? [];
   const items = (await offered) ?? [];
   expect(items.slice(0, 2).map(({ label, description }) => [label, description])).toEqual([
     ['prod', 'https://10.0.0.1:2379, 10.0.0.2:2379'],
@@ -36,10 +25,10 @@ it('shows the detail of each source and escapes icon syntax', async () => {
 });
 
 it('marks the current context', async () => {
-  showQuickPick.mockResolvedValue(undefined);
+  window.showQuickPick.mockResolvedValue(undefined);
   const source = { kind: 'context', id: 'c' } as const;
   await chooseConnection([{ source, name: 'c', detail: 'kubeconfig context', isCurrent: true }]);
-  const items = await showQuickPick.mock.lastCall?.[0];
+  const items = await window.showQuickPick.mock.lastCall?.[0];
   expect(items?.[0]?.description).toBe('current · kubeconfig context');
 });
 
@@ -51,9 +40,7 @@ it.each([
   ['Open kubeconfig…', 'etcdList.openKubeconfig'],
   ['Remove kubeconfig…', 'etcdList.removeKubeconfig'],
 ])('runs the command of "%s"', async (row, command) => {
-  showQuickPick.mockImplementation(async (items) =>
-    (await items).find(({ label }) => label === row),
-  );
+  pick(row);
   expect(await chooseConnection([], true)).toBeUndefined();
-  expect(executeCommand).toHaveBeenLastCalledWith(command);
+  expect(commands.executeCommand).toHaveBeenLastCalledWith(command);
 });

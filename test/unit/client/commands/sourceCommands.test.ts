@@ -3,21 +3,17 @@ import type { Services } from '#client/commands/services';
 import { SourceCommands } from '#client/commands/sourceCommands';
 import { commands } from '#protocol/names';
 import { contextSource } from '#protocol/sources';
+import { window } from '../../../support/vscode/fake';
 import { connected } from '../support';
 
-const window = vi.hoisted(() => ({
-  showOpenDialog: vi.fn(),
-  showQuickPick: vi.fn<(items: Promise<readonly object[]> | readonly object[]) => unknown>(),
-}));
 const confirmed = vi.hoisted(() => vi.fn());
 
-vi.mock('vscode', () => ({ window, ThemeIcon: vi.fn() }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 vi.mock('#client/common/notices', () => ({ confirmed }));
 
 const FILE = '/downloads/shop.yaml';
 
 beforeEach(() => {
-  vi.resetAllMocks();
   window.showOpenDialog.mockResolvedValue([{ scheme: 'file', fsPath: FILE }]);
   window.showQuickPick.mockImplementation(async (items) => (await items).at(-1));
 });

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { LargeReads } from '#client/common/largeReads';
+import { window } from '../../../support/vscode/fake';
 import { handle } from '../support';
 
-const window = vi.hoisted(() => ({ showWarningMessage: vi.fn() }));
-vi.mock('vscode', () => ({ window }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 it('asks once for each connection and resource, and again after a no', async () => {
   let open = handle;

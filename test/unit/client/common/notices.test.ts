@@ -2,36 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as notices from '#client/common/notices';
+import { commands, window } from '../../../support/vscode/fake';
 
-interface Box {
-  readonly prompt: string;
-  readonly validateInput: (text: string) => string | undefined;
-}
-
-type Work = (
-  progress: { readonly report: (value: { message: string }) => void },
-  token: unknown,
-) => Promise<void>;
-
-const window = vi.hoisted(() => ({
-  showInformationMessage: vi.fn<(text: string, ...more: unknown[]) => Promise<unknown>>(),
-  showWarningMessage: vi.fn<(text: string, ...more: unknown[]) => Promise<unknown>>(),
-  showErrorMessage: vi.fn<(text: string, ...more: unknown[]) => Promise<unknown>>(),
-  showInputBox: vi.fn<(box: Box) => Promise<string | undefined>>(),
-  createInputBox: vi.fn<() => unknown>(),
-  withProgress: vi.fn<(how: unknown, work: Work) => Promise<void>>(),
-}));
-const commands = vi.hoisted(() => ({ executeCommand: vi.fn() }));
-vi.mock('vscode', () => ({ window, commands, ProgressLocation: { Notification: 15 } }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const evil = 'There is no object /registry/[x](command:evil) now.';
 const harmless = 'There is no object /registry/[x] (command:evil) now.';
 /** The syntax that VS Code renders as a link in a notification. */
 const link = /\[[^\]]+\]\(\s*(?:command|https?|file):/i;
-
-beforeEach(() => {
-  vi.clearAllMocks();
-});
 
 it('opens a text prompt after VS Code has given the focus back to a page', async () => {
   vi.useFakeTimers();
@@ -155,8 +133,8 @@ describe('notices', () => {
     await notices.askText({ title: 't', prompt: evil, problem });
     const [box] = window.showInputBox.mock.calls[0] ?? [];
     expect(box).toMatchObject({ title: 't', prompt: harmless, ignoreFocusOut: true });
-    expect(box?.validateInput(evil)).toBe(harmless);
-    expect(box?.validateInput('')).toBeUndefined();
+    expect(box?.validateInput?.(evil)).toBe(harmless);
+    expect(box?.validateInput?.('')).toBeUndefined();
   });
 });
 

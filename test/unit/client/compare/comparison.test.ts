@@ -7,9 +7,7 @@ import type { CompareProgress, CompareReport } from '#protocol/compare';
 import { compared, forecastWithoutStream as forecast } from '../../../support/sampleReports';
 import { FakeServer, query } from '../support';
 
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 type Compare = (runId: string, token: CancellationToken) => unknown;
 

@@ -2,12 +2,9 @@ import { expect, it, vi } from 'vitest';
 import type { Connections } from '#client/connections/connections';
 import { DoctorSession } from '#client/doctor/doctorSession';
 import { cancelledFailure } from '#client/lsp/failure';
+import { commands } from '../../../support/vscode/fake';
 
-const vscode = vi.hoisted(() => ({ executeCommand: vi.fn() }));
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-  commands: vscode,
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 function setup(diagnose: Connections['diagnose']) {
   const post = vi.fn();
@@ -37,7 +34,7 @@ it('edits its own connection, and ignores unknown messages', async () => {
   const { session } = setup(() => Promise.resolve([]));
   for (const message of [null, { kind: 'remove' }, { kind: 'edit', name: 'other' }])
     await session.receive(message);
-  expect(vscode.executeCommand.mock.calls).toEqual([
+  expect(commands.executeCommand.mock.calls).toEqual([
     ['etcdList.editConnection', { source: { kind: 'etcd', id: 'prod' } }],
   ]);
 });

@@ -9,31 +9,7 @@ import type { ConnectionStatus } from '#protocol/status';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
 
-vi.mock('vscode', () => ({
-  EventEmitter: class {
-    readonly listeners: ((value: unknown) => void)[] = [];
-    event = (listener: (value: unknown) => void): void => void this.listeners.push(listener);
-    fire(value: unknown): void {
-      for (const listener of this.listeners) listener(value);
-    }
-    dispose(): void {
-      this.listeners.length = 0;
-    }
-  },
-  ThemeIcon: class {
-    constructor(readonly id: string) {}
-  },
-  ThemeColor: class {
-    constructor(readonly id: string) {}
-  },
-  TreeItem: class {
-    constructor(
-      readonly label: string,
-      readonly collapsibleState: number,
-    ) {}
-  },
-  TreeItemCollapsibleState: { None: 0, Collapsed: 1, Expanded: 2 },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const pods = { resource: 'pods', prefix: '/registry/pods/', keys: 7, namespaced: true };
 

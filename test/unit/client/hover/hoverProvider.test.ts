@@ -3,58 +3,16 @@ import { describe, expect, it, vi } from 'vitest';
 import { errorHover } from '#client/hover/errorHover';
 import { TokenHovers } from '#client/hover/hoverProvider';
 import { ADVICE_PAGES } from '#protocol/errorAdvice';
+import { languages, Range } from '../../../support/vscode/fake';
 import { FakeServer, FakeSource } from '../support';
 
-interface Provider {
-  provideHover(document: TextDocument, position: Position, token: unknown): Promise<unknown>;
-}
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
-interface Registration {
-  readonly selector: unknown;
-  readonly provider: Provider;
-  readonly dispose: () => void;
-}
-
-const registered = vi.hoisted((): unknown[] => []);
-
-vi.mock('vscode', () => ({
-  Hover: class {
-    constructor(
-      readonly contents: unknown,
-      readonly range: unknown,
-    ) {}
-  },
-  MarkdownString: class {
-    isTrusted: unknown;
-    constructor(readonly value: string) {}
-  },
-  Range: class {
-    readonly numbers: readonly number[];
-    constructor(...numbers: number[]) {
-      this.numbers = numbers;
-    }
-  },
-  languages: {
-    // VS Code's scores: 10 for the same language, 5 for "*".
-    match: (selector: readonly { language: string }[], { languageId }: { languageId: string }) =>
-      Math.max(
-        0,
-        ...selector.map(({ language }) =>
-          language === languageId ? 10 : language === '*' ? 5 : 0,
-        ),
-      ),
-    registerHoverProvider: (selector: unknown, provider: unknown) => {
-      const registration = { selector, provider, dispose: vi.fn() };
-      registered.push(registration);
-      return registration;
-    },
-  },
-}));
+const { registerHoverProvider } = languages;
 
 const token = Buffer.from('{"v":"meta.k8s.io/v1","rv":7,"start":"a"}').toString('base64url');
 
 function setup({ isRunning = false, languages = ['yaml', 'log'] } = {}) {
-  registered.length = 0;
   const server = Object.assign(
     new FakeServer({
       'etcdList/hoverToken': () => ({ markdown: 'facts', start: 3, end: 3 + token.length, token }),
@@ -63,15 +21,15 @@ function setup({ isRunning = false, languages = ['yaml', 'log'] } = {}) {
   );
   const hovers = new TokenHovers(server, () => undefined);
   hovers.setLanguages(languages);
-  const [registration] = registered as Registration[];
+  const provider = registerHoverProvider.mock.lastCall?.[1];
   const at = (languageId: string, character: number, text = `a: ${token}`) =>
     [
       { languageId, lineAt: () => ({ text }) } as unknown as TextDocument,
       { line: 4, character } as unknown as Position,
     ] as const;
   const hover = (languageId: string, character: number, text?: string) =>
-    registration?.provider.provideHover(...at(languageId, character, text), new FakeSource().token);
-  return { server, hovers, hover, at, registrations: registered as Registration[] };
+    provider?.provideHover(...at(languageId, character, text), new FakeSource().token);
+  return { server, hovers, hover, at };
 }
 
 describe('hovers of the extension host', () => {
@@ -83,7 +41,7 @@ describe('hovers of the extension host', () => {
           value: 'facts',
           isTrusted: { enabledCommands: ['etcdList.inspectToken', 'etcdList.openStoredObject'] },
         },
-        range: { numbers: [4, 3, 4, 3 + token.length] },
+        range: new Range(4, 3, 4, 3 + token.length),
       });
     }
     expect(server.asked).toHaveLength(2);
@@ -214,12 +172,17 @@ describe('hovers of the server', () => {
 
 describe('the setting', () => {
   it('replaces the registration, and removes it when no language is left', () => {
-    const { hovers, registrations } = setup();
-    expect(registrations[0]?.selector).toEqual([{ language: 'yaml' }, { language: 'log' }]);
+    const dispose = vi.fn();
+    registerHoverProvider.mockReturnValueOnce({ dispose });
+    const { hovers } = setup();
+    expect(registerHoverProvider.mock.calls[0]?.[0]).toEqual([
+      { language: 'yaml' },
+      { language: 'log' },
+    ]);
     hovers.setLanguages(['yaml', 'log']);
-    expect(registrations).toHaveLength(1);
+    expect(registerHoverProvider).toHaveBeenCalledOnce();
     hovers.setLanguages([]);
-    expect(registrations[0]?.dispose).toHaveBeenCalledOnce();
-    expect(registrations).toHaveLength(1);
+    expect(dispose).toHaveBeenCalledOnce();
+    expect(registerHoverProvider).toHaveBeenCalledOnce();
   });
 });

@@ -2,13 +2,9 @@ import { expect, it, vi } from 'vitest';
 import { checkWorkspace } from '#client/language/checkWorkspace';
 import type { LspClient } from '#client/lsp/lspClient';
 import type { CheckedWorkspace } from '#protocol/check';
+import { commands, window, workspace } from '../../../support/vscode/fake';
 
-const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), showInformationMessage: vi.fn() }));
-vi.mock('vscode', () => ({
-  commands: vscode,
-  window: vscode,
-  workspace: { asRelativePath: (path: string) => path.replace('/repo/', '') },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const coverage = { matched: 0, withFinding: 0, unmatched: 0, formOnly: 0, notChecked: 0 };
 const CLEAN = {
@@ -47,9 +43,9 @@ it.each<[Partial<CheckedWorkspace>, string]>([
     'Found 0 errors and 0 warnings in 1 file. Not checked: the chart oven (etcdList.helm.enabled is off).',
   ],
 ])('ends with one line, and shows the problems if there are any: %j', async (result, line) => {
-  vi.clearAllMocks();
+  workspace.asRelativePath.mockImplementation((path) => path.replace('/repo/', ''));
   const request = () => Promise.resolve({ ...CLEAN, ...result });
   await checkWorkspace({ request } as Pick<LspClient, 'request'>);
-  expect(vscode.showInformationMessage.mock.calls.map(([text]) => String(text))).toEqual([line]);
-  expect(vscode.executeCommand).toHaveBeenCalledTimes(result.errors ? 1 : 0);
+  expect(window.showInformationMessage.mock.calls.map(([text]) => text)).toEqual([line]);
+  expect(commands.executeCommand).toHaveBeenCalledTimes(result.errors ? 1 : 0);
 });

@@ -1,39 +1,19 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { CompletionItem, Range } from 'vscode';
+import { Range, type CompletionItem } from 'vscode';
 import { keepTyped } from '#client/language/keepTyped';
+import { window } from '../../../support/vscode/fake';
 
-const editor = vi.hoisted(() => ({ selections: [{}] }));
-
-vi.mock('vscode', () => ({
-  window: { activeTextEditor: editor },
-  CompletionItem: class {
-    readonly label = '';
-  },
-  Range: class {
-    readonly start = { character: 6 };
-    readonly end = { character: 6 };
-  },
-  SnippetString: class {
-    readonly value: string;
-    constructor(value: string) {
-      this.value = value;
-    }
-  },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 function inserted(insertText: string, preselect = true) {
   const range = new Range(0, 6, 0, 6);
-  const item: CompletionItem = Object.assign(new CompletionItem(''), {
-    insertText,
-    preselect,
-    range,
-  });
+  const item: CompletionItem = { label: '', insertText, preselect, range };
   keepTyped(item, '{app: }');
   return item.insertText;
 }
 
 beforeEach(() => {
-  editor.selections = [{}];
+  window.activeTextEditor = { selections: [{}] };
 });
 
 it.each([
@@ -49,6 +29,6 @@ it('leaves a row alone that is not preselected', () => {
 });
 
 it('leaves the row alone with several cursors, whose lines differ', () => {
-  editor.selections = [{}, {}];
+  window.activeTextEditor = { selections: [{}, {}] };
   expect(inserted('web')).toBe('web');
 });

@@ -4,12 +4,9 @@ import { applyEdits } from '#common/sourceText/mappedText';
 import { indexAlone } from '#selectors/language/across/checkAcross';
 import { ManifestFile } from '#selectors/language/manifest/manifestFile';
 import { runRules } from '#selectors/language/across/runRules';
+import { window } from '../../../support/vscode/fake';
 
-const shown = vi.hoisted(() => [] as string[]);
-vi.mock('vscode', () => ({
-  workspace: { openTextDocument: ({ content }: { content: string }) => content },
-  window: { showTextDocument: (text: string) => shown.push(text) },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 function check(text: string) {
   const analysis = new ManifestFile(text).analyze();
@@ -18,7 +15,7 @@ function check(text: string) {
 
 it('opens a manifest with one mark, which its quick fix removes', async () => {
   await openSampleManifest();
-  const [text = ''] = shown;
+  const { content: text } = window.showTextDocument.mock.calls[0]![0] as { content: string };
   const found = check(text);
   expect(found.map(({ code }) => code)).toEqual(['selects-no-pod']);
   expect(check(applyEdits(text, found[0]!.fixes[0]!.edits))).toEqual([]);

@@ -1,32 +1,16 @@
 import { expect, it, vi } from 'vitest';
 import { completesBySchema } from '#client/language/schemaCompletion';
+import { workspace } from '../../../support/vscode/fake';
 
-interface Inspected {
-  readonly defaultValue?: unknown;
-  readonly globalValue?: unknown;
-}
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
-const vscode = vi.hoisted(() => ({
-  schemas: undefined as Inspected | undefined,
-  completion: undefined,
-}));
-
-vi.mock('vscode', () => ({
-  workspace: {
-    getConfiguration: () => ({
-      inspect: () => vscode.schemas,
-      get: () => vscode.completion,
-    }),
-  },
-}));
-
-it.each<[string, Inspected | undefined, unknown, boolean]>([
+it.each<[string, object | undefined, unknown, boolean]>([
   ['no extension declares the setting', undefined, undefined, false],
   ['the user set it for a missing extension', { globalValue: {} }, true, false],
   ['an extension declares it', { defaultValue: {} }, true, true],
   ['an extension declares it, with no completion setting', { defaultValue: {} }, undefined, true],
   ['its completion is off', { defaultValue: {}, globalValue: {} }, false, false],
 ])('detects schema completion from the settings: %s', (_, schemas, completion, expected) => {
-  Object.assign(vscode, { schemas, completion });
+  workspace.getConfiguration.mockReturnValue({ inspect: () => schemas, get: () => completion });
   expect(completesBySchema()).toBe(expected);
 });

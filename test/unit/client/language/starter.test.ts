@@ -1,29 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { startForSelectors } from '#client/language/starter';
+import { fire, workspace } from '../../../support/vscode/fake';
 
-type Listener = (event: never) => void;
-
-const vscode = vi.hoisted(() => ({
-  documents: [] as unknown[],
-  opened: undefined as unknown as Listener,
-  changed: undefined as unknown as Listener,
-}));
-
-vi.mock('vscode', () => ({
-  workspace: {
-    get textDocuments() {
-      return vscode.documents;
-    },
-    onDidOpenTextDocument: (listener: Listener) => {
-      vscode.opened = listener;
-      return { dispose: () => undefined };
-    },
-    onDidChangeTextDocument: (listener: Listener) => {
-      vscode.changed = listener;
-      return { dispose: () => undefined };
-    },
-  },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 function documentOf(text: string) {
   const lines = text.split('\n');
@@ -36,7 +15,7 @@ function documentOf(text: string) {
 }
 
 function setup(...documents: readonly unknown[]) {
-  vscode.documents = [...documents];
+  workspace.textDocuments = documents;
   const lsp = { isStarted: false, wake: vi.fn() };
   startForSelectors(lsp);
   return lsp;
@@ -48,7 +27,7 @@ it('checks open documents, and documents that are opened later', () => {
   expect(setup(documentOf('apiVersion: v1')).wake).toHaveBeenCalledOnce();
   const { wake } = setup(documentOf('a: b'));
   expect(wake).not.toHaveBeenCalled();
-  vscode.opened(documentOf(`${'a: b\n'.repeat(1000)}apiVersion: v1`) as never);
+  fire(workspace.onDidOpenTextDocument, documentOf(`${'a: b\n'.repeat(1000)}apiVersion: v1`));
   expect(wake).toHaveBeenCalledOnce();
 });
 
@@ -56,7 +35,7 @@ it('checks only the changed lines on each keystroke', () => {
   const { wake } = setup();
   const typed = (text: string, line: number, put: string) => {
     const document = documentOf(text);
-    vscode.changed({ document, contentChanges: [change(line, put)] } as never);
+    fire(workspace.onDidChangeTextDocument, { document, contentChanges: [change(line, put)] });
     return document;
   };
   const document = typed(`${'a: b\n'.repeat(1000)}apiVersio`, 1000, 'o');
@@ -72,6 +51,6 @@ it('checks nothing once the server has started', () => {
   const lsp = setup();
   lsp.isStarted = true;
   const document = documentOf('apiVersion: v1');
-  vscode.opened(document as never);
+  fire(workspace.onDidOpenTextDocument, document);
   expect(document.lineAt).not.toHaveBeenCalled();
 });

@@ -17,7 +17,7 @@ interface Made {
 
 const made = vi.hoisted((): Made => ({ errors: [] }));
 
-vi.mock('vscode', () => ({}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 vi.mock('vscode-languageclient/node', () => ({
   CloseAction: { DoNotRestart: 1 },

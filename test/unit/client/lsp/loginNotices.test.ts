@@ -1,17 +1,14 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { LoginNotifications } from '#client/lsp/loginNotices';
+import { window } from '../../../support/vscode/fake';
 
-type Work = (progress: unknown, token: unknown) => Promise<void>;
-
-const window = vi.hoisted(() => ({ withProgress: vi.fn<(how: unknown, work: Work) => unknown>() }));
-vi.mock('vscode', () => ({ window, ProgressLocation: { Notification: 15 } }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const report = vi.fn();
 const onCancellationRequested = vi.fn<(listener: () => void) => void>();
 const login = { id: 7, name: 'prod', message: 'Enter X1', hasEnded: false };
 
 beforeEach(() => {
-  vi.clearAllMocks();
   window.withProgress.mockImplementation((_, work) =>
     work({ report }, { onCancellationRequested }),
   );

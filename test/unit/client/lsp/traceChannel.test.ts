@@ -2,12 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { LogOutputChannel } from 'vscode';
 import { TraceChannel } from '#client/lsp/traceChannel';
 
-vi.mock('vscode', () => ({
-  EventEmitter: class {
-    readonly event = () => undefined;
-  },
-  LogLevel: { Info: 3, Trace: 1 },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 it('never throws, whatever is traced', () => {
   const lines: string[] = [];

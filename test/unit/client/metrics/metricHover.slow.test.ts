@@ -1,37 +1,12 @@
 import type { Position, TextDocument } from 'vscode';
 import { expect, it, vi } from 'vitest';
 import { MetricHovers } from '#client/metrics/metricHover';
+import { languages } from '../../../support/vscode/fake';
 import { FakeServer, FakeSource } from '../support';
 
-interface Registration {
-  readonly selector: unknown;
-  readonly provider: {
-    provideHover(document: TextDocument, position: Position, token: unknown): Promise<unknown>;
-  };
-  readonly dispose: () => void;
-}
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
-const registered = vi.hoisted((): unknown[] => []);
-
-vi.mock('vscode', () => ({
-  Hover: class {
-    constructor(
-      readonly contents: unknown,
-      readonly range: unknown,
-    ) {}
-  },
-  MarkdownString: class {
-    isTrusted: unknown;
-    constructor(readonly value: string) {}
-  },
-  languages: {
-    registerHoverProvider: (selector: unknown, provider: unknown) => {
-      const registration = { selector, provider, dispose: vi.fn() };
-      registered.push(registration);
-      return registration;
-    },
-  },
-}));
+const { registerHoverProvider } = languages;
 
 const TEXT = [
   'up 1',
@@ -41,10 +16,10 @@ const TEXT = [
 ];
 
 function setup(answer: unknown = { markdown: 'words' }) {
-  registered.length = 0;
   const server = new FakeServer({ 'etcdList/hoverMetric': () => answer });
   const hovers = new MetricHovers(server, () => undefined);
   hovers.setLanguages(['plaintext']);
+  const provider = registerHoverProvider.mock.lastCall?.[1];
   let reads = 0;
   const document = {
     uri: { toString: () => 'file:///x' },
@@ -56,11 +31,7 @@ function setup(answer: unknown = { markdown: 'words' }) {
     },
   } as unknown as TextDocument;
   const hover = (line: number) =>
-    (registered as Registration[])[0]?.provider.provideHover(
-      document,
-      { line } as unknown as Position,
-      new FakeSource().token,
-    );
+    provider?.provideHover(document, { line } as unknown as Position, new FakeSource().token);
   return { server, hovers, hover, reads: () => reads };
 }
 
@@ -79,7 +50,9 @@ it('sends no request for other lines, and trusts no link', async () => {
   const { server, hover, reads } = setup();
   expect(await hover(0)).toBeUndefined();
   expect([server.asked, reads()]).toEqual([[], 0]);
-  const shown = (await hover(1)) as { readonly contents: { readonly isTrusted?: unknown } };
+  const shown = (await hover(1)) as unknown as {
+    readonly contents: { readonly isTrusted?: unknown };
+  };
   expect(shown.contents.isTrusted).toBeUndefined();
 });
 
@@ -88,9 +61,13 @@ it('shows nothing when the server returns no hover', async () => {
 });
 
 it('registers for metrics files and the configured languages', () => {
+  const dispose = vi.fn();
+  registerHoverProvider.mockReturnValueOnce({ dispose });
   const { hovers } = setup();
   hovers.setLanguages(['log']);
-  const [first, second] = registered as Registration[];
-  expect(first?.dispose).toHaveBeenCalled();
-  expect(second?.selector).toEqual([{ pattern: '**/*.{prom,metrics}' }, { language: 'log' }]);
+  expect(dispose).toHaveBeenCalled();
+  expect(registerHoverProvider.mock.calls[1]?.[0]).toEqual([
+    { pattern: '**/*.{prom,metrics}' },
+    { language: 'log' },
+  ]);
 });

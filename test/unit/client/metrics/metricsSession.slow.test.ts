@@ -1,22 +1,13 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { CancellationToken } from 'vscode-jsonrpc';
 import { cancelledFailure, refused } from '#client/lsp/failure';
 import { MetricsSession, type MetricsSubject } from '#client/metrics/metricsSession';
 import type { MetricsPageReport } from '#protocol/metrics';
 import type { ReportMessage } from '#protocol/report';
+import { commands, env } from '../../../support/vscode/fake';
 import { FakeServer } from '../support';
 
-const vscode = vi.hoisted(() => ({
-  executeCommand: vi.fn(),
-  writeText: vi.fn(),
-  setStatusBarMessage: vi.fn(),
-}));
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-  window: vscode,
-  commands: vscode,
-  env: { clipboard: vscode },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const row = (...values: unknown[]) => ({ cells: values.map((value) => ({ value })) });
 const table = {
@@ -33,10 +24,6 @@ const clipboard = {
   older: [],
   newer: [{ kind: 'text', name: 'the clipboard', text: 'up 1' }],
 } as const;
-
-beforeEach(() => {
-  vi.clearAllMocks();
-});
 
 function setup(subject: MetricsSubject, during?: (token: CancellationToken) => unknown) {
   const answer = async (_: unknown, token: CancellationToken) => {
@@ -108,7 +95,7 @@ it('lists only on the context that it read, and not if the user stays connected 
   expect(shown().at(-1)).toBe('Still connected to "staging".');
   await session.receive({ kind: 'list', resource: 'pods' });
   expect(ensureOpen).toHaveBeenLastCalledWith(context);
-  expect(vscode.executeCommand.mock.calls).toMatchObject([
+  expect(commands.executeCommand.mock.calls).toMatchObject([
     ['etcdList.listSelected', { resource: 'pods', namespace: '' }],
   ]);
 });
@@ -122,7 +109,7 @@ it('explains a row of a saved scrape, and neither runs nor measures anything', a
     [{ query: { resource: 'pods' }, counts: { keys: '3003' } }],
   ]);
   expect(ensureOpen).not.toHaveBeenCalled();
-  expect(vscode.executeCommand).not.toHaveBeenCalled();
+  expect(commands.executeCommand).not.toHaveBeenCalled();
   expect(lsp.asked.at(-1)?.method).toBe('etcdList/readMetrics');
 });
 
@@ -133,7 +120,7 @@ it('opens the text, and copies a table with empty cells for unknown values and n
   expect(open.mock.calls).toEqual([['etcd-list:/the%20clipboard', 'all of it']]);
   await session.receive({ kind: 'copyTable', table: 0 });
   await session.receive({ kind: 'copyTable', table: 7 });
-  expect(vscode.writeText.mock.calls).toEqual([
+  expect(env.clipboard.writeText.mock.calls).toEqual([
     ["RESOURCE,LISTS,FETCHED\r\npods,240,3048000\r\n'=1+1,,0\r\n"],
   ]);
 });

@@ -1,37 +1,17 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Emitter } from '#client/common/emitter';
 import type { LspCaller } from '#client/lsp/lspClient';
 import { ClusterProblems } from '#client/objects/clusterProblems';
 import type { StatusStore } from '#client/status/statusStore';
+import { diagnostics, window } from '../../../support/vscode/fake';
 
-const vscode = vi.hoisted(() => ({
-  shown: new Map<string, unknown[]>(),
-  showInformationMessage: vi.fn<(text: string) => Promise<undefined>>(),
-  showWarningMessage: vi.fn<(text: string) => Promise<string | undefined>>(),
-  showQuickPick: vi.fn<(choices: string[]) => Promise<string | undefined>>(),
-}));
-
-vi.mock('vscode', () => ({
-  commands: { executeCommand: () => undefined },
-  Diagnostic: Object,
-  DiagnosticSeverity: {},
-  Location: Object,
-  Range: Object,
-  Uri: { parse: String, from: Object },
-  languages: { createDiagnosticCollection: () => vscode.shown },
-  window: vscode,
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const CHECKED = {
   objects: 3,
   problems: [{ uri: 'etcd-list:/a', level: 'warning', code: 'x', message: 'm', related: [] }],
   notes: ['Not checked: a kind', 'Read 9 objects.'],
 };
-
-beforeEach(() => {
-  vi.resetAllMocks();
-  vscode.shown.clear();
-});
 
 function setup({ isLarge = false, contextNamespace = undefined as string | undefined } = {}) {
   const requests: unknown[] = [];
@@ -49,28 +29,28 @@ function setup({ isLarge = false, contextNamespace = undefined as string | undef
 it('ends with one line, and keeps the problems until another cluster is connected', async () => {
   const { problems, status, changed } = setup();
   await problems.check();
-  expect(vscode.showInformationMessage.mock.calls.flat()).toEqual([
+  expect(window.showInformationMessage.mock.calls.flat()).toEqual([
     'Found 1 problem in 3 stored objects with selectors. Not checked: a kind. Read 9 objects.',
   ]);
-  expect(vscode.shown.get('etcd-list:/a')).toMatchObject([
+  expect(diagnostics.get('etcd-list:/a')).toMatchObject([
     { code: { target: { path: '/docs/x@checks.md' } } },
   ]);
   changed.fire();
-  expect([...vscode.shown.keys()]).toEqual(['etcd-list:/a']);
+  expect([...diagnostics.keys()]).toEqual(['etcd-list:/a']);
   status.connectionNumber = 2;
   changed.fire();
-  expect(vscode.shown.size).toBe(0);
+  expect(diagnostics.size).toBe(0);
 });
 
 it.each([
   ['Read', 2, 1],
   [undefined, 1, 0],
 ])('reads a large cluster only if the answer is Read: %s', async (answer, sent, shown) => {
-  vscode.showWarningMessage.mockResolvedValue(answer);
+  window.showWarningMessage.mockResolvedValue(answer);
   const { problems, requests } = setup({ isLarge: true });
   await problems.check();
-  expect(vscode.showWarningMessage.mock.calls[0]?.[0]).toContain('12,000 objects');
-  expect([requests.length, vscode.shown.size]).toEqual([sent, shown]);
+  expect(window.showWarningMessage.mock.calls[0]?.[0]).toContain('12,000 objects');
+  expect([requests.length, diagnostics.size]).toEqual([sent, shown]);
 });
 
 it.each([
@@ -78,7 +58,7 @@ it.each([
   ['All namespaces', ['']],
   [undefined, []],
 ])("offers the context's namespace, and follows the choice %s", async (choice, namespaces) => {
-  vscode.showQuickPick.mockResolvedValue(choice);
+  window.showQuickPick.mockResolvedValue(choice);
   const { problems, requests } = setup({ contextNamespace: 'shop' });
   await problems.check();
   expect(requests).toMatchObject(
@@ -87,18 +67,18 @@ it.each([
 });
 
 it('keeps its handle, shows nothing and says so if the connection changes', async () => {
-  vscode.showWarningMessage.mockResolvedValue('Read');
+  window.showWarningMessage.mockResolvedValue('Read');
   const { problems, requests, status } = setup({ isLarge: true });
   vi.spyOn(status, 'connectionNumber', 'get').mockImplementation(() => 1 + requests.length);
   await expect(problems.check()).rejects.toThrow('The connection changed');
   expect(requests).toMatchObject([{ handle: { number: 1 } }, { handle: { number: 1 } }]);
-  expect(vscode.shown.size).toBe(0);
+  expect(diagnostics.size).toBe(0);
 });
 
 it('ends with a warning if the snapshot is damaged', async () => {
   const { problems, status } = setup();
   Object.assign(status, { damage: 'It is damaged.' });
   await problems.check();
-  expect(vscode.showInformationMessage).not.toHaveBeenCalled();
-  expect(vscode.showWarningMessage.mock.calls[0]?.[0]).toMatch(/^It is damaged\. Found 1 problem/);
+  expect(window.showInformationMessage).not.toHaveBeenCalled();
+  expect(window.showWarningMessage.mock.calls[0]?.[0]).toMatch(/^It is damaged\. Found 1 problem/);
 });

@@ -1,21 +1,18 @@
-import { expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { HistoryView } from '#client/objects/historyView';
 import { takeHandle } from '#protocol/handle';
 import type { History } from '#protocol/history';
 import type { ConnectionStatus } from '#protocol/status';
+import { window } from '../../../support/vscode/fake';
 import { handle } from '../support';
 
-const vscode = vi.hoisted(() => ({ ask: vi.fn(), view: { message: '', reveal: vi.fn() } }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('vscode-languageserver/node')).CancellationTokenSource,
-  EventEmitter: (await import('vscode-languageserver/node')).Emitter,
-  ThemeIcon: Object,
-  TreeItem: Object,
-  TreeItemCollapsibleState: { Collapsed: 1 },
-  commands: { executeCommand: vi.fn() },
-  window: { createTreeView: () => vscode.view, showWarningMessage: vscode.ask },
-}));
+const treeView = { message: '', reveal: vi.fn() };
+
+beforeEach(() => {
+  window.createTreeView.mockReturnValue(treeView);
+});
 
 const history: History = {
   changes: [],
@@ -36,13 +33,11 @@ it.each(['notConfirmed', 'earlierObjects'])(
     const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
     const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
     await view.show({ handle, resource: 'pods' });
-    expect(vscode.view.message).toMatch(
-      /^Found no deleted pods on prod\..* 4000 were not searched/,
-    );
+    expect(treeView.message).toMatch(/^Found no deleted pods on prod\..* 4000 were not searched/);
     const focused = { focus: true, select: false };
-    expect(vscode.view.reveal).toHaveBeenLastCalledWith(view.getChildren()[0], focused);
+    expect(treeView.reveal).toHaveBeenLastCalledWith(view.getChildren()[0], focused);
     for (const answer of [undefined, 'Search']) {
-      vscode.ask.mockResolvedValueOnce(answer);
+      window.showWarningMessage.mockResolvedValueOnce(answer);
       await view.open(view.getChildren()[0]);
     }
     const subject = { resource: 'pods' };
@@ -60,10 +55,10 @@ it('starts with the damage of a snapshot and gives no all-clear, also after Refr
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   const start = `${damage} Found no deleted pods in what is left of a.db. `;
   await view.show({ handle: takeHandle(status), resource: 'pods' });
-  expect(vscode.view.message.slice(0, start.length)).toBe(start);
-  vscode.view.message = '';
+  expect(treeView.message.slice(0, start.length)).toBe(start);
+  treeView.message = '';
   await view.open(view.getChildren()[0]);
-  expect(vscode.view.message.slice(0, start.length)).toBe(start);
+  expect(treeView.message.slice(0, start.length)).toBe(start);
 });
 
 it('offers a recovery only for a deleted Kubernetes object whose last state is stored', async () => {
@@ -156,7 +151,7 @@ it('does not repeat a confirmed replay to read past folded revisions', async () 
   const status = { state: 'connected', name: 'prod' } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
   await view.show({ handle, resource: 'pods', key: '2f61' });
-  vscode.ask.mockResolvedValueOnce('Search');
+  window.showWarningMessage.mockResolvedValueOnce('Search');
   await view.open(view.getChildren()[0]);
   expect(request).toHaveBeenCalledTimes(2);
 });
@@ -166,8 +161,8 @@ it('shows the history although its first row cannot take the focus', async () =>
   const request = vi.fn().mockResolvedValue({ ...history, unsearched });
   const status = { state: 'connected', name: 'prod', connectionNumber: 3 } as ConnectionStatus;
   const view = new HistoryView({ request }, { status }, { showChange: vi.fn() });
-  vscode.view.reveal.mockClear().mockRejectedValueOnce(new Error('Cannot resolve tree item'));
+  treeView.reveal.mockClear().mockRejectedValueOnce(new Error('Cannot resolve tree item'));
   await view.show({ handle, resource: 'pods' });
-  expect(vscode.view.reveal).toHaveBeenCalledOnce();
+  expect(treeView.reveal).toHaveBeenCalledOnce();
   expect(view.getChildren()).toHaveLength(1);
 });

@@ -1,64 +1,13 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { ObjectDocuments } from '#client/objects/objectDocuments';
 import { FailureError } from '#protocol/errors';
 import { defaultQuery } from '#protocol/model';
+import { commands, fire, Range, window, workspace } from '../../../support/vscode/fake';
 import { eventually } from '../../../support/eventually';
 import { connected, FakeServer, FakeSource, handle } from '../support';
 
-const vscode = vi.hoisted(() => ({
-  openTextDocument: vi.fn<(uri: unknown) => Promise<unknown>>(),
-  showTextDocument: vi.fn<(document: unknown) => Promise<void>>(),
-  showInformationMessage: vi.fn<(text: string, action: string) => Promise<string | undefined>>(),
-  showErrorMessage: vi.fn<(text: string) => Promise<undefined>>(),
-  executeCommand: vi.fn<(command: string, left: Uri, right: Uri, title: string) => void>(),
-  editor: { document: { uri: '' } },
-  onEditor: vi.fn((_listener: () => void) => ({ dispose: () => undefined })),
-  busy: [] as string[],
-}));
-
-vi.mock('vscode', () => ({
-  commands: { executeCommand: vscode.executeCommand },
-  ProgressLocation: { Window: 10 },
-  CodeLens: class {
-    constructor(
-      readonly range: unknown,
-      readonly command: unknown,
-    ) {}
-  },
-  Range: class {
-    constructor(readonly line: number) {}
-  },
-  EventEmitter: class {
-    readonly event = () => undefined;
-    readonly dispose = () => undefined;
-    readonly fire = () => undefined;
-  },
-  languages: { registerCodeLensProvider: () => ({ dispose: () => undefined }) },
-  Uri: {
-    from: (parts: { scheme: string; path: string; query: string }) => ({
-      ...parts,
-      toString: () => `${parts.scheme}:${parts.path}?${parts.query}`,
-    }),
-  },
-  ViewColumn: { Beside: -2 },
-  window: {
-    activeTextEditor: vscode.editor,
-    onDidChangeActiveTextEditor: vscode.onEditor,
-    showTextDocument: vscode.showTextDocument,
-    showInformationMessage: vscode.showInformationMessage,
-    showErrorMessage: vscode.showErrorMessage,
-    withProgress: async ({ title }: { title: string }, work: () => Promise<unknown>) => {
-      vscode.busy.push(title);
-      return work().finally(() => vscode.busy.pop());
-    },
-  },
-  workspace: {
-    openTextDocument: vscode.openTextDocument,
-    registerTextDocumentContentProvider: () => ({ dispose: () => undefined }),
-    onDidCloseTextDocument: () => ({ dispose: () => undefined }),
-  },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const params = { key: '2f61', revision: '7', resource: 'pods', reveal: false, handle };
 const object = {
@@ -76,15 +25,9 @@ function setup(answer: (params: never, token: FakeSource['token']) => unknown = 
   return { documents, source, open };
 }
 
-const opened = () => vscode.openTextDocument.mock.calls.map(([uri]) => uri as Uri);
+const opened = () => workspace.openTextDocument.mock.calls.map(([uri]) => uri as Uri);
 
 describe('ObjectDocuments', () => {
-  beforeEach(() => {
-    vi.clearAllMocks();
-    vscode.openTextDocument.mockResolvedValue({});
-    vscode.showTextDocument.mockResolvedValue(undefined);
-  });
-
   it('opens each object under its own URI, even across sessions', async () => {
     for (const { documents, open } of [setup(), setup()]) {
       await open();
@@ -112,7 +55,10 @@ describe('ObjectDocuments', () => {
     const { documents, open } = setup(() => ({ ...object, wholeText, found, warning: 'a\nb' }));
     await open();
     expect(documents.provideTextDocumentContent(opened()[0]!)).toContain(wholeText);
-    expect(vscode.showTextDocument.mock.calls[0]).toMatchObject([{}, { selection: { line: 3 } }]);
+    expect(window.showTextDocument.mock.calls[0]).toMatchObject([
+      {},
+      { selection: { start: { line: 3 } } },
+    ]);
   });
 
   it('offers the links that have a query, but only on the connection that read the object', async () => {
@@ -134,16 +80,21 @@ describe('ObjectDocuments', () => {
   });
 
   it('shows progress while it waits for etcd', async () => {
+    const busy: unknown[] = [];
+    window.withProgress.mockImplementation(({ title }, work) => {
+      busy.push(title);
+      return work({}, {}).finally(() => busy.pop());
+    });
     const waiting = setup(() => new Promise(() => undefined));
     void waiting.open();
     await eventually(() => {
-      expect(vscode.busy).toEqual(['Opening the stored object…']);
+      expect(busy).toEqual(['Opening the stored object…']);
     });
-    vscode.busy.splice(0);
+    busy.splice(0);
     const refusal = new FailureError({ code: 'etcd', sentence: 'Not reached.' });
     await expect(setup(() => Promise.reject(refusal)).open()).rejects.toThrow('Not reached.');
     await setup().open();
-    expect(vscode.busy).toEqual([]);
+    expect(busy).toEqual([]);
   });
 
   it('opens no editor once it is cancelled, and passes the cancellation on', async () => {
@@ -157,13 +108,13 @@ describe('ObjectDocuments', () => {
     expect(tokens).toEqual([late.source.token]);
     expect(opened()).toEqual([]);
     const later = setup();
-    vscode.openTextDocument.mockImplementation(() => {
+    workspace.openTextDocument.mockImplementation(() => {
       later.source.cancel();
       return Promise.resolve({});
     });
     await later.open();
     expect(opened()).toHaveLength(1);
-    expect(vscode.showTextDocument).not.toHaveBeenCalled();
+    expect(window.showTextDocument).not.toHaveBeenCalled();
   });
 
   it('reveals values only over the connection that read the object', async () => {
@@ -174,13 +125,13 @@ describe('ObjectDocuments', () => {
         throw new FailureError({ code: 'badRequest', sentence: 'Changed [x](command:y).' });
       return { ...object, title: 'web/[x](command:y).yaml', masked: true };
     });
-    vscode.showInformationMessage.mockImplementation((_, action) => Promise.resolve(action));
+    window.showInformationMessage.mockImplementation((_, action) => Promise.resolve(action));
     await open();
     await eventually(() => {
-      expect(vscode.showErrorMessage).toHaveBeenCalledTimes(1);
+      expect(window.showErrorMessage).toHaveBeenCalledTimes(1);
     });
     expect(asked).toEqual([params, { ...params, reveal: true }]);
-    const said = [vscode.showInformationMessage, vscode.showErrorMessage].map(
+    const said = [window.showInformationMessage, window.showErrorMessage].map(
       ({ mock }) => mock.calls[0]?.[0],
     );
     expect(said).toEqual(['Values of web/[x] (command:y) are masked.', 'Changed [x] (command:y).']);
@@ -192,7 +143,7 @@ describe('ObjectDocuments', () => {
       text: reveal ? 'password: x\n' : 'password: ***\n',
       masked: !reveal,
     }));
-    vscode.showInformationMessage.mockResolvedValue(undefined);
+    window.showInformationMessage.mockResolvedValue(undefined);
     await open();
     const uri = opened()[0]!;
     const lenses = documents.provideCodeLenses({ uri });
@@ -213,14 +164,14 @@ describe('ObjectDocuments', () => {
       ...object,
       masked: !reveal,
     }));
-    vscode.showInformationMessage.mockResolvedValue(undefined);
+    window.showInformationMessage.mockResolvedValue(undefined);
     await open();
     for (const uri of ['file:///a.yaml', String(opened()[0])]) {
-      vscode.editor.document.uri = uri;
-      vscode.onEditor.mock.lastCall![0]();
+      window.activeTextEditor = { document: { uri } };
+      fire(window.onDidChangeActiveTextEditor);
     }
     await documents.reveal(undefined);
-    expect(vscode.executeCommand.mock.calls).toEqual(
+    expect(commands.executeCommand.mock.calls).toEqual(
       [false, true, false].map((isMasked) => ['setContext', 'etcdList.isMasked', isMasked]),
     );
   });
@@ -289,7 +240,7 @@ describe('ObjectDocuments', () => {
 
   it('keeps no text of a document that could not be opened', async () => {
     const { documents, open } = setup();
-    vscode.openTextDocument.mockRejectedValue(new Error('no editor'));
+    workspace.openTextDocument.mockRejectedValue(new Error('no editor'));
     await expect(open()).rejects.toThrow('no editor');
     expect(documents.provideTextDocumentContent(opened()[0]!)).toContain('earlier session');
   });
@@ -299,9 +250,9 @@ describe('comparing two revisions', () => {
   async function compare(answer: (asked: typeof params) => object) {
     const { documents, source } = setup(answer);
     await documents.compare(params, ['8', '9'], source.token);
-    const [, left, right, title] = vscode.executeCommand.mock.lastCall ?? [];
+    const [, left, right, title] = commands.executeCommand.mock.lastCall ?? [];
     const texts = () =>
-      [left, right].map((uri) => uri && (documents.provideTextDocumentContent(uri) as string));
+      [left, right].map((uri) => documents.provideTextDocumentContent(uri as Uri) as string);
     return { title, texts };
   }
 
@@ -314,9 +265,9 @@ describe('comparing two revisions', () => {
   });
 
   it.each([
-    ['a changed value', 'spec:\n  image: a\n', 'spec:\n  image: b\n', { line: 6 }],
-    ['a removed last line', 'spec:\n  a: 1\n  b: 2', 'spec:\n  a: 1', { line: 6 }],
-    ['a template', 'spec:\n  metadata: a\n', 'spec:\n  metadata: b\n', { line: 6 }],
+    ['a changed value', 'spec:\n  image: a\n', 'spec:\n  image: b\n', new Range(6, 0, 6, 0)],
+    ['a removed last line', 'spec:\n  a: 1\n  b: 2', 'spec:\n  a: 1', new Range(6, 0, 6, 0)],
+    ['a template', 'spec:\n  metadata: a\n', 'spec:\n  metadata: b\n', new Range(6, 0, 6, 0)],
     ['no such change', 'spec: {}\n', 'spec: {}\n', undefined],
   ])('opens at the first change outside metadata: %s', async (_, before, after, selection) => {
     const older = { text: `kind: Pod\nmetadata:\n  generation: 1\n${before}` };
@@ -325,7 +276,7 @@ describe('comparing two revisions', () => {
       warning: 'It has changed.',
     };
     await compare(({ revision }) => ({ ...object, ...(revision === '8' ? older : newer) }));
-    const options = vscode.executeCommand.mock.lastCall?.at(4);
+    const options = commands.executeCommand.mock.lastCall?.at(4);
     expect(options).toEqual({ viewColumn: -2, preview: true, selection });
   });
 
@@ -340,7 +291,7 @@ describe('comparing two revisions', () => {
 
   it('masks a Secret, and reveals both sides when asked', async () => {
     let choose: (choice: string) => void = () => undefined;
-    vscode.showInformationMessage.mockReturnValueOnce(new Promise((resolve) => (choose = resolve)));
+    window.showInformationMessage.mockReturnValueOnce(new Promise((resolve) => (choose = resolve)));
     const { texts } = await compare(({ reveal }) => ({ ...object, masked: !reveal }));
     expect(
       texts()

@@ -1,22 +1,10 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { showRecovery } from '#client/objects/showRecovery';
 import type { RecoveryDocument } from '#protocol/historyParams';
+import { pick, window } from '../../../support/vscode/fake';
 import { handle } from '../support';
 
-const vscode = vi.hoisted(() => ({ ask: vi.fn(), pick: vi.fn(), show: vi.fn() }));
-
-vi.mock('vscode', () => ({
-  window: {
-    showWarningMessage: vscode.ask,
-    showQuickPick: vscode.pick,
-    showTextDocument: vscode.show,
-  },
-  workspace: { openTextDocument: (options: unknown) => Promise.resolve(options) },
-}));
-
-beforeEach(() => {
-  for (const mock of Object.values(vscode)) mock.mockReset();
-});
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const opened = { key: '2f61', revision: 0 };
 
@@ -31,11 +19,6 @@ async function run(row: unknown, ...answers: Partial<RecoveryDocument>[]): Promi
   return request.mock.calls.map(([, params]: unknown[]) => params);
 }
 
-const choose = (label: string) =>
-  vscode.pick.mockImplementation((items: { label: string }[]) =>
-    items.find((item) => item.label === label),
-  );
-
 const shop = { kind: 'namespace', resource: 'pods', namespace: 'shop' };
 
 it('opens a deleted object as unsaved YAML, without a question', async () => {
@@ -44,32 +27,32 @@ it('opens a deleted object as unsaved YAML, without a question', async () => {
   expect(await run({ recovery: { ...deleted, handle: earlier } }, {})).toEqual([
     { handle: earlier, subject: deleted, confirmed: false, showSecrets: false },
   ]);
-  expect(vscode.show.mock.calls).toEqual([[{ language: 'yaml', content: '1' }]]);
-  expect([vscode.ask.mock.calls, vscode.pick.mock.calls]).toEqual([[], []]);
+  expect(window.showTextDocument.mock.calls).toEqual([[{ language: 'yaml', content: '1' }]]);
+  expect([window.showWarningMessage.mock.calls, window.showQuickPick.mock.calls]).toEqual([[], []]);
 });
 
 it('replays and includes Secrets once the user agrees, on the same connection', async () => {
-  vscode.ask.mockResolvedValue('Search');
-  choose('Include Secrets');
+  window.showWarningMessage.mockResolvedValue('Search');
+  pick('Include Secrets');
   const subject = { namespace: 'shop' };
   expect(await run(shop, { toReplay: 9000 }, { lacksSecrets: true }, {})).toEqual([
     { handle, subject, confirmed: false, showSecrets: false },
     { handle, subject, confirmed: true, showSecrets: false },
     { handle, subject, confirmed: true, showSecrets: true },
   ]);
-  expect(vscode.ask.mock.calls[0]?.[0]).toContain('9,000 revisions');
-  expect(vscode.show.mock.calls).toMatchObject([[{ content: '3' }]]);
+  expect(window.showWarningMessage.mock.calls[0]?.[0]).toContain('9,000 revisions');
+  expect(window.showTextDocument.mock.calls).toMatchObject([[{ content: '3' }]]);
 });
 
 it('opens the incomplete recovery if the user declines both', async () => {
-  choose('Leave Secrets out');
+  pick('Leave Secrets out');
   expect(await run(shop, { toReplay: 9000, lacksSecrets: true })).toHaveLength(1);
-  expect(vscode.show.mock.calls).toMatchObject([[{ content: '1' }]]);
+  expect(window.showTextDocument.mock.calls).toMatchObject([[{ content: '1' }]]);
 });
 
 it('opens nothing if the user dismisses the question about Secrets', async () => {
   expect(await run(shop, { lacksSecrets: true })).toHaveLength(1);
-  expect(vscode.show).not.toHaveBeenCalled();
+  expect(window.showTextDocument).not.toHaveBeenCalled();
 });
 
 it.each([undefined, 'etcd-list:/a.yaml'])(

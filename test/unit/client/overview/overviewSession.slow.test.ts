@@ -6,14 +6,10 @@ import { OverviewSession } from '#client/overview/overviewSession';
 import type { Overview, OverviewPageReport, OverviewProgress } from '#protocol/overview';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageReport } from '#protocol/usage';
+import { commands, env } from '../../../support/vscode/fake';
 import { FakeServer, handle } from '../support';
 
-const vscode = vi.hoisted(() => ({ executeCommand: vi.fn(), writeText: vi.fn() }));
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-  commands: vscode,
-  env: { clipboard: vscode },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const source = { kind: 'context', id: 'prod' } as const;
 const advice = [{ text: 'Wait.' }, { text: 'Compact.', commands: ['compact', 'defrag'] }];
@@ -136,22 +132,22 @@ it('opens the usage that it has measured, even while it still watches', async ()
 
 it('opens an audit log', async () => {
   await setup().session.receive({ kind: 'openAuditLog' });
-  expect(vscode.executeCommand.mock.lastCall).toEqual(['etcdList.analyzeAuditLog']);
+  expect(commands.executeCommand.mock.lastCall).toEqual(['etcdList.analyzeAuditLog']);
 });
 
 it('runs a list only on its own source', async () => {
   const { session, panel, ensureOpen, shown } = setup();
   const list = { resource: 'pods', namespace: 'shop', labelSelector: 'app=web' };
-  vscode.executeCommand.mockClear();
+  commands.executeCommand.mockClear();
   ensureOpen.mockRejectedValueOnce(refused('No answer.'));
   await session.receive({ kind: 'list', ...list });
-  expect([shown(), vscode.executeCommand.mock.calls]).toEqual([['No answer.'], []]);
+  expect([shown(), commands.executeCommand.mock.calls]).toEqual([['No answer.'], []]);
   await session.receive({ kind: 'list', ...list });
   expect(ensureOpen).toHaveBeenLastCalledWith(source);
   // The panel takes the place of the page before the list would open it beside it.
   expect(panel.show).toHaveBeenCalledOnce();
-  expect(panel.show).toHaveBeenCalledBefore(vscode.executeCommand);
-  expect(vscode.executeCommand.mock.calls).toEqual([
+  expect(panel.show).toHaveBeenCalledBefore(commands.executeCommand);
+  expect(commands.executeCommand.mock.calls).toEqual([
     ['etcdList.listSelected', { ...list, fieldSelector: '' }],
   ]);
 });
@@ -160,7 +156,7 @@ it('copies only commands of its own report', async () => {
   const { session } = setup();
   await session.refresh();
   for (const index of [0, 1, 2, 'rm']) await session.receive({ kind: 'copy', advice: index });
-  expect(vscode.writeText.mock.calls).toEqual([['compact\ndefrag']]);
+  expect(env.clipboard.writeText.mock.calls).toEqual([['compact\ndefrag']]);
 });
 
 it('allows listing every resource only for the read that its button starts', async () => {

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Uri, WebviewPanel } from 'vscode';
 import { Emitter } from '#client/common/emitter';
 import { ListPanel } from '#client/panel/listPanel';
+import { commands, window } from '../../../support/vscode/fake';
 import { eventually } from '../../../support/eventually';
 import { FakeServer, query, type FakeSource, handle } from '../support';
 import { surroundings, untilCancelled } from './setup';
@@ -51,61 +52,32 @@ class FakePanel {
   }
 }
 
-interface Made {
-  panels: unknown[];
-  create: (...given: unknown[]) => unknown;
-  editor: { viewColumn: number } | undefined;
-  /** The commands that ran and the editors that got the focus, in order. */
-  steps: string[];
-  onCommand?: (() => void) | undefined;
-}
-
-const made = vi.hoisted((): Made => ({
-  panels: [],
-  create: () => undefined,
-  editor: undefined,
-  steps: [],
-}));
-
-vi.mock('vscode', () => ({
-  commands: {
-    executeCommand: (id: string) => {
-      made.steps.push(id);
-      made.onCommand?.();
-    },
-  },
-  window: {
-    showTextDocument: (_: unknown, column: number) => made.steps.push(`editor ${column}`),
-    createWebviewPanel: (...given: unknown[]) => made.create(...given),
-    get activeTextEditor() {
-      return made.editor;
-    },
-  },
-  env: { language: 'en' },
-  Uri: { joinPath: (_: unknown, ...parts: string[]) => ({ path: parts.join('/') }) },
-  ViewColumn: { Active: -1, Beside: -2 },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const extension = { path: '' } as unknown as Uri;
 const list = { handle, listId: 'a', query, follow: false, confirmed: false };
 
 describe('ListPanel', () => {
-  const panels = made.panels as FakePanel[];
+  const panels: FakePanel[] = [];
+  /** The commands that ran and the editors that got the focus, in order. */
+  const steps: string[] = [];
   const places: unknown[] = [];
 
   beforeEach(() => {
     vi.useFakeTimers();
     panels.length = 0;
     places.length = 0;
-    made.steps.length = 0;
-    made.editor = undefined;
-    made.onCommand = undefined;
-    made.create = (...given) => {
+    steps.length = 0;
+    commands.executeCommand.mockImplementation((id) => Promise.resolve(steps.push(id)));
+    window.showTextDocument.mockImplementation((_, column) =>
+      Promise.resolve(steps.push(`editor ${String(column)}`)),
+    );
+    window.createWebviewPanel.mockImplementation((...given) => {
       places.push(given[2]);
       const panel = new FakePanel();
       panels.push(panel);
       return panel;
-    };
+    });
   });
   afterEach(() => {
     vi.useRealTimers();
@@ -217,19 +189,19 @@ describe('ListPanel', () => {
   it('moves to the side if it would cover the query file, and is no preview tab there', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
     const given = { handle, query, follow: false, onEnd: () => undefined };
-    made.editor = { viewColumn: 1 };
+    window.activeTextEditor = { viewColumn: 1 };
     panel.active = false;
     listPanel.runQuery(given);
     // The command would keep the user's file, which is still the active tab.
     panel.viewState.fire(undefined);
     await vi.advanceTimersByTimeAsync(0);
-    expect(made.steps).toEqual([]);
+    expect(steps).toEqual([]);
     panel.active = true;
     panel.viewState.fire(undefined);
     await eventually(() => {
-      expect(made.steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
+      expect(steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
     });
-    made.editor = { viewColumn: 2 };
+    window.activeTextEditor = { viewColumn: 2 };
     listPanel.runQuery(given);
     expect(panel.reveal.mock.calls).toEqual([[-2], [undefined, true]]);
   });
@@ -240,7 +212,7 @@ describe('ListPanel', () => {
     await eventually(() => {
       expect(panel.posted).toHaveLength(1);
     });
-    made.editor = { viewColumn: 1 };
+    window.activeTextEditor = { viewColumn: 1 };
     listPanel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
     await vi.advanceTimersByTimeAsync(1000);
     expect(panel.posted).toHaveLength(1);
@@ -248,26 +220,29 @@ describe('ListPanel', () => {
     await eventually(() => {
       expect(panel.posted.at(-1)).toMatchObject({ method: 'runQuery' });
     });
-    expect(made.steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
+    expect(steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
   });
 
   it('does not return the focus to the file if the user has gone elsewhere', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
-    made.editor = { viewColumn: 1 };
-    made.onCommand = () => (panel.active = false);
+    window.activeTextEditor = { viewColumn: 1 };
+    commands.executeCommand.mockImplementation((id) => {
+      panel.active = false;
+      return Promise.resolve(steps.push(id));
+    });
     listPanel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
     panel.viewState.fire(undefined);
     await vi.advanceTimersByTimeAsync(0);
-    expect(made.steps).toEqual(['workbench.action.keepEditor']);
+    expect(steps).toEqual(['workbench.action.keepEditor']);
   });
 
   it('runs no command if it is closed while it moves', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
-    made.editor = { viewColumn: 1 };
+    window.activeTextEditor = { viewColumn: 1 };
     listPanel.explainText('x');
     panel.dispose();
     await vi.advanceTimersByTimeAsync(0);
-    expect([made.steps, panel.listeners]).toEqual([[], 0]);
+    expect([steps, panel.listeners]).toEqual([[], 0]);
   });
 
   it('is recreated after it was closed, and closes with the extension', () => {

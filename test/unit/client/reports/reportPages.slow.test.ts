@@ -1,24 +1,13 @@
 import { expect, it, vi } from 'vitest';
-import type { Uri, WebviewPanel, WebviewPanelSerializer } from 'vscode';
+import { Uri, type WebviewPanel } from 'vscode';
 import type { MetricsSubject } from '#client/metrics/metricsSession';
 import { subjectFormat } from '#client/metrics/subjectFormat';
 import { ReportPages } from '#client/reports/reportPages';
 import { ReportSession } from '#client/reports/reportSession';
 import { MAX_STORED_LENGTH } from '#client/reports/storedPage';
+import { window } from '../../../support/vscode/fake';
 
-const window = vi.hoisted(() => ({
-  createWebviewPanel: vi.fn(),
-  registerWebviewPanelSerializer:
-    vi.fn<(type: string, serializer: WebviewPanelSerializer) => void>(),
-}));
-
-vi.mock('vscode', async () => ({
-  window,
-  env: { language: 'en' },
-  ViewColumn: {},
-  Uri: { joinPath: () => '', parse: (text: string) => text },
-  CancellationTokenSource: (await import('../support')).FakeSource,
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const context = { context: { kind: 'context', id: 'prod' } } as const;
 const figures = { pods: 3 };
@@ -53,7 +42,7 @@ function openWindow(version = '1') {
   };
   window.createWebviewPanel.mockReturnValue(panel);
   const pages = new ReportPages<MetricsSubject, object>(
-    {} as unknown as Uri,
+    Uri.file('/extension'),
     'metrics',
     (subject, tab) => {
       subjects.push(subject);

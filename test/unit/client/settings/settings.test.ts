@@ -1,32 +1,16 @@
-import { beforeEach, expect, it, vi, type Mock } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { SettingsReader } from '#client/settings/settings';
+import { window, workspace } from '../../../support/vscode/fake';
 import { eventually } from '../../../support/eventually';
 
-interface Mocked {
-  values: Record<string, unknown>;
-  readonly showWarningMessage: Mock<(text: string, ...actions: string[]) => Promise<unknown>>;
-}
-
-const vscode = vi.hoisted((): Mocked => ({ values: {}, showWarningMessage: vi.fn() }));
-
-vi.mock('vscode', () => ({
-  ProgressLocation: {},
-  commands: { executeCommand: () => undefined },
-  window: { showWarningMessage: vscode.showWarningMessage },
-  workspace: {
-    getConfiguration: () => ({
-      get: (name: string) => vscode.values[name],
-      inspect: (name: string) => vscode.values[name],
-    }),
-  },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const log = { warn: vi.fn<(text: string) => void>(), show: vi.fn<() => void>() };
 
-beforeEach(() => {
-  vi.clearAllMocks();
-  vscode.showWarningMessage.mockResolvedValue(undefined);
-});
+function configure(values: Record<string, unknown>): void {
+  const get = (name: string) => values[name];
+  workspace.getConfiguration.mockReturnValue({ get, inspect: get });
+}
 
 it.each([
   [{ globalValue: { 'vs-kubernetes.kubeconfig': '/a' } }, '/a'],
@@ -34,13 +18,13 @@ it.each([
   [{ workspaceValue: { 'vs-kubernetes.kubeconfig': '/b' } }, undefined],
   [{ globalValue: { 'vs-kubernetes.kubeconfig': 7 } }, undefined],
 ])("takes the kubeconfig of Kubernetes Tools only from the user's settings: %j", (value, path) => {
-  vscode.values = { 'vs-kubernetes': value };
+  configure({ 'vs-kubernetes': value });
   expect(new SettingsReader(log).toolsKubeconfig()).toBe(path);
 });
 
 it('shows the first invalid setting and logs all of them, once', async () => {
-  vscode.values = { byteBudgetMiB: 'lots', deadlineSeconds: 0, rangeStream: 'yes' };
-  vscode.showWarningMessage.mockResolvedValue('Show log');
+  configure({ byteBudgetMiB: 'lots', deadlineSeconds: 0, rangeStream: 'yes' });
+  window.showWarningMessage.mockResolvedValue('Show log');
   const settings = new SettingsReader(log);
   settings.read();
   settings.read();
@@ -49,7 +33,7 @@ it('shows the first invalid setting and logs all of them, once', async () => {
     expect.stringContaining('etcdList.byteBudgetMiB must be'),
     expect.stringContaining('etcdList.deadlineSeconds must be'),
   ]);
-  expect(vscode.showWarningMessage.mock.calls).toEqual([
+  expect(window.showWarningMessage.mock.calls).toEqual([
     [expect.stringContaining('(2 more in the log'), 'Open setting', 'Show log'],
   ]);
   await eventually(() => {
@@ -58,16 +42,16 @@ it('shows the first invalid setting and logs all of them, once', async () => {
 });
 
 it('warns again when a later error changes and the first stays the same', () => {
-  vscode.values = { rangeStream: 'yes', byteBudgetMiB: 'lots' };
+  configure({ rangeStream: 'yes', byteBudgetMiB: 'lots' });
   const settings = new SettingsReader(log);
   settings.read();
-  vscode.values = { rangeStream: 'yes', deadlineSeconds: 0 };
+  configure({ rangeStream: 'yes', deadlineSeconds: 0 });
   settings.read();
-  expect(vscode.showWarningMessage).toHaveBeenCalledTimes(2);
+  expect(window.showWarningMessage).toHaveBeenCalledTimes(2);
 });
 
 it('logs at most 100 errors', () => {
-  vscode.values = { connections: Array.from({ length: 10_000 }, () => 7) };
+  configure({ connections: Array.from({ length: 10_000 }, () => 7) });
   new SettingsReader(log).read();
   expect(log.warn).toHaveBeenCalledTimes(101);
   expect(log.warn.mock.lastCall?.[0]).toContain('9900 more');

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Emitter } from '#client/common/emitter';
 import { ClientListTree } from '#client/explorer/clientListTree';
 import { refused } from '#client/lsp/failure';
@@ -6,26 +6,12 @@ import type { EditorAccess } from '#client/queries/access';
 import { openKubectlTerminal } from '#client/terminal/kubectlTerminal';
 import { defaultQuery } from '#protocol/model';
 import { MAX_CLIENT_LISTS, type ClientRun, type ServeStarted } from '#protocol/serve';
+import { window } from '../../../support/vscode/fake';
 import { connected } from '../support';
 
-const showQuickPick = vi.hoisted(() => vi.fn<(choices: unknown[]) => unknown>());
-
-vi.mock('vscode', async () => {
-  const rpc = await import('vscode-jsonrpc/node');
-  return {
-    CancellationTokenSource: rpc.CancellationTokenSource,
-    EventEmitter: rpc.Emitter,
-    ThemeIcon: vi.fn(),
-    TreeItem: vi.fn(),
-    TreeItemCollapsibleState: { None: 0 },
-    commands: { executeCommand: vi.fn() },
-    window: { showQuickPick, onDidCloseTerminal: new rpc.Emitter().event },
-  };
-});
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const request = vi.fn<(...given: unknown[]) => Promise<never>>();
-
-beforeEach(() => void vi.resetAllMocks());
 
 function open(facts: object = {}): Promise<void> {
   const access = { facts: () => ({ trusted: true, status: connected, ...facts }) } as EditorAccess;
@@ -36,7 +22,7 @@ it('refuses a context and an untrusted workspace before it asks about Secrets', 
   const status = { ...connected, cannot: { keys: 'it is an API server' } };
   await expect(open({ status })).rejects.toThrow('Connect to an etcd or a snapshot');
   await expect(open({ trusted: false })).rejects.toThrow('Trust this workspace');
-  expect(showQuickPick).not.toHaveBeenCalled();
+  expect(window.showQuickPick).not.toHaveBeenCalled();
 });
 
 it('serves nothing if the question is dismissed', async () => {
@@ -45,7 +31,7 @@ it('serves nothing if the question is dismissed', async () => {
 });
 
 it('hides Secrets by default, and reports a server that does not start', async () => {
-  showQuickPick.mockImplementation(([first]) => first);
+  window.showQuickPick.mockImplementation(async (items) => (await items)[0]);
   request.mockRejectedValue(refused('No port is free.'));
   await expect(open()).rejects.toThrow('No port is free.');
   expect(request.mock.calls[0]?.[1]).toMatchObject({ showSecrets: false });

@@ -2,22 +2,17 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { ExtensionContext, TerminalOptions } from 'vscode';
+import type { ExtensionContext } from 'vscode';
 import { openTerminal } from '#client/terminal/openTerminal';
+import { env as vscodeEnv, window } from '../../../support/vscode/fake';
 import { connected, FakeServer } from '../support';
-
-const createTerminal = vi.hoisted(() => vi.fn<(options: TerminalOptions) => object>());
 
 const sendText = vi.fn();
 
-const terminals = vi.hoisted(() => ({ shell: '' }));
-
-vi.mock('vscode', () => ({ env: terminals, window: { createTerminal } }));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 beforeEach(() => {
-  terminals.shell = '';
-  createTerminal.mockReset();
-  createTerminal.mockReturnValue({ show: () => undefined, sendText });
+  window.createTerminal.mockReturnValue({ show: vi.fn(), sendText });
 });
 
 async function opened(
@@ -39,7 +34,7 @@ async function opened(
   await openTerminal(context as unknown as ExtensionContext, lsp, status);
   return {
     files: readdirSync(join(folder, 'bin')),
-    env: createTerminal.mock.calls[0]?.[0].env ?? {},
+    env: window.createTerminal.mock.calls[0]?.[0].env ?? {},
     asked: server.asked,
   };
 }
@@ -70,7 +65,7 @@ it.each([
   onTestFinished(() => {
     platform.mockRestore();
   });
-  terminals.shell = shell;
+  vscodeEnv.shell = shell;
   const source = { kind: 'snapshot', id: 'C:\\R&D\\a.db' } as const;
   const { files, env } = await opened(true, null, '', { ...connected, source, root: '/k8s' });
   expect(env['ETCD_LIST_SHELL']).toBe(shell);
@@ -93,7 +88,7 @@ it.each([
 
 it('sets only PATH without a connection, and does not start the server', async () => {
   expect(Object.keys((await opened(true, null)).env)).toEqual(['PATH']);
-  createTerminal.mockClear();
+  window.createTerminal.mockClear();
   const { env, asked } = await opened(false, null);
   expect(Object.keys(env)).toEqual(['PATH']);
   expect(asked).toEqual([]);

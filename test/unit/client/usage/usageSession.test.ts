@@ -5,19 +5,10 @@ import { refused } from '#client/lsp/failure';
 import { UsageSession } from '#client/usage/usageSession';
 import type { ReportMessage } from '#protocol/report';
 import type { UsageProgress, UsageReport } from '#protocol/usage';
+import { commands, env, window } from '../../../support/vscode/fake';
 import { FakeServer, handle } from '../support';
 
-const vscode = vi.hoisted(() => ({
-  showWarningMessage: vi.fn(),
-  executeCommand: vi.fn(),
-  writeText: vi.fn(),
-}));
-vi.mock('vscode', async () => ({
-  CancellationTokenSource: (await import('../support')).FakeSource,
-  window: vscode,
-  commands: vscode,
-  env: { clipboard: vscode },
-}));
+vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
 const stored = { resource: 'pods', namespace: 'web', name: 'a', bytes: 9 };
 const usage = {
@@ -86,8 +77,8 @@ it('reads all values only after the user agrees to their size', async () => {
   const { session, lsp, press } = setup();
   await session.refresh();
   await press('readAll');
-  expect(vscode.showWarningMessage.mock.lastCall?.[0]).toContain('2,000 objects, about 5.0 MB');
-  vscode.showWarningMessage.mockResolvedValueOnce('Read all');
+  expect(window.showWarningMessage.mock.lastCall?.[0]).toContain('2,000 objects, about 5.0 MB');
+  window.showWarningMessage.mockResolvedValueOnce('Read all');
   await press('readAll');
   expect(lsp.asked).toMatchObject([{ params: { isExact: false } }, { params: { isExact: true } }]);
 });
@@ -100,7 +91,7 @@ it('lists only in the etcd that it measured', async () => {
   expect(shown()).toEqual(['No answer.']);
   await session.receive({ kind: 'list', list });
   expect(ensureOpen).toHaveBeenLastCalledWith(source);
-  expect(vscode.executeCommand.mock.calls).toMatchObject([['etcdList.listSelected', list]]);
+  expect(commands.executeCommand.mock.calls).toMatchObject([['etcdList.listSelected', list]]);
 });
 
 it('compares a rewritten object and opens a large one, but no other key', async () => {
@@ -138,7 +129,7 @@ it('copies the commands of a step without a last line break', async () => {
   const { session } = setup();
   await session.refresh();
   for (const remedy of [0, 1]) await session.receive({ kind: 'copy', remedy });
-  expect(vscode.writeText.mock.calls).toEqual([['etcdctl compact 9\netcdctl defrag']]);
+  expect(env.clipboard.writeText.mock.calls).toEqual([['etcdctl compact 9\netcdctl defrag']]);
 });
 
 it('does not read the row that a restored page opens by itself', async () => {
