@@ -12,7 +12,9 @@ const HOW_TO_RUN = `# Paste kubectl get commands here, one on each line.
 # Press Run above one, or right-click and run all to compare their costs.
 `;
 
-const EXAMPLE = `# If this finds nothing, add -A for all namespaces.
+/** VS Code names the tab of an untitled file after its first line. */
+const EXAMPLE = `# List the Pods of your namespace.
+# If this finds nothing, add -A for all namespaces.
 kubectl get pods
 `;
 

@@ -154,15 +154,16 @@ export class Sheet {
 
   /** Only a query that is done gets figures: a part would pass for the whole. */
   private costRows(): QueryCostRow[] {
-    return this.parts.file.queries.map(({ label, request }, index): QueryCostRow => {
+    return this.parts.file.queries.map(({ label, anchor, request }, index): QueryCostRow => {
+      const row = { line: anchor.start.line + 1, label };
       const result = this.results[index];
-      if (result === undefined) return { label, state: 'not run' };
+      if (result === undefined) return { ...row, state: 'not run' };
       const { total, etcdCost, rowCount: rows, bytes, ending } = result;
-      if (result.isRunning) return { label, state: 'running' };
-      if (this.skipped.has(index)) return { label, state: 'skipped' };
-      if (this.failure?.index === index) return { label, state: 'failed' };
-      if (!total || !request || ending !== '') return { label, state: 'stopped' };
-      return { label, state: 'done', rows, bytes, ...serverWork(total, request.query, etcdCost) };
+      if (result.isRunning) return { ...row, state: 'running' };
+      if (this.skipped.has(index)) return { ...row, state: 'skipped' };
+      if (this.failure?.index === index) return { ...row, state: 'failed' };
+      if (!total || !request || ending !== '') return { ...row, state: 'stopped' };
+      return { ...row, state: 'done', rows, bytes, ...serverWork(total, request.query, etcdCost) };
     });
   }
 

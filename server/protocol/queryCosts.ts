@@ -13,13 +13,15 @@ export interface QueryCost extends ServerWork {
 }
 
 export interface QueryCostRow extends QueryCost {
+  /** The request's line in its file, from 1. It identifies the row in a narrow editor. */
+  readonly line: number;
   readonly label: string;
   readonly state: 'done' | 'running' | 'failed' | 'stopped' | 'skipped' | 'not run';
 }
 
 const BAR_WIDTH = 6;
 /** The query is last, so that a long command cannot push the figures out of view. */
-const HEADERS = ['KEYS', '', 'REQUESTS', 'SCANNED', '', 'ROWS', 'BYTES', 'QUERY'];
+const HEADERS = ['LINE', 'KEYS', '', 'REQUESTS', 'SCANNED', '', 'ROWS', 'BYTES', 'QUERY'];
 const LEGEND = `KEYS and REQUESTS: etcd · SCANNED: watch cache · ~ worked out · ${UNKNOWN} no figure`;
 
 /** Keys and scans have separate bars, since a key from etcd costs far more than a scanned object. */
@@ -30,6 +32,7 @@ export function queryCostTable(queries: readonly QueryCostRow[]): string[] {
     const { keys, minKeys, scanned, label, state } = query;
     const marked = (count: number): string => `${query.isWorkedOut ? '~' : ''}${thousands(count)}`;
     return [
+      String(query.line),
       minKeys === undefined ? figureText(keys, marked) : `≥ ~${thousands(minKeys)}`,
       barText((keys ?? minKeys ?? 0) / mostKeys, BAR_WIDTH),
       figureText(query.etcdRequests, marked),

@@ -71,7 +71,7 @@ describeVSCode(
       await cursorAt(code, 1);
       await code.palette('etcd LIST: Run all queries in file');
       const found = await resultsSay(code, /\d [kM]B +Nodes$/m);
-      expect(found).toMatch(/^ *KEYS +REQUESTS +SCANNED +ROWS +BYTES +QUERY$/m);
+      expect(found).toMatch(/^LINE +KEYS +REQUESTS +SCANNED +ROWS +BYTES +QUERY$/m);
       expect(found).toMatch(/^NAMESPACE +NAME +READY +STATUS /m);
       expect(found).toMatch(/^### first · pods -l app=nginx limit 3 · demo$/m);
       expect(found).toMatch(/^### The next three · pods -l app=nginx limit 3 · demo$/m);

@@ -139,7 +139,7 @@ export class QueryRun {
       const outcome = this.outcomes.get(query.index);
       const label = query.name ?? query.title ?? queryHeading(query, text, plan).request;
       const cost = outcome?.kind === 'done' ? outcome.cost : {};
-      return { label, state: outcome?.kind ?? 'not run', ...cost };
+      return { line: query.line + 1, label, state: outcome?.kind ?? 'not run', ...cost };
     });
     for (const line of ['', ...queryCostTable(rows)]) context.notes.line(line);
   }

@@ -432,11 +432,11 @@ describe('all queries of a file', () => {
     await runner.all(fileOf(request(), request({ continueOf: 0 }), null, request()));
     expect(pages[0]?.[1]).toContain('(running) first');
     expect(pages[0]?.at(-1)?.split('\n', 5)).toEqual([
-      'KEYS    REQUESTS  SCANNED          ROWS  BYTES  QUERY',
-      '   –           –     ~240  ██████     2    0 B  first',
-      '   –           –        –             –      –  (skipped) Query 2',
-      '   –           –        –             –      –  (failed) Query 3',
-      '   –           –        –             –      –  (not run) Query 4',
+      'LINE  KEYS    REQUESTS  SCANNED          ROWS  BYTES  QUERY',
+      '   2     –           –     ~240  ██████     2    0 B  first',
+      '   5     –           –        –             –      –  (skipped) Query 2',
+      '   8     –           –        –             –      –  (failed) Query 3',
+      '  11     –           –        –             –      –  (not run) Query 4',
     ]);
     expect(runs.of(uri, request())?.etcdCost).toEqual(etcdCost);
     expect(server.lists).toMatchObject([{ cells: true }]);
