@@ -1,20 +1,16 @@
 /** `audit -o html` and the demo's sample log, as a process: the page's files come from the build. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { SavedAudit } from '#protocol/auditPage';
 import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'acme-'));
+const folder = tempFolder({}, 'acme-');
 writeFileSync(join(folder, 'acme.log'), sampleAuditLog());
 writeFileSync(join(folder, 'acme-notes.txt'), 'No request here.\n');
 const files = ['acme.log', 'acme-notes.txt'].map((name) => join(folder, name));
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
 
 const savedIn = (html: string): SavedAudit =>
   JSON.parse(/id="report">(.*?)<\/script>/.exec(html)![1]!) as SavedAudit;

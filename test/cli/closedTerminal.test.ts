@@ -1,7 +1,6 @@
 /** A real pseudo-terminal closes under a command that runs until it is stopped. */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
@@ -10,6 +9,7 @@ import { longDialTimeout } from '../support/longDialTimeout';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const script = spawnSync('script', ['--version'], { encoding: 'utf8' });
 const scriptMissing = requireOrSkip(
@@ -20,16 +20,14 @@ const scriptMissing = requireOrSkip(
 const patience = { timeoutMs: 60_000 };
 
 let etcd: DemoEtcd;
-let dir: string;
+const dir = tempFolder();
 
 beforeAll(async () => {
   etcd = await startDemoEtcd();
-  dir = mkdtempSync(join(tmpdir(), 'closed-terminal-'));
 });
 
 afterAll(async () => {
   await etcd.stop();
-  rmSync(dir, { recursive: true });
 });
 
 /** The exit code as a shell reports it: a crash is 134 or 139. */

@@ -1,22 +1,19 @@
 /** The completion scripts in real shells. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { findProgram } from '../support/findProgram';
 import { programs } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
+import { tempFolder } from '../support/tempFolder';
 
-const dir = mkdtempSync(join(tmpdir(), 'etcd-list-completion-'));
+const dir = tempFolder();
 writeFileSync(join(dir, 'etcd-list'), `#!/bin/sh\nexec node ${shellWord(programs.cli)} "$@"\n`, {
   mode: 0o755,
 });
 writeFileSync(join(dir, 'yesterday.log'), '');
-afterAll(() => {
-  rmSync(dir, { recursive: true });
-});
 
 /** Types each line and a Tab into a terminal, and prints the line as the shell completed it. */
 const inTerminal = (shell: string, setUp: string): string[] => [

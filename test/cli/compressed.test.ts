@@ -1,6 +1,4 @@
 /** Commands on a cluster whose values are compressed, beside the same cluster without compression. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
@@ -10,6 +8,7 @@ import { compressed, frame } from '../support/compressed';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 import { runCommand } from './inProcess';
+import { tempFolder } from '../support/tempFolder';
 
 let plain: DemoEtcd;
 let packed: DemoEtcd;
@@ -160,10 +159,9 @@ it.skipIf(etcdMissing('3.7'))(
   'lists compressed values from a snapshot, and says why its cache is bypassed',
   async () => {
     const etcd = await startEtcd('3.7');
-    const folder = mkdtempSync(join(tmpdir(), 'compressed-'));
+    const folder = tempFolder();
     onTestFinished(async () => {
       await etcd.stop();
-      rmSync(folder, { recursive: true });
     });
     const value = largeMap('a', { labels: { app: 'web' } });
     await etcd.writer.bulkLoad([['/registry/configmaps/web/a', value]]);

@@ -1,24 +1,14 @@
 /** A file size limit cuts a write short, just as a full disk does. */
 import { spawnSync } from 'node:child_process';
-import {
-  linkSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { linkSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
-const dir = mkdtempSync(join(tmpdir(), 'etcd-list-full-'));
-afterAll(() => {
-  rmSync(dir, { recursive: true });
-});
+const dir = tempFolder();
 
 const event = {
   kind: 'Event',

@@ -1,6 +1,4 @@
 /** `history` on real etcds and their snapshots. Each test has its own etcd, to compact and count. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -10,6 +8,7 @@ import { saveSnapshot } from '../support/saveSnapshot';
 import { seeded } from '../support/seeded';
 import { bySize } from '../support/testSize';
 import { runCommand } from './inProcess';
+import { tempFolder } from '../support/tempFolder';
 
 const MAPS = '/registry/configmaps/';
 
@@ -23,10 +22,9 @@ const object = (name: string, data: object): string =>
 
 async function start(version: EtcdVersion) {
   const etcd = await startEtcd(version);
-  const dir = mkdtempSync(join(tmpdir(), 'history-'));
+  const dir = tempFolder();
   onTestFinished(async () => {
     await etcd.stop();
-    rmSync(dir, { recursive: true });
   });
   const sources = async (): Promise<string[]> => {
     await saveSnapshot(etcd.url, join(dir, 'saved.db'));

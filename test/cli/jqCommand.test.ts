@@ -1,7 +1,6 @@
 /** The jq command for a field that cannot be selected finds the right objects, in real shells. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
@@ -12,6 +11,7 @@ import { startFakeCluster } from '../support/fakeCluster';
 import { findProgram } from '../support/findProgram';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { runCommand } from './inProcess';
+import { tempFolder } from '../support/tempFolder';
 
 const ODD = `it's "$(echo x)" \`y\` \\(1), a=b | é\n`;
 const pod = (name: string, spec: object, more = {}) => ({
@@ -26,7 +26,7 @@ const pods = [
   pod('c', { nodeName: 'n1', hostname: ODD }, { annotations: { 'example.com/a.b': 'on' } }),
 ];
 
-const bin = mkdtempSync(join(tmpdir(), 'etcd-list-jq-'));
+const bin = tempFolder();
 const missing = (name: string) => requireOrSkip(name, findProgram(name), 'it is not in the PATH');
 let etcd: DemoEtcd;
 
@@ -42,7 +42,6 @@ afterEach(() => {
 });
 afterAll(async () => {
   await etcd.stop();
-  rmSync(bin, { recursive: true });
 });
 
 async function refusal(selector: string, ...flags: string[]): Promise<string> {

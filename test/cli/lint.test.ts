@@ -1,20 +1,20 @@
 /** `lint` as a process: exit codes, pipes, signals and hostile files. */
 import { randomBytes } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { sarifFaults } from '../support/sarif';
 import { runCommand, useFolder } from './inProcess';
 import { cli, expectCalm, expectGolden, type CliResult } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const POD = 'apiVersion: v1\nkind: Pod\nmetadata:\n  labels:\n';
 const BAD = `${POD}    app: x y\n`;
 const GOOD = `${POD}    app: web\n`;
 
-const dir = mkdtempSync(join(tmpdir(), 'lint-'));
+const dir = tempFolder();
 
 beforeAll(() => {
   mkdirSync(join(dir, 'tree', 'below'), { recursive: true });
@@ -24,9 +24,6 @@ beforeAll(() => {
   writeFileSync(join(dir, 'tree', 'q.etcdlist'), "list pods -l 'a=1,a=2'\n");
 });
 
-afterAll(() => {
-  rmSync(dir, { recursive: true });
-});
 useFolder(dir);
 
 const BAD_JSON = '{"apiVersion":"v1","kind":"Pod","metadata":{"labels":{"app":"x y"}}}';

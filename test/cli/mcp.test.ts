@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
@@ -8,13 +7,14 @@ import { connectMcp, type McpSession } from '../support/mcpClient';
 import { notReadOnly } from '../support/readOnly';
 import { shopSnapshot } from '../support/shopSnapshot';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 interface Schema {
   readonly properties?: Record<string, Schema>;
   readonly items?: Schema;
 }
 
-const folder = realpathSync(mkdtempSync(join(tmpdir(), 'mcp-')));
+const folder = realpathSync(tempFolder());
 const workspace = join(folder, 'workspace');
 const BAD_POD = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a, labels: {tier: 1}}\n';
 const EVENT = JSON.stringify({
@@ -30,9 +30,6 @@ for (const place of [folder, workspace]) {
 }
 symlinkSync(join(folder, 'pod.yaml'), join(workspace, 'link.yaml'));
 symlinkSync(join(folder, 'audit.log'), join(workspace, 'logs', 'link.log'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
 
 describe('the tools on the demo', () => {
   let mcp: McpSession;

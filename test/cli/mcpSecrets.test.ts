@@ -1,13 +1,13 @@
 /** What the tools for an assistant, and so `lint --live`, fetch of Secrets through kubectl. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { kubeconfigText } from '../support/fakeApiServer';
 import { writeFakeKubectl } from '../support/fakeKubectl';
 import { connectMcp, type McpSession } from '../support/mcpClient';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'mcp-secrets-'));
+const folder = tempFolder();
 const calls = writeFakeKubectl(
   folder,
   `set -- "$4" # the path, without the flags around it
@@ -36,7 +36,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await mcp.client.close();
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
 
 it.each([

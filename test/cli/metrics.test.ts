@@ -1,6 +1,5 @@
 /** The `metrics` command, and the `--metrics` flag of lists. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,12 +7,13 @@ import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { runCommand, useFolder } from './inProcess';
 import { cli, expectCalm, expectGolden, receiptOf, type CliResult } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const scrapes = join(import.meta.dirname, 'scrapes');
 const text = (name: string): string => readFileSync(join(scrapes, name), 'utf8');
 
 let etcd: DemoEtcd;
-const dir = mkdtempSync(join(tmpdir(), 'metrics-'));
+const dir = tempFolder();
 useFolder(scrapes);
 
 beforeAll(async () => {
@@ -23,7 +23,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await etcd.stop();
-  rmSync(dir, { recursive: true });
 });
 
 async function metrics(args: readonly string[], input?: string | Uint8Array): Promise<CliResult> {

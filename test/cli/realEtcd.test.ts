@@ -1,6 +1,5 @@
 /** Runs against real etcd: TLS, users, and versions with and without RangeStream. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { makeCertificates, type Certificates } from '../support/certificates';
@@ -8,6 +7,7 @@ import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer'
 import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { runCommand } from './inProcess';
 import { expectCalm, receiptOf, type CliResult } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const pod = (name: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'web' } });
@@ -116,7 +116,7 @@ describe.each(['3.4', '3.6', '3.7'] as const)('etcd %s', (version) => {
 describe.skipIf(etcdMissing('3.6'))('TLS and users', () => {
   let certificates: Certificates;
   let etcd: RunningEtcd;
-  let dir: string;
+  const dir = tempFolder();
   let passwordFile: string;
 
   beforeAll(async () => {
@@ -129,14 +129,12 @@ describe.skipIf(etcdMissing('3.6'))('TLS and users', () => {
       },
     });
     await etcd.writer.put('/registry/pods/web/a', pod('a'));
-    dir = mkdtempSync(join(tmpdir(), 'etcd-list-cli-'));
     passwordFile = join(dir, 'password');
     writeFileSync(passwordFile, 'reader-pw\n');
   });
 
   afterAll(async () => {
     await etcd.stop();
-    rmSync(dir, { recursive: true, force: true });
     rmSync(certificates.dir, { recursive: true, force: true });
   });
 

@@ -1,6 +1,5 @@
 /** `run` against an embedded etcd whose calls a test can block. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CallRecord } from '#engine/sources/demo/calls';
@@ -9,6 +8,7 @@ import { seedCluster } from '#engine/sources/demo/seed';
 import { waitFor } from '../support/waitFor';
 import { runCommand, useFolder } from './inProcess';
 import { cli, expectCalm, expectGolden, masked, receiptOf } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const QUERIES = `# Which nginx pods are there, and how much is read to find them?
 
@@ -26,7 +26,7 @@ kubectl get widgets.example.com -A -o name
 `;
 
 let etcd: DemoEtcd;
-const dir = mkdtempSync(join(tmpdir(), 'run-'));
+const dir = tempFolder();
 /** Calls wait for the promise that this returns, if any. */
 let hold: (call: CallRecord) => Promise<void> | undefined = () => undefined;
 
@@ -38,7 +38,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await etcd.stop();
-  rmSync(dir, { recursive: true });
 });
 useFolder(dir);
 

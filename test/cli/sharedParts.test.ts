@@ -1,15 +1,14 @@
 /** The build copies the exports of shared parts, which is right only if they never change. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { programs } from '../support/programs';
+import { tempFolder } from '../support/tempFolder';
 
 const parts = join(dirname(programs.cli), '../parts');
 const oxlint = join(import.meta.dirname, '../../node_modules/oxlint/bin/oxlint');
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-parts-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = tempFolder();
 
 const CONFIG = {
   categories: { correctness: 'off' },

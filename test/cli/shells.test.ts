@@ -1,9 +1,8 @@
 /** Commands that are printed or copied work when they are pasted into a shell. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { etcdListWord, programWord, withoutBatchQuotes } from '#common/shellWord';
 import type { Shell } from '#common/userShell';
 import type { Cluster } from '#protocol/etcdUsage';
@@ -12,8 +11,9 @@ import { findProgram } from '../support/findProgram';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { hostileWords, ordinaryWords } from '../support/shellWords';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
-const bin = mkdtempSync(join(tmpdir(), 'etcd-list-shells-'));
+const bin = tempFolder();
 const scripts = {
   'print-arguments': `exec node -e 'console.log(JSON.stringify(process.argv.slice(1)))' -- "$@"`,
   'etcd-list': `exec node ${programWord(cli.main, 'posix')} "$@"`,
@@ -29,10 +29,6 @@ for (const [name, script] of Object.entries(scripts)) {
 
 afterEach(() => {
   vi.unstubAllEnvs();
-});
-
-afterAll(() => {
-  rmSync(bin, { recursive: true });
 });
 
 const DIALECTS: readonly Shell[] = ['posix', 'fish', 'powershell', 'cmd'];

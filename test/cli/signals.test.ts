@@ -1,7 +1,6 @@
 /** Ctrl-C, closed pipes, and behavior that needs a terminal. */
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
@@ -13,6 +12,7 @@ import type { WireRangeRequest } from '#engine/etcd/rpc/messages';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';
 import { cli, expectCalm, receiptOf, type CliResult } from './process';
+import { tempFolder } from '../support/tempFolder';
 
 const PODS = 12_000;
 /** Makes the Pods add up to four times what a stream sends before anyone reads, so it cannot end early. */
@@ -75,7 +75,7 @@ function expectInterrupted(result: CliResult): void {
 
 describe('Ctrl-C', () => {
   it('stops waiting for a password from a silent pipe', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'password-pipe-'));
+    const dir = tempFolder();
     const pipe = join(dir, 'password');
     execFileSync('mkfifo', [pipe]);
     const silent = openSync(pipe, 'r+');
@@ -94,7 +94,6 @@ describe('Ctrl-C', () => {
       expect([result.code, result.stderr]).toEqual([130, expect.stringContaining('interrupted')]);
     } finally {
       closeSync(silent);
-      rmSync(dir, { recursive: true });
     }
   });
 

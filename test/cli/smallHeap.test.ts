@@ -1,15 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 import { cli } from './process';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-heap-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = tempFolder();
 
 /** Long keys fill a heap with few writes: these have 40 MB. */
 const KEYS = 10_000;

@@ -5,7 +5,8 @@ import { describe, expect, inject, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { runCommand } from '../cli/inProcess';
 import { BUILD_CASES, PEER_CASES } from '../support/overlayCases';
-import { write, type Files, type LintResult } from '../support/overlayTrees';
+import { type Files, type LintResult } from '../support/overlayTrees';
+import { tempFolder } from '../support/tempFolder';
 import { ApiClient } from './apiServer';
 import { kubectl } from './kubectl';
 import { KINDS, randomBuild, randomBuildWithNodes } from './randomBuilds';
@@ -88,7 +89,7 @@ function hasRival(files: Files, kind: string | undefined): boolean {
 
 /** Undefined if Kustomize refuses the tree. `lint` may miss something if it advises the build. */
 async function compare(api: ApiClient, files: Files) {
-  const root = write(files);
+  const root = tempFolder(files);
   const { code, stdout } = await kubectl(cluster!, ['kustomize', join(root, 'overlay')]);
   if (code !== 0) return undefined;
   const documents = stdout.split(/^---\n/m);
@@ -120,7 +121,7 @@ async function compare(api: ApiClient, files: Files) {
   const lost = isValid ? onlyIn(built, source).filter((code) => !isLeftUnmatched(code)) : [];
   // Sharing a file makes an object a near miss, and the tree has a file for each.
   const apart = Object.fromEntries(documents.map((text, i) => [`${i}.yaml`, text]));
-  const due = lost.length > 0 ? codes(await lint(write(apart))) : [];
+  const due = lost.length > 0 ? codes(await lint(tempFolder(apart))) : [];
   faults.push(...lost.filter((code) => due.includes(code)).map((code) => `lost ${code}`));
   const wrong = faults.filter((fault) => !isAdvised || fault.startsWith('false'));
   return { isValid, faults, wrong, files, source: source.findings, built: built.findings };
@@ -193,7 +194,7 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
     async () => {
       const found: string[] = [];
       for (const files of fc.sample(randomBuildWithNodes, BUILDS)) {
-        const root = write(files);
+        const root = tempFolder(files);
         const { code, stdout } = await kubectl(cluster!, ['kustomize', join(root, 'overlay')]);
         if (code !== 0) continue;
         // This rule compares spellings as they are written, and does not follow builds.
@@ -214,7 +215,10 @@ describe.skipIf(cluster === undefined)('lint of random Kustomize builds', () => 
 
 describe.skipIf(cluster === undefined)('the real build', () => {
   const build = async (files: Files): Promise<string> => {
-    const { code, stdout } = await kubectl(cluster!, ['kustomize', join(write(files), 'prod')]);
+    const { code, stdout } = await kubectl(cluster!, [
+      'kustomize',
+      join(tempFolder(files), 'prod'),
+    ]);
     expect(code).toBe(0);
     return stdout;
   };

@@ -1,6 +1,5 @@
 /** Checks `etcd-list metrics` and `explain` against the API server's counters for known lists. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { DUMP_PATH, RequestCounter } from '#engine/scrape/requestsInFlight';
@@ -8,6 +7,7 @@ import { EtcdWriter } from '../support/etcdWriter';
 import { waitFor } from '../support/waitFor';
 import { clusterUnderTest } from './cluster';
 import { etcdList } from './etcdList';
+import { tempFolder } from '../support/tempFolder';
 
 const under = await clusterUnderTest();
 
@@ -27,11 +27,10 @@ describe.skipIf(under === undefined)('the metrics of the API server', () => {
   const { cluster, api } = under;
   /** Rule C8. */
   const keepsCompactedState = cluster.minor >= 38;
-  const dir = mkdtempSync(join(tmpdir(), 'etcd-list-metrics-'));
+  const dir = tempFolder();
 
   afterAll(() => {
     api.close();
-    rmSync(dir, { recursive: true });
   });
 
   const scrape = async (name: string): Promise<string> => {

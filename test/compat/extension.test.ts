@@ -1,7 +1,6 @@
 /** The extension's contributions, and the data that released versions stored on users' machines. */
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext } from 'vscode';
@@ -41,6 +40,7 @@ import savedSettings from './samples/settings.json';
 import kubeconfigStorage from './samples/storage-1.2.0.json';
 import storage from './samples/storage.json';
 import { expectShape } from './shape';
+import { tempFolder } from '../support/tempFolder';
 
 vi.mock('vscode', () => import('../support/vscode/fake'));
 
@@ -484,10 +484,7 @@ describe('exported files', () => {
 
 describe('external programs', () => {
   it.skipIf(process.platform === 'win32')('find etcd-list in the global storage', async () => {
-    const fsPath = mkdtempSync(join(tmpdir(), 'compat-storage-'));
-    onTestFinished(() => {
-      rmSync(fsPath, { recursive: true });
-    });
+    const fsPath = tempFolder();
     const context = {
       globalStorageUri: { fsPath },
       asAbsolutePath: (path: string) => join(root, path),

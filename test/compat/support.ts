@@ -1,20 +1,17 @@
 /** A working directory for the built command line, and readers of its output. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import type { CliResult } from '../cli/process';
 import { bases, card } from './contract';
 import { expectShape } from './shape';
+import { tempFolder } from '../support/tempFolder';
 
 /** The copy is removed after the tests of the file. */
 export function copySamples(): string {
-  const dir = mkdtempSync(join(tmpdir(), 'compat-'));
+  const dir = tempFolder();
   cpSync(join(import.meta.dirname, 'samples'), dir, { recursive: true });
-  afterAll(() => {
-    rmSync(dir, { recursive: true });
-  });
   return dir;
 }
 

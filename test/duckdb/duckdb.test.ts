@@ -1,9 +1,8 @@
 /** The query for DuckDB on the real program: its rows must give the same diagnosis as the log. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { duckdbQuery, type DuckdbInput } from '#diagnosis/audit/query/duckdbQuery';
 import { MEASURE_COLUMNS } from '#diagnosis/audit/query/totals';
 import { runCommand } from '../cli/inProcess';
@@ -12,12 +11,10 @@ import { recordedLog } from '../incidents/recording';
 import { audit, logText, START, verdict } from '../support/countedLogs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { findDuckdb } from './duckdb.mjs';
+import { tempFolder } from '../support/tempFolder';
 
 const duckdb = findDuckdb();
-const folder = mkdtempSync(join(tmpdir(), 'queries-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 const count = (input: DuckdbInput, format = '-csv'): string =>
   execFileSync(duckdb!, [format], {

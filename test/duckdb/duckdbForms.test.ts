@@ -1,10 +1,9 @@
 /** The printed query for DuckDB on the real program, with logs as providers store them. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { fromGkeEntry } from '#diagnosis/audit/log/forms/gkeEntry';
 import { runCommand } from '../cli/inProcess';
 import { INCIDENTS } from '../incidents/incidents';
@@ -12,23 +11,11 @@ import { recordedLog } from '../incidents/recording';
 import { audit, START } from '../support/countedLogs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { findDuckdb } from './duckdb.mjs';
+import { tempFolder } from '../support/tempFolder';
 
 const duckdb = findDuckdb();
-const root = mkdtempSync(join(tmpdir(), 'forms-'));
-afterAll(() => {
-  rmSync(root, { recursive: true });
-});
 
 type Files = Record<string, string | Buffer>;
-
-function writeFolder(files: Files): string {
-  const folder = mkdtempSync(join(root, 'logs-'));
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), content);
-  }
-  return folder;
-}
 
 async function count(...argv: string[]) {
   const printed = await runCommand(['audit', '--print-query', 'duckdb', ...argv]);
@@ -88,14 +75,14 @@ const gkeEntry = (i: number, payload: object = {}, entry: object = {}) => ({
   ...entry,
 });
 const writeSink = (entries: readonly object[]): string =>
-  writeFolder({ '08_S0.json': entries.map((entry) => `${JSON.stringify(entry)}\n`).join('') });
+  tempFolder({ '08_S0.json': entries.map((entry) => `${JSON.stringify(entry)}\n`).join('') });
 
 describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/get.mjs'))('DuckDB', () => {
   const sorted = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort();
 
   it.each(Object.entries(FORMS))('counts %s like the plain log', async (_, files) => {
-    const plain = await count(writeFolder({ 'audit.log': each(String) }));
-    const { rows, ...rest } = await count(writeFolder(files));
+    const plain = await count(tempFolder({ 'audit.log': each(String) }));
+    const { rows, ...rest } = await count(tempFolder(files));
     expect(rest).toEqual({ warning: '', status: 0, error: '' });
     expect(plain.rows.length).toBeGreaterThan(10);
     expect(sorted(rows)).toEqual(sorted(plain.rows));
@@ -103,7 +90,7 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/get.mjs'
 
   it('finds the form through a pattern, behind other logs, and reports their lines', async () => {
     const other = 'level=info msg="access granted"\n'.repeat(500);
-    const folder = writeFolder({
+    const folder = tempFolder({
       'a.log': other,
       'b.log': each((line) => `node ${line}`),
       'c.log': other,
@@ -119,7 +106,7 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/get.mjs'
 
   it('reports events without a time', async () => {
     const timeless = '{"auditID":"a","verb":"get","requestURI":"/api"}';
-    const { rows } = await count(writeFolder({ 'audit.log': `${lines[0]}\n${timeless}\n` }));
+    const { rows } = await count(tempFolder({ 'audit.log': `${lines[0]}\n${timeless}\n` }));
     expect(rows).toMatchObject([{ requests: 1 }]);
     expect(Number(rows[0]?.['allRequests'])).toBe(2);
   });
@@ -136,13 +123,13 @@ describe.skipIf(requireOrSkip('DuckDB', duckdb, 'run node test/programs/get.mjs'
       'form is not supported',
     ],
   ])('warns of %s at once, and the query fails', async (_, log, message) => {
-    const { warning, status, error } = await count(writeFolder({ 'audit.log': log }));
+    const { warning, status, error } = await count(tempFolder({ 'audit.log': log }));
     expect(warning).toContain('found no file that starts like a log that DuckDB can count');
     expect([status, error]).toEqual([1, expect.stringContaining(message)]);
   });
 
   it.each([
-    ['a plain log', () => writeFolder({ 'audit.log': each(String) })],
+    ['a plain log', () => tempFolder({ 'audit.log': each(String) })],
     ['a GKE sink', () => writeSink([gkeEntry(0)])],
   ])('fails if %s has no request in the selected time', async (_, write) => {
     const { status, error } = await count(write(), '--until', '2001-01-01');

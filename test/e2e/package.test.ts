@@ -1,13 +1,13 @@
 /** The contents and size of the package, and that its programs run. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { startProcess } from '../lsp/client';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { onPath } from './codeServers.mjs';
 import { vsixFile } from './support/extensions';
+import { tempFolder } from '../support/tempFolder';
 
 /** Ordinary growth stays far below this. Source maps or a bundled node_modules would exceed it. */
 const MAX_BYTES = 5_000_000;
@@ -107,18 +107,14 @@ const isPart = (file: string): boolean =>
 const noUnzip = requireOrSkip('unzip', onPath('unzip'), 'the package is a zip file');
 
 describe.skipIf(noUnzip)('the package', () => {
-  let dir: string;
+  const dir = tempFolder();
   const unzip = (...args: string[]): string => {
     const { status, stdout, stderr } = spawnSync('unzip', args, { encoding: 'utf8' });
     if (status !== 0) throw new Error(stderr);
     return stdout;
   };
   beforeAll(() => {
-    dir = mkdtempSync(join(tmpdir(), 'etcd-list-package-'));
     unzip('-q', vsixFile(), '-d', dir);
-  });
-  afterAll(() => {
-    rmSync(dir, { recursive: true, force: true });
   });
 
   it('contains only the expected files, in at most 5 MB', () => {

@@ -3,12 +3,12 @@
  * Measured on the command line in its own process, with 400 MB of values.
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd, type DemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { programs } from '../support/programs';
+import { tempFolder } from '../support/tempFolder';
 
 const count = 10_000;
 const valueBytes = 40_000;
@@ -48,7 +48,7 @@ function measure(hookFile: string, args: readonly string[]): Promise<Measured> {
 
 describe('peak memory of a list of 400 MB', () => {
   let demo: DemoEtcd;
-  const dir = mkdtempSync(join(tmpdir(), 'peak-'));
+  const dir = tempFolder();
   const hookFile = join(dir, 'peak.cjs');
   let base: number;
   const get = (...more: string[]): string[] => [
@@ -70,7 +70,6 @@ describe('peak memory of a list of 400 MB', () => {
     base = (await measure(hookFile, get('--limit=1'))).peakBytes;
   });
   afterAll(async () => {
-    rmSync(dir, { recursive: true });
     await demo.stop();
   });
 

@@ -115,7 +115,7 @@ describe.skipIf(etcdMissing('3.7'))('recording proxy', () => {
     await once(call, 'data');
     expect(proxy.calls[0]?.endedAt).toBeUndefined();
     call.cancel();
-    await waitFor(() => proxy.calls[0]?.endedAt);
+    await expect.poll(() => proxy.calls[0]?.endedAt).toBeTruthy();
     expect(proxy.calls[0]).toMatchObject({
       method: 'Watch',
       clientReset: 8,
@@ -174,7 +174,7 @@ describe('fault proxy', () => {
     const closed = once(socket, 'close');
     proxy.cut();
     await closed;
-    await waitFor(() => proxy.open === 0);
+    await expect.poll(() => proxy.open).toBe(0);
     const again = dial();
     again.write('again');
     expect(String((await once(again, 'data'))[0])).toBe('again');
@@ -205,10 +205,10 @@ describe('fault proxy', () => {
       got += chunk.toString();
     });
     socket.write('held');
-    await waitFor(() => proxy.passed('toServer') === 4);
+    await expect.poll(() => proxy.passed('toServer')).toBe(4);
     expect(got).toBe('');
     await proxy.heal();
-    await waitFor(() => got === 'held');
+    await expect.poll(() => got).toBe('held');
   });
 
   it('limits the transfer rate', async () => {
@@ -221,10 +221,10 @@ describe('fault proxy', () => {
       got += chunk.length;
     });
     socket.write(Buffer.alloc(10_000));
-    await waitFor(() => got > 0);
+    await expect.poll(() => got).toBeGreaterThan(0);
     expect(got).toBeLessThan(10_000);
     await proxy.heal();
-    await waitFor(() => got === 10_000);
+    await expect.poll(() => got).toBe(10_000);
   });
 
   it('refuses connections until healed', async () => {

@@ -166,7 +166,7 @@ for (const version of etcdVersions) {
       })();
       await etcd.writer.put('/registry/pods/web/p000000', 'new');
       const deleted = await etcd.writer.delete('/registry/pods/web/p000000');
-      await waitFor(() => batches.flatMap(({ events }) => events).length === 2);
+      await expect.poll(() => batches.flatMap(({ events }) => events).length).toBe(2);
       const [put, gone] = batches.flatMap(({ events }) => events);
       expect([put!.type, gone!.type]).toEqual(['put', 'delete']);
       expect(Buffer.from(gone!.prevKv!.value).toString()).toBe('new');
@@ -176,7 +176,7 @@ for (const version of etcdVersions) {
       });
       stream.cancel();
       await done;
-      await waitFor(() => proxy.calls.at(-1)!.endedAt);
+      await expect.poll(() => proxy.calls.at(-1)!.endedAt).toBeTruthy();
       await etcd.writer.put('/registry/pods/web/p000000', 'again');
     });
 

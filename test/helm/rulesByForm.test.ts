@@ -3,7 +3,8 @@ import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { ruleOf, type DiagnosticCode } from '#selectors/language/rules';
 import { runCommand } from '../cli/inProcess';
-import { withOverlay, write, type LintResult } from '../support/overlayTrees';
+import { withOverlay, type LintResult } from '../support/overlayTrees';
+import { tempFolder } from '../support/tempFolder';
 import { clusterFlags, examples, STORED } from '../support/ruleExamples';
 import { describeHelm } from './support';
 
@@ -80,9 +81,9 @@ describeHelm('a fault in each form', (helm) => {
       'templates/all.yaml': templated(text),
     };
     const forms = new Map([
-      ['file', [write({ 'all.yaml': text })]],
-      ['overlay', [write(withOverlay(text, PATCHES, { 'prod/replicas.yaml': REPLICAS }))]],
-      ['chart', ['--helm', write(chart)]],
+      ['file', [tempFolder({ 'all.yaml': text })]],
+      ['overlay', [tempFolder(withOverlay(text, PATCHES, { 'prod/replicas.yaml': REPLICAS }))]],
+      ['chart', ['--helm', tempFolder(chart)]],
     ]);
     if (ruleOf(code as DiagnosticCode).severity !== 'error' && !ONLY_IN_FILES.includes(code))
       forms.set('cluster', ['-A', ...(await clusterFlags(text))]);

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { buffer } from 'node:stream/consumers';
 import tar from 'tar-stream';
-import { describe, onTestFinished } from 'vitest';
+import { describe } from 'vitest';
 import type { LintedChart, PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { below, OVEN, type Files } from './charts';
 import { findHelm, helmReleases } from './helm.mjs';
+import { tempFolder } from '../support/tempFolder';
 
 /** Runs the tests with each release of Helm. */
 export function describeHelm(title: string, tests: (helm: string) => void): void {
@@ -22,13 +21,7 @@ export function describeHelm(title: string, tests: (helm: string) => void): void
 
 /** A folder that lasts for one test. */
 export function folderWith(files: Files): string {
-  const root = mkdtempSync(join(tmpdir(), 'my charts-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  return root;
+  return tempFolder(files, 'my charts-');
 }
 
 /** A folder with the chart `oven`, in which these files are added or replaced. */

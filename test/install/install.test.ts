@@ -1,17 +1,17 @@
 import { execFileSync, execSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { findKubernetes } from '../cluster/programs.mjs';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { isFull } from '../support/testSize';
 import { npmInBox, packedClone } from './box';
+import { tempFolder } from '../support/tempFolder';
 
 /** Tests every way to install the command line, from a clean clone into folders outside it. */
 const root = join(import.meta.dirname, '..', '..');
-const box = mkdtempSync(join(tmpdir(), 'etcd-list-install-'));
+const box = tempFolder();
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   version: string;
 };
@@ -25,10 +25,6 @@ const runs = (program: string, ...args: string[]): string =>
 
 beforeAll(() => {
   ({ clone, tarball } = packedClone(box));
-});
-
-afterAll(() => {
-  rmSync(box, { recursive: true, force: true });
 });
 
 it('npm pack makes a small package with only the command line', () => {

@@ -3,17 +3,17 @@
  * line ends, its npm package, and the PowerShell shim that npm writes there.
  */
 import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { findProgram } from '../support/findProgram';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { npmInBox, packedClone } from './box';
 import { findNode, nodeReleases } from './nodes.mjs';
+import { tempFolder } from '../support/tempFolder';
 
-const box = mkdtempSync(join(tmpdir(), 'etcd-list-windows-'));
+const box = tempFolder();
 const program = join(box, 'local/node_modules/etcd-list-explorer/dist/cli/main.js');
 
 beforeAll(() => {
@@ -22,10 +22,6 @@ beforeAll(() => {
   for (const name of ['a', 'b']) {
     writeFileSync(join(box, 'queries', `${name}.etcdlist`), 'list pods -n web -l app=web\r\n');
   }
-});
-
-afterAll(() => {
-  rmSync(box, { recursive: true, force: true });
 });
 
 const linesOf = (text: string): string[] => text.trim().split('\n');

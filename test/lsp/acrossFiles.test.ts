@@ -1,8 +1,7 @@
 /** Selectors are compared with the objects in other files of the workspace. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import type {
@@ -21,6 +20,7 @@ import { WORKSPACE_LIMITS } from '#lsp/language/workspaceFiles';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { waitFor } from '../support/waitFor';
 import { query, useServer } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -33,14 +33,7 @@ const pod = (app: string): string =>
 const LABELS = { start: { line: 4, character: 2 }, end: { line: 4, character: 8 } };
 
 async function editor(files: Record<string, string>, root = '') {
-  const folder = mkdtempSync(join(tmpdir(), 'work space-'));
-  server.after(() => {
-    rmSync(folder, { recursive: true });
-  });
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
+  const folder = tempFolder(files, 'work space-');
   const client = await server.start({ initialize: false });
   const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
   const published = new Map<string, Diagnostic[]>();
@@ -127,11 +120,11 @@ it('holds back the marks that a keystroke causes in open and closed files, until
       .filter(([{ diagnostics }]) => diagnostics.length > 0)
       .map(([{ uri }]) => uri);
   const names = ['service.yaml', 'closed.yaml'];
-  await waitFor(() => names.every((name) => marked().includes(uriOf(name))));
+  await expect.poll(() => names.every((name) => marked().includes(uriOf(name)))).toBeTruthy();
   await client.request('etcdList/metrics', null);
   expect([...published.values()].flat()).toEqual([]);
   // The timer has fired in vain.
-  await waitFor(() => showAll.mock.calls.length > 0);
+  await expect.poll(() => showAll.mock.calls.length).toBeGreaterThan(0);
   showAll.mockRestore();
   await client.notify('textDocument/didSave', { textDocument: { uri: uriOf('pod.yaml') } });
   for (const name of names) await shows(name, /has app=car /);

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { AuditParams, AuditProgress } from '#protocol/auditPage';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { sampleAuditLog } from '#engine/sources/demo/sampleAuditLog';
@@ -11,16 +10,13 @@ import { seedCluster } from '#engine/sources/demo/seed';
 import { runCommand } from '../cli/inProcess';
 import { connectTo, query, refusalOf, useServer, type Client } from './client';
 import type { RequestFilter } from '#protocol/requestFilter';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
-const folder = mkdtempSync(join(tmpdir(), 'acme-logs-'));
+const folder = tempFolder({}, 'acme-logs-');
 const log = join(folder, 'acme.log');
 writeFileSync(log, sampleAuditLog());
 writeFileSync(join(folder, 'acme-notes.txt'), 'No request here.\n');
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
 
 const sample: AuditParams = {
   runId: '1',
@@ -81,8 +77,7 @@ it("explains a logged request for the log's version", async () => {
     user: { username: 'system:apiserver' },
     userAgent: 'kube-apiserver/v1.31.4 (linux/amd64)',
   };
-  const own = mkdtempSync(join(tmpdir(), 'acme-version-'));
-  server.after(() => rm(own, { recursive: true }));
+  const own = tempFolder({}, 'acme-version-');
   writeFileSync(join(own, 'audit.log'), JSON.stringify(ofServer));
   const { client } = await connected();
   const { version } = await audit(client, { paths: [own] });

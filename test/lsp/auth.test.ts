@@ -8,7 +8,6 @@ import {
   type RunningEtcd,
 } from '../support/etcdServer';
 import { startRecordingProxy } from '../support/recordingProxy';
-import { waitFor } from '../support/waitFor';
 import { list, refusalOf, rowsOf, useServer, type Client } from './client';
 
 const server = useServer();
@@ -175,7 +174,7 @@ describe.skipIf(etcdMissing('3.6'))('auth token', () => {
     const running = list(client, { limit: '1', readMode: 'pages' }, { follow: true });
     // Setting a password, even the same one, invalidates the user's tokens.
     for (const rows of [1, 50, 100]) {
-      await waitFor(() => rowsOf(client).length >= rows);
+      await expect.poll(() => rowsOf(client).length).toBeGreaterThanOrEqual(rows);
       await etcd.writer.changePassword('reader', 'battery');
     }
     const done = await running;
@@ -195,7 +194,7 @@ describe.skipIf(etcdMissing('3.6'))('auth token', () => {
     await connectAs(client, { ...etcd, endpoint: proxy.endpoint }, 'reader', 'battery');
     client.events.splice(0);
     const running = list(client, { limit: '1', readMode: 'pages' }, { follow: true });
-    await waitFor(() => rowsOf(client).length > 0);
+    await expect.poll(() => rowsOf(client).length).toBeGreaterThan(0);
     await changePassword(etcd);
     const done = await running;
     expect(done.failure).toEqual(wrongPassword(proxy.endpoint));

@@ -1,6 +1,5 @@
 /** Open manifests are compared with the connected cluster. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
@@ -9,7 +8,6 @@ import { stringify } from 'yaml';
 import { systemClock } from '#common/clock';
 import type { HoverText } from '#protocol/model';
 import { addressIn, type ObjectAddress } from '#protocol/storedObject';
-import { eventually } from '../support/eventually';
 import {
   applied,
   deployment,
@@ -21,6 +19,7 @@ import {
   type KubeJson,
 } from '../support/fakeCluster';
 import { refusalOf, useServer } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -49,10 +48,9 @@ const addressOf = (uri = '') => addressIn(decodeURIComponent(new URL(uri).search
 async function editor(stored: KubeJson[], { files = {}, failures, settings }: Setup = {}) {
   const cluster = await startFakeCluster(stored, failures);
   vi.stubEnv('KUBECONFIG', cluster.kubeconfig);
-  const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
+  const folder = tempFolder();
   server.after(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   });
   for (const [name, value] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -102,7 +100,7 @@ async function editor(stored: KubeJson[], { files = {}, failures, settings }: Se
     save: (name: string) => send('didSave', name),
     shows: async (name: string, ...codes: string[]): Promise<Diagnostic[]> => {
       const shown = () => published.get(uriOf(name))?.diagnostics;
-      await eventually(() => expect(shown()?.map(({ code }) => code)).toEqual(codes));
+      await expect.poll(() => shown()?.map(({ code }) => code)).toEqual(codes);
       return shown() ?? [];
     },
     lenses: async (name: string) =>
@@ -142,7 +140,7 @@ describe('marks', () => {
     const other = await startFakeCluster([namespace('shop')]);
     vi.stubEnv('KUBECONFIG', other.kubeconfig);
     await connect();
-    await eventually(() => expect(other.lists).toContain('shop/pods'));
+    await expect.poll(() => other.lists).toContain('shop/pods');
     await shows('orders.yaml');
   });
 
@@ -163,9 +161,9 @@ describe('marks', () => {
     expect(found?.message).toContain('the stored Service shop/api selects no Pod');
     expect(lists).toEqual(first);
     await save('orders.yaml');
-    await eventually(() =>
-      expect(lists.toSorted()).toEqual([...first, ...first, '/networkpolicies'].sort()),
-    );
+    await expect
+      .poll(() => lists.toSorted())
+      .toEqual([...first, ...first, '/networkpolicies'].sort());
   });
 
   it('reads the ReplicaSets of a namespace that another file has had read', async () => {
@@ -210,9 +208,7 @@ describe('marks', () => {
     const idle = deployment('idle', { app: 'order' });
     const { open, type, shows, lenses } = await editor([...SHOP, idle]);
     await open('service.yaml', service('orders', { app: 'ordres' }));
-    await eventually(async () =>
-      expect(await lenses('service.yaml')).toEqual(['None of 5 Pods in shop']),
-    );
+    await expect.poll(() => lenses('service.yaml')).toEqual(['None of 5 Pods in shop']);
     await shows('service.yaml', 'selects-no-pod');
     await type('service.yaml', service('idle', { app: 'order' }));
     await shows('service.yaml');
@@ -231,7 +227,7 @@ describe('marks', () => {
       'Not compared with prod: save the file to read more',
     );
     await save('orders.yaml');
-    await eventually(async () => expect(await message()).toContain('selects no Pod'));
+    await expect.poll(() => message()).toContain('selects no Pod');
   });
 });
 
@@ -242,9 +238,9 @@ describe('what was not compared', () => {
     await shows('orders.yaml', 'immutable-selector');
     await type('orders.yaml', orders({ tier: 'backend' }));
     const note = 'Not compared with prod: save the file to read more';
-    await eventually(async () => expect(await lenses('orders.yaml')).toContain(note));
+    await expect.poll(() => lenses('orders.yaml')).toContain(note);
     await save('orders.yaml');
-    await eventually(async () => expect(await lenses('orders.yaml')).not.toContain(note));
+    await expect.poll(() => lenses('orders.yaml')).not.toContain(note);
   });
 
   const build = { resources: ['orders.yaml'], namePrefix: 'eu-' };
@@ -262,9 +258,7 @@ describe('what was not compared', () => {
   ])('says once: %s', async (note, setup) => {
     const { open, shows, lenses } = await editor(SHOP, setup);
     await open('orders.yaml', RESELECTED);
-    await eventually(async () =>
-      expect(await lenses('orders.yaml')).toEqual(['3 of 5 Pods in shop', note]),
-    );
+    await expect.poll(() => lenses('orders.yaml')).toEqual(['3 of 5 Pods in shop', note]);
     await shows('orders.yaml');
   });
 
@@ -280,16 +274,16 @@ describe('what was not compared', () => {
     });
     const note =
       'Not checked, since you may not list them: namespaces (cluster-wide). To ask again, press Refresh in the side bar.';
-    await eventually(async () => expect(await lenses('policy.yaml')).toContain(note));
-    await eventually(async () => expect(await lenses('api.yaml')).toEqual(['3 of 5 Pods in shop']));
+    await expect.poll(() => lenses('policy.yaml')).toContain(note);
+    await expect.poll(() => lenses('api.yaml')).toEqual(['3 of 5 Pods in shop']);
   });
 
   it('says that the read failed', async () => {
     const { open, lenses } = await editor(SHOP, { failures: { services: 401 } });
     await open('orders.yaml', RESELECTED);
-    await eventually(async () =>
-      expect((await lenses('orders.yaml')).at(-1)).toMatch(/^Not compared with prod: /),
-    );
+    await expect
+      .poll(async () => (await lenses('orders.yaml')).at(-1))
+      .toMatch(/^Not compared with prod: /);
   });
 });
 
@@ -299,16 +293,16 @@ describe('hovers and counts', () => {
       files: { 'orders.yaml': orders({ tier: 'api' }) },
     });
     await open('service.yaml', service('orders', { app: 'orders' }));
-    await eventually(async () =>
-      expect(withoutLinks(await hover('service.yaml', 'app:')).split('\n\n')).toEqual([
+    await expect
+      .poll(async () => withoutLinks(await hover('service.yaml', 'app:')).split('\n\n'))
+      .toEqual([
         '**In prod**',
         'Selects all 5 Pods in shop by:',
         '- label **app** is **orders**',
         'Matches: 3 of Deployment orders, 2 of Job orders-migrate.',
         '**In the files**',
         expect.stringMatching(/^Selects Deployment orders \(orders\.yaml:\d+\)\.$/),
-      ]),
-    );
+      ]);
     const [, link = ''] =
       /openStoredObject\?([^)]*)/.exec(await hover('service.yaml', 'app:')) ?? [];
     expect(JSON.parse(decodeURIComponent(link))).toMatchObject([
@@ -319,9 +313,7 @@ describe('hovers and counts', () => {
   it('gives the age of old counts and matches', async () => {
     const { open, hover } = await editor(SHOP);
     await open('service.yaml', service('orders', { app: 'orders' }));
-    await eventually(async () =>
-      expect(await hover('service.yaml', 'app:')).toMatch(/all 5 Pods[^]*Matches: /),
-    );
+    await expect.poll(() => hover('service.yaml', 'app:')).toMatch(/all 5 Pods[^]*Matches: /);
     const later = systemClock.monotonic() + 2 * 3_600_000;
     const clock = vi.spyOn(systemClock, 'monotonic').mockReturnValue(later);
     server.after(() => clock.mockRestore());
@@ -329,9 +321,7 @@ describe('hovers and counts', () => {
       /Counted 2 h ago\.\n\nMatches: .*\n\nThese matches were read 2 h ago\./,
     );
     // That hover started a new count.
-    await eventually(async () =>
-      expect(await hover('service.yaml', 'app:')).not.toContain('Counted'),
-    );
+    await expect.poll(() => hover('service.yaml', 'app:')).not.toContain('Counted');
   });
 
   it('explains a count above a mark that says that nothing is selected', async () => {
@@ -339,11 +329,11 @@ describe('hovers and counts', () => {
     const { open, shows, hover } = await editor(SHOP, { files });
     await open('api.yaml', service('api', { tier: 'api' }));
     await shows('api.yaml', 'selects-no-pod');
-    await eventually(async () =>
-      expect(await hover('api.yaml', 'tier:')).toMatch(
+    await expect
+      .poll(() => hover('api.yaml', 'tier:'))
+      .toMatch(
         /In prod[^]*Selects 3 of 5 Pods[^]*In the files\*\*\n\nThe mark on this selector is about/,
-      ),
-    );
+      );
   });
 
   it('says beside the count of a monitor that no Prometheus selects it', async () => {
@@ -357,11 +347,9 @@ describe('hovers and counts', () => {
     });
     const spec = { selector: { matchLabels: { app: 'web' } } };
     await open('monitor.yaml', object(`${type} ServiceMonitor`, 'web', spec));
-    await eventually(async () =>
-      expect(await lenses('monitor.yaml')).toEqual([
-        '1 of 2 Services in shop, but no Prometheus selects this object',
-      ]),
-    );
+    await expect
+      .poll(() => lenses('monitor.yaml'))
+      .toEqual(['1 of 2 Services in shop, but no Prometheus selects this object']);
     expect(await hover('monitor.yaml', 'app:')).toContain('This has no effect: no Prometheus');
   });
 
@@ -374,7 +362,7 @@ describe('hovers and counts', () => {
   it('counts in the namespace "default" if neither file nor context names one', async () => {
     const { open, lenses } = await editor(SPREAD);
     await open('a.yaml', service('scraper', { app: 'scraper' }, { namespace: undefined }));
-    await eventually(async () => expect(await lenses('a.yaml')).toEqual(['1 of 1 Pod in default']));
+    await expect.poll(() => lenses('a.yaml')).toEqual(['1 of 1 Pod in default']);
   });
 
   it.each([
@@ -391,7 +379,7 @@ describe('hovers and counts', () => {
     };
     const spec = { podSelector: {}, ingress: [{ from: [peer] }] };
     await open('a.yaml', object('networking.k8s.io/v1 NetworkPolicy', 'allow', spec));
-    await eventually(async () => expect((await lenses('a.yaml')).at(-1)).toBe(count));
+    await expect.poll(async () => (await lenses('a.yaml')).at(-1)).toBe(count);
   });
 });
 
@@ -406,20 +394,18 @@ describe('asking once', () => {
   async function withService(failures: Record<string, number>) {
     const all = await editor(SHOP, { failures });
     const showsLenses = (...titles: unknown[]) =>
-      eventually(async () => expect(await all.lenses('api.yaml')).toEqual(titles));
+      expect.poll(() => all.lenses('api.yaml')).toEqual(titles);
     const podReads = () => all.lists.filter((each) => each === 'shop/pods').length;
     /** Returns the paths that the action requests once all that was read is old. */
     const later = async (act: () => Promise<void>) => {
-      await eventually(async () =>
-        expect(await all.hover('api.yaml', 'tier')).toContain('Matches:'),
-      );
+      await expect.poll(() => all.hover('api.yaml', 'tier')).toContain('Matches:');
       const [sent, reads] = [all.requests.length, podReads()];
       const clock = vi
         .spyOn(systemClock, 'monotonic')
         .mockImplementation(() => performance.now() + 600_000);
       server.after(() => clock.mockRestore());
       await act();
-      await eventually(() => expect(podReads()).toBeGreaterThan(reads));
+      await expect.poll(() => podReads()).toBeGreaterThan(reads);
       return all.requests.slice(sent).map(({ url = '' }) => url);
     };
     await all.open('api.yaml', API);
@@ -458,15 +444,15 @@ describe('asking once', () => {
     'tries the other kinds after %o',
     async (failures) => {
       const { lists } = await withService(failures);
-      await eventually(() => expect(lists).toContain('shop/cronjobs'));
+      await expect.poll(() => lists).toContain('shop/cronjobs');
     },
   );
 
   it('uses a new permission after Refresh, without a save', async () => {
     const failures = { ...tenant(), pods: 403 };
     const { client, hover, showsLenses, lenses } = await withService(failures);
-    await eventually(async () => expect((await lenses('api.yaml')).join()).toContain('No other'));
-    await eventually(async () => expect(await hover('api.yaml', 'tier')).toContain('Refresh'));
+    await expect.poll(async () => (await lenses('api.yaml')).join()).toContain('No other');
+    await expect.poll(() => hover('api.yaml', 'tier')).toContain('Refresh');
     Object.assign(failures, { deployments: 0, services: 0, pods: 0 });
     await client.request('etcdList/probe', null);
     await showsLenses(COUNT);
@@ -488,7 +474,7 @@ describe('asking once', () => {
     const spec = { selector: { matchLabels: { tier: 'api' } } };
     const monitor = { ...API, apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', spec };
     await later(() => open('monitor.yaml', monitor));
-    await eventually(() => expect(requests.filter(({ url }) => url === '/apis')).toHaveLength(2));
+    await expect.poll(() => requests.filter(({ url }) => url === '/apis')).toHaveLength(2);
   });
 
   it('reads /metrics once for the status bar and the side bar, and again at Refresh', async () => {

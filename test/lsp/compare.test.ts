@@ -117,7 +117,7 @@ it('cancels the etcd call when a comparison is stopped, and reports partial resu
     pages === 0 ? etcd.calls.find(({ endedAt }) => endedAt === undefined) : undefined,
   );
   source.cancel();
-  await waitFor(() => call.cancelled);
+  await expect.poll(() => call.cancelled).toBeTruthy();
   const { report, failure } = await running;
   expect(failure).toMatchObject({ code: 'cancelled' });
   expect(rowNotes(report)).toEqual(['', '', 'Incomplete', 'Not run']);

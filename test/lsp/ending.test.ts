@@ -1,6 +1,5 @@
 import { fork } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   CancellationTokenSource,
@@ -29,6 +28,7 @@ import {
   type Client,
   type ProcessClient,
 } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -102,8 +102,7 @@ describe('the process', () => {
     ['when the editor is gone', ({ child }) => child.stdin.end()],
     ['at SIGTERM', ({ child }) => child.kill('SIGTERM')],
   ])('ends a waiting login plugin %s', async (_, end) => {
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-login-'));
-    server.after(() => rmSync(folder, { recursive: true }));
+    const folder = tempFolder();
     const kubeconfig = join(folder, 'config');
     const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: 'sleep', args: ['600'] };
     writeFileSync(kubeconfig, kubeconfigText({ server: 'https://cluster.invalid' }, { exec }));

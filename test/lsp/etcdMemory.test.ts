@@ -1,6 +1,4 @@
 /** Before 3.7, etcd loads the values of a keys-only read. The user did not ask for these reads. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
@@ -14,6 +12,7 @@ import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer'
 import { deployment } from '../support/kubeObjects';
 import { waitFor } from '../support/waitFor';
 import { connectTo, query, useServer, type Client } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -25,8 +24,7 @@ async function ownEtcd(): Promise<RunningEtcd> {
 }
 
 async function startEditor(): Promise<{ client: Client; uri: string }> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-memory-'));
-  server.after(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const client = await server.start({ initialize: false });
   client.rpc.onRequest('client/registerCapability', () => null);
   client.rpc.onRequest('workspace/workspaceFolders', () => [{ uri: pathToFileURL(folder).href }]);

@@ -114,7 +114,7 @@ describe('a manifest', () => {
     const before = opened.published.length;
     expect(opened.published.at(-1)?.diagnostics).not.toEqual([]);
     await opened.client.notify('textDocument/didClose', { textDocument });
-    await waitFor(() => opened.published.length > before);
+    await expect.poll(() => opened.published.length).toBeGreaterThan(before);
     expect(opened.published.slice(before)).toEqual([{ uri, diagnostics: [] }]);
   });
 
@@ -238,7 +238,7 @@ GET /api/v1/pods?labelSelector=app%3D%3D%3Dx
 
   it('gets diagnostics, an outline, folding, semantic tokens and formatting', async () => {
     const opened = await open(text, 'etcdlist', queries);
-    await waitFor(() => opened.published.length > 0);
+    await expect.poll(() => opened.published.length).toBeGreaterThan(0);
     const [found] = opened.published[0]!.diagnostics;
     expect(found).toMatchObject({ code: 'label-selector' });
     expect(found!.range.start.line).toBe(5);
@@ -271,19 +271,19 @@ describe('custom resources in queries', () => {
     async (document, language, text, character) => {
       const opened = await open(text, language, document);
       const codes = () => opened.published.at(-1)?.diagnostics.map(({ code }) => code);
-      await waitFor(() => opened.published.length > 0);
+      await expect.poll(() => opened.published.length).toBeGreaterThan(0);
       expect(codes()).toEqual(['unknown-resource']);
       await connectTo(opened.client, etcd.endpoint);
       // An editor requests lenses for a visible document.
       await opened.ask('textDocument/codeLens', { textDocument: { uri: document } });
-      await waitFor(() => codes()?.length === 0);
+      await expect.poll(() => codes()?.length).toBe(0);
       const { items } = await opened.ask<CompletionList>('textDocument/completion', {
         textDocument: { uri: document },
         position: { line: 0, character },
       });
       expect(items.map(({ label }) => label)).toContain('widgets.example.com');
       await opened.client.request('etcdList/disconnect', null);
-      await waitFor(() => codes()?.length === 1);
+      await expect.poll(() => codes()?.length).toBe(1);
     },
   );
 });
@@ -314,7 +314,7 @@ describe('outline, folding, semantic tokens and formatting', () => {
     );
     expect(stated).toEqual([]);
     await client.notify('initialized', {});
-    await waitFor(() => registered.length === 4);
+    await expect.poll(() => registered.length).toBe(4);
     const queries = [
       { language: 'etcdlist' },
       { pattern: '**/*.etcdlist' },
@@ -415,7 +415,7 @@ describe('lenses and hints', () => {
     await connectTo(opened.client, etcd.endpoint);
     const lenses = async () => opened.ask<CodeLens[]>('textDocument/codeLens', { textDocument });
     await lenses();
-    await waitFor(async () => (await lenses()).length > 0);
+    await expect.poll(async () => (await lenses()).length).toBeGreaterThan(0);
     const [lens] = await lenses();
     expect(lens?.command?.title).toMatch(/^(?:All )?[\d,]+ .*Pods in /);
     expect(lens?.command).toMatchObject({

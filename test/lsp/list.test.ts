@@ -71,7 +71,9 @@ describe('a list', () => {
     expect(client.progress[0]).toMatchObject({ kind: 'begin', title: 'Fetching all pages' });
     const messages = () =>
       client.progress.flatMap((each) => (each as { message?: string }).message ?? []);
-    await waitFor(() => client.progress.some((each) => (each as { kind: string }).kind === 'end'));
+    await expect
+      .poll(() => client.progress.some((each) => (each as { kind: string }).kind === 'end'))
+      .toBeTruthy();
     expect(messages().at(-1)).toBe('3,000 rows');
   });
 
@@ -80,7 +82,7 @@ describe('a list', () => {
     const asked = query({ limit: '700', readMode: 'stream' });
     const params = { listId: 'shown', query: asked, follow: true, confirmed: false };
     const silent = client.request('etcdList/list', { ...params, listId: 'silent', silent: true });
-    await waitFor(() => client.events.length > 0);
+    await expect.poll(() => client.events.length).toBeGreaterThan(0);
     // The silent list started first, so its progress would be shown by now.
     await listWithProgress(params);
     expect((await silent).total.returned).toBe(pods);
@@ -131,7 +133,7 @@ describe('a list', () => {
       etcd.calls.slice(before).find(({ method }) => method.endsWith('/RangeStream')),
     );
     await leaving.rpc.sendRequest('shutdown');
-    await waitFor(() => call.cancelled);
+    await expect.poll(() => call.cancelled).toBeTruthy();
     await running;
     await leaving.notify('exit', undefined);
     expect(await leaving.exited).toBe(0);

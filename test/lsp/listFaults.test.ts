@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -10,6 +9,7 @@ import { startRecordingProxy, type RecordedCall } from '../support/recordingProx
 import { sharedEtcd, type SharedEtcd } from '../support/sharedEtcd';
 import { waitFor } from '../support/waitFor';
 import { connectTo, hasGaps, list, rowsOf, useServer, type Client } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -355,10 +355,7 @@ describe.skipIf(etcdMissing('3.7'))('stored values', () => {
       readonly reads: readonly { readonly key: string; readonly stored: string }[];
     };
     const [written] = reads;
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-encryption-'));
-    server.after(() => {
-      rmSync(folder, { recursive: true });
-    });
+    const folder = tempFolder();
     const encryptionConfig = join(folder, 'encryption.yaml');
     writeFileSync(encryptionConfig, configs.cbc);
     const client = await server.start();

@@ -2,7 +2,6 @@ import { ErrorCodes } from 'vscode-jsonrpc/node';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { LspRequest } from '#protocol/lsp';
-import { waitFor } from '../support/waitFor';
 import {
   connectTo,
   query,
@@ -190,7 +189,9 @@ describe('the process', () => {
     other.child.kill('SIGUSR2');
     expect(await other.exited).toBe(70);
     expect(other.stderr()).toContain('error: the language server ends after a fault of its own');
-    await waitFor(() => other.logged.some((text) => text.includes('thrown on purpose')));
+    await expect
+      .poll(() => other.logged.some((text) => text.includes('thrown on purpose')))
+      .toBeTruthy();
     other.rpc.dispose();
   });
 });

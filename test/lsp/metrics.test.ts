@@ -1,8 +1,7 @@
 /** The language server's own metrics, and the API server scrapes that it reads. */
 import { createServer } from 'node:http';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
@@ -13,6 +12,7 @@ import { MAX_PART_LENGTH } from '#protocol/names';
 import { reservePort } from '../support/ports';
 import { waitFor } from '../support/waitFor';
 import { connectTo, list, refusalOf, useServer, type Client } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 const scrapes = join(import.meta.dirname, '..', 'cli', 'scrapes');
@@ -21,10 +21,7 @@ const text = (name: string): string => readFileSync(join(scrapes, name), 'utf8')
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'lsp-metrics-'));
-  server.after(() => {
-    rmSync(dir, { recursive: true });
-  });
+  dir = tempFolder();
 });
 
 const read = (

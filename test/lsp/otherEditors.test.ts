@@ -1,6 +1,5 @@
 /** `etcd-list lsp`, with an editor that watches no files and has none of VS Code's commands. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, vi } from 'vitest';
@@ -16,6 +15,7 @@ import { withPlainPunctuation } from '#lsp/standalone';
 import { requestParams } from '#protocol/lsp';
 import { programs } from '../support/programs';
 import { refusalOf, startProcess, useServer } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 const PATIENT = { timeout: 60_000 };
@@ -41,8 +41,7 @@ async function editor(
   root: string | null = '',
   declare: Declare = () => ({ capabilities: WITH_FOLDERS }),
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'other editor-'));
-  server.after(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder({}, 'other editor-');
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);

@@ -134,7 +134,7 @@ it('is not unreachable while a large reply fills a slow link', async () => {
   const before = proxy.passed('toClient');
   const waiting = list(client, { resource: '/k/', limit: '1' });
   // These bytes take longer than a hang takes to show.
-  await waitFor(() => proxy.passed('toClient') > before + 70_000);
+  await expect.poll(() => proxy.passed('toClient') > before + 70_000).toBeTruthy();
   await proxy.heal();
   expect((await waiting).total.returned).toBe(1);
   expect(wasDown(client)).toBe(false);
@@ -160,7 +160,7 @@ it('is unreachable when all endpoints go silent in the middle of a stream', asyn
   await client.notify('etcdList/settings', { deadlineSeconds: 600 });
   one.slow(500_000);
   const waiting = list(client, { resource: '/k/', limit: '' }, { confirmed: true });
-  await waitFor(() => rowsOf(client).length > 0);
+  await expect.poll(() => rowsOf(client).length).toBeGreaterThan(0);
   for (const proxy of [one, two]) proxy.stall();
   await until(client, isDown);
   for (const proxy of [one, two]) await proxy.heal();

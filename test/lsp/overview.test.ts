@@ -1,6 +1,5 @@
 /** The overview of an etcd and of a context. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
@@ -10,8 +9,8 @@ import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { runCommand } from '../cli/inProcess';
 import { kubeconfigText, startFakeApiServer } from '../support/fakeApiServer';
-import { waitFor } from '../support/waitFor';
 import { connectTo, query, refusalOf, statusWhere, useServer } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -33,12 +32,11 @@ async function connectContext() {
     const reply = REPLIES[path.replace(/\?.*/, '')];
     response.writeHead(reply === undefined ? 404 : 200).end(reply);
   });
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-overview-'));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
   vi.stubEnv('KUBECONFIG', join(folder, 'config'));
   onTestFinished(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   });
   const client = await server.start();
   await client.request('etcdList/connectContext', { context: 'prod', name: 'Production' });
@@ -82,7 +80,7 @@ it('holds label samples back until it is cancelled', async () => {
   const { client, partial, paths } = await connectContext();
   const source = new CancellationTokenSource();
   const request = client.request('etcdList/overview', { runId: 'a', seconds: 600 }, source.token);
-  await waitFor(() => partial.length > 0);
+  await expect.poll(() => partial.length).toBeGreaterThan(0);
   const checked = client.request('etcdList/checkMatches', query({ labelSelector: 'app=web' }));
   const sampled = (): boolean => paths().some((path) => path.startsWith('/api/v1/pods'));
   // The server has taken the check by the time that it answers a later request.

@@ -37,7 +37,7 @@ it.each([
   expect(await unreachable()).toBe(false);
   await etcd.stop();
   expect((await refusalOf(client.request(method, params as never))).failure.code).toBe('etcd');
-  await waitFor(unreachable);
+  await expect.poll(unreachable).toBeTruthy();
   const again = await startDemoEtcd({ port });
   again.store.put(Buffer.from('/r'), Buffer.from('x'));
   await waitFor(() => client.request(method, params as never).then(() => true), {

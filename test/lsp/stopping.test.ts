@@ -40,7 +40,7 @@ it('stops a list that waits for acknowledgements when its progress is cancelled'
   });
   const running = list(client, { limit: '500' }, { follow: true, acknowledged: true });
   // The client acknowledges nothing, and the server sends at most four batches ahead.
-  await waitFor(() => batches === 4);
+  await expect.poll(() => batches).toBe(4);
   await waitFor(() =>
     client.progress.some((value) => (value as { kind: string }).kind === 'begin'),
   );
@@ -62,8 +62,8 @@ it('stops a stalled recovery when its progress is cancelled', async () => {
   const params = { subject: { namespace: 'web' }, confirmed: false, showSecrets: false };
   const answer = refusalOf(client.request('etcdList/recover', params));
   const call = await next();
-  await waitFor(() => JSON.stringify(client.progress).includes('Reading the history'));
+  await expect.poll(() => JSON.stringify(client.progress)).toContain('Reading the history');
   await client.notify('window/workDoneProgress/cancel', { token: tokens.at(-1) });
-  await waitFor(() => call.cancelled);
+  await expect.poll(() => call.cancelled).toBeTruthy();
   expect((await answer).failure.code).toBe('cancelled');
 });

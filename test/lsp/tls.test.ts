@@ -1,6 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ConnectionSetting } from '#protocol/settings';
@@ -8,6 +6,7 @@ import { makeCertificates, type Certificates } from '../support/certificates';
 import { etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { sharedEtcd } from '../support/sharedEtcd';
 import { list, refusalOf, useServer, type Client } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 type Tls = NonNullable<ConnectionSetting['tls']>;
@@ -174,10 +173,7 @@ describe.skipIf(etcdMissing('3.7'))('TLS', () => {
 });
 
 it('refuses a pipe or device as a TLS file, and still exits', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'tls-files-'));
-  server.after(() => {
-    rmSync(dir, { recursive: true });
-  });
+  const dir = tempFolder();
   const pipe = join(dir, 'ca.pem');
   execFileSync('mkfifo', [pipe]);
   const client = await server.startProcess();

@@ -1,6 +1,5 @@
 /** Field selectors are checked against the definitions in other files of the workspace. */
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
@@ -9,6 +8,7 @@ import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspac
 import { customDefinitions } from '#selectors/language/manifest/customDefinitions';
 import { waitFor } from '../support/waitFor';
 import { useServer } from './client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
 
@@ -22,10 +22,7 @@ spec:
 
 /** A folder of definitions, each with one selectable field. */
 function workspace(fields: Record<string, string>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'work space-'));
-  server.after(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder({}, 'work space-');
   for (const [name, field] of Object.entries(fields)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), definition(field));

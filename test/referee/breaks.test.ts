@@ -1,8 +1,7 @@
 /** An interrupted run must fail with the reason. Its partial results never count as a pass. */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
 import { Cluster } from './cluster';
 import { Court, stateOf } from './court';
@@ -14,11 +13,9 @@ import { families } from './plans/families';
 import { listOf } from './plans/lists';
 import type { BadPlan, ClusterPlan } from './plans/plan';
 import { playRandom } from './playRandom';
+import { tempFolder } from '../support/tempFolder';
 
-const scratch = mkdtempSync(join(tmpdir(), 'breaks-'));
-afterAll(() => {
-  rmSync(scratch, { recursive: true });
-});
+const scratch = tempFolder();
 
 /** Writes a program that answers every request with this line. */
 function fakeOracle(name: string, line: string): string {

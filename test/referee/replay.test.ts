@@ -1,10 +1,9 @@
 /** Tests replaying a plan: invalid input, the output, and that the plan is the run's. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { etcdMissing } from '../support/etcdServer';
 import { Court } from './court';
 import { Engine } from './engine';
@@ -16,12 +15,10 @@ import type { ClusterPlan } from './plans/plan';
 import { planText } from './plans/planFile';
 import { playRandom } from './playRandom';
 import { planFrom, planOfCase, replay, ReplayRefusal } from './replay';
+import { tempFolder } from '../support/tempFolder';
 
 const root = join(import.meta.dirname, '..', '..');
-const scratch = mkdtempSync(join(tmpdir(), 'replays-'));
-afterAll(() => {
-  rmSync(scratch, { recursive: true });
-});
+const scratch = tempFolder();
 afterEach(() => {
   vi.restoreAllMocks();
 });

@@ -1,29 +1,18 @@
 /** The referee's commands must report errors in one line, without a stack trace. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { oraclePath } from '../programs/oracle/binary.mjs';
 import { etcdMissing } from '../support/etcdServer';
 import { requireOrSkip } from '../support/requireOrSkip';
 import { waitFor } from '../support/waitFor';
+import { tempFolder } from '../support/tempFolder';
 
 const root = join(import.meta.dirname, '..', '..');
-const scratch = mkdtempSync(join(tmpdir(), 'runs-'));
-afterAll(() => {
-  rmSync(scratch, { recursive: true });
-});
+const scratch = tempFolder();
 
 function run(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   const options = { cwd: root, encoding: 'utf8', env: { ...process.env, ...env } } as const;

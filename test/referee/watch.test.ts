@@ -8,7 +8,6 @@ import { etcdMissing, startEtcd, type EtcdVersion, type RunningEtcd } from '../s
 import { follow } from '../support/followedFeed';
 import { startRecordingProxy, type RecordedCall } from '../support/recordingProxy';
 import { testFeeds } from '../support/testFeed';
-import { waitFor } from '../support/waitFor';
 import { Oracle, oracleMissing, type Change, type ListAsk } from './oracle';
 import { showRequest } from './outcome';
 
@@ -110,7 +109,7 @@ describe.skipIf(missing).each(cases)(
 
       proxy.clear();
       await oracle.list(ask(stream));
-      await waitFor(isWatched);
+      await expect.poll(isWatched).toBeTruthy();
       const upstream = asked(proxy.calls);
       await oracle.endCaches();
 
@@ -120,7 +119,7 @@ describe.skipIf(missing).each(cases)(
         reader.close();
       });
       const following = follow(testFeeds({ etcd: reader, stream }));
-      await waitFor(() => following.state.isSynced && isWatched());
+      await expect.poll(() => following.state.isSynced && isWatched()).toBeTruthy();
       expect(following.state.objects.size).toBe(objects);
       expect(upstream).toHaveLength(requests);
       expect(asked(proxy.calls)).toEqual(upstream);

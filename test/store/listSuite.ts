@@ -346,7 +346,7 @@ function leavingCase({ rig, stream }: Case): void {
       },
     });
     await expect(running).rejects.toThrow('consumer gave up');
-    await waitFor(() => proxy.calls[0]?.clientReset === cancelCode);
+    await expect.poll(() => proxy.calls[0]?.clientReset).toBe(cancelCode);
   });
 }
 
@@ -371,7 +371,8 @@ function cancelCases({ rig, stream }: Case): void {
     expect(failed.message).toContain('request did not complete within requested timeout');
     expect(failed.receipt.total.error?.code).toBe('cancelled');
     // An unlimited Range has ended before its rows are decoded.
-    if (streams(rig(), stream)) await waitFor(() => proxy.calls[0]?.clientReset === cancelCode);
+    if (streams(rig(), stream))
+      await expect.poll(() => proxy.calls[0]?.clientReset).toBe(cancelCode);
   });
 
   it('cancels the Range in flight when aborted during a later page', async () => {
@@ -404,7 +405,7 @@ function cancelCases({ rig, stream }: Case): void {
       undefined,
       'cancelled',
     ]);
-    await waitFor(() => proxy.calls[2]?.clientReset === cancelCode);
+    await expect.poll(() => proxy.calls[2]?.clientReset).toBe(cancelCode);
     expect(proxy.methods()).toEqual(['Range', 'Range', 'Range']);
   });
 }

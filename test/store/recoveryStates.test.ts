@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock as clock } from '#common/clock';
 import { openSource } from '#engine/sources/openSource';
 import { etcdMissing, startEtcd } from '../support/etcdServer';
@@ -13,11 +11,11 @@ import {
   type WritableEtcd,
 } from '../support/recoveryStates';
 import { saveSnapshot } from '../support/saveSnapshot';
+import { tempFolder } from '../support/tempFolder';
 
 const VERSION = '3.6';
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-recover-'));
+const folder = tempFolder();
 const path = join(folder, 'etcd.db');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function start(kind: 'etcd' | 'snapshot'): Promise<WritableEtcd> {
   const etcd = await startEtcd(VERSION);

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -11,8 +9,9 @@ import type { WireKeyValue } from '#engine/etcd/rpc/messages';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 const { signal } = new AbortController();
 
 const nameOf = (i: number) => `/registry/pods/ns-${i % 7}/pod-${i}`;
@@ -41,10 +40,6 @@ async function fill({ writer }: RunningEtcd): Promise<void> {
   await writer.put('/registry/events/ns-1/a', 'event');
   await writer.put(LONE, 'again');
 }
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 describe.each(allEtcdVersions)('a snapshot of etcd %s', (version) => {
   describe.skipIf(etcdMissing(version))('', () => {

@@ -1,8 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { allEtcdVersions, etcdMissing, startEtcd, type EtcdVersion } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
 import {
@@ -19,12 +18,10 @@ import {
   type Damaged,
 } from '../support/snapshotDamage';
 import { bySize, isFull } from '../support/testSize';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 const file = join(folder, 'snapshot.db');
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 /** The last two snapshots follow a defragmentation, and a compaction at a deletion. */
 async function takeSnapshots(version: EtcdVersion): Promise<Buffer[]> {

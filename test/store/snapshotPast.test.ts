@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -12,10 +11,10 @@ import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { runCommand } from '../cli/inProcess';
 import { allEtcdVersions, etcdMissing, startEtcd, type RunningEtcd } from '../support/etcdServer';
 import { saveSnapshot } from '../support/saveSnapshot';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-past-'));
+const folder = tempFolder();
 const file = join(folder, 'etcd.db');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const { signal } = new AbortController();
 const open = () => openSnapshot(file, { clock, signal, byteBudget: 2 ** 30 });

@@ -200,15 +200,15 @@ describe.each(subjectNames())('a feed over %s', (name) => {
     const cancel = 8;
     recording().clear();
     await takeTold(feedsOf('/left').open(options), 1);
-    await waitFor(() => recording().calls.at(-1)?.clientReset === cancel);
+    await expect.poll(() => recording().calls.at(-1)?.clientReset).toBe(cancel);
     expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
 
     recording().clear();
     const waiting = takeTold(feedsOf('/left').open(options), 2).catch((error: unknown) => error);
-    await waitFor(() => recording().calls.at(-1)?.replyLengths.length);
+    await expect.poll(() => recording().calls.at(-1)?.replyLengths.length).toBeTruthy();
     stop.abort();
     expect(await waiting).toMatchObject({ code: 'cancelled' });
-    await waitFor(() => recording().calls.at(-1)?.clientReset === cancel);
+    await expect.poll(() => recording().calls.at(-1)?.clientReset).toBe(cancel);
     expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
   });
 });
@@ -283,7 +283,7 @@ describe.each(subjectNames())('a feed on a dedicated %s', (name) => {
         if (event.type === 'progress') progress ??= event.revision;
       }
     })().catch(() => undefined);
-    await waitFor(() => events.includes('syncEnd'));
+    await expect.poll(() => events).toContain('syncEnd');
     const elsewhere = await subject.writer.put('/registry/elsewhere/a', text('1'));
     const asking = setInterval(() => {
       feed.requestProgress();
@@ -295,9 +295,9 @@ describe.each(subjectNames())('a feed on a dedicated %s', (name) => {
       await waitFor(() => progress !== undefined, { what: 'progress' });
       expect(progress).toBe(elsewhere);
     } else {
-      await waitFor(async () => (await bookmarks(feeds)) > 2);
+      await expect.poll(() => bookmarks(feeds)).toBeGreaterThan(2);
       await subject.writer.put('/registry/asked/a', text('1'));
-      await waitFor(() => events.includes('created'));
+      await expect.poll(() => events).toContain('created');
       expect(events).toEqual(['syncEnd', 'created']);
     }
     stop.abort();

@@ -168,7 +168,7 @@ describe.each(oldestAndNewest())('a watch cache over %s', (name) => {
       const gone = i % 4 === 3;
       revisions.push(await (gone ? subject.writer.delete(key) : subject.writer.put(key, value)));
     }
-    await waitFor(() => rig.cache.status().revision >= (revisions.at(-1) ?? 0n));
+    await expect.poll(() => rig.cache.status().revision >= (revisions.at(-1) ?? 0n)).toBeTruthy();
     for (const revision of revisions) {
       const exact = { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
       const input = listOptions({ key: '/pods/past', ...exact });
@@ -208,7 +208,7 @@ describe.each(oldestAndNewest())('a watch cache over %s', (name) => {
         ? subject.writer.delete(key)
         : subject.writer.put(key, objectOf('blue', i)));
     }
-    await waitFor(() => rig.cache.status().revision >= last);
+    await expect.poll(() => rig.cache.status().revision).toBeGreaterThanOrEqual(last);
     const ours = await rig.cache.getList(listOptions({ resourceVersion: '0' }));
     const at = { resourceVersion: String(ours.resourceVersion), resourceVersionMatch: 'Exact' };
     expect(rowsOf(ours)).toEqual(rowsOf(await direct.getList(listOptions(at))));

@@ -108,7 +108,7 @@ describe.each(['3.4', '3.7'] as const)('a feed over etcd %s', (version) => {
       })().catch((error: unknown) => {
         failure = error;
       });
-      await waitFor(() => state.isSynced);
+      await expect.poll(() => state.isSynced).toBeTruthy();
 
       const began = performance.now();
       const written = { count: 0 };

@@ -1,12 +1,11 @@
 /** An API server that lists the objects it is given. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { pluralOf } from '#common/groupResource';
 import { BUILT_IN } from '#engine/kube/resources/resources';
 import type { KubeJson } from './kubeObjects';
 import { kubeconfigText, startFakeApiServer } from './fakeApiServer';
+import { tempFolder } from './tempFolder';
 
 export * from './kubeObjects';
 
@@ -78,10 +77,7 @@ export async function startFakeCluster(
     else
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
-  const folder = mkdtempSync(join(tmpdir(), 'fake-cluster-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const kubeconfig = join(folder, 'config');
   writeFileSync(kubeconfig, kubeconfigText({ server: server.url }));
   return { kubeconfig, lists, requests: server.requests };

@@ -19,7 +19,6 @@ import { openSource, type SourceAddress } from '#engine/sources/openSource';
 import type { Source } from '#engine/sources/source';
 import type { ListItem } from '#engine/store/interfaces';
 import type { ListChange } from '#engine/store/watch/watchList';
-import { eventually } from './eventually';
 
 export async function openForTest(address: SourceAddress): Promise<Source> {
   const source = await openSource(address, { clock });
@@ -105,11 +104,15 @@ export async function follow(
     events: (): string[] =>
       seen.changes.map(({ type, item }) => `${type} ${utf8Lossy(item.key).split('/').at(-1)}`),
     reaches: (kind: FollowState['kind']): Promise<void> =>
-      eventually(() => expect(seen.error ?? seen.kinds().at(-1)).toBe(kind)),
+      expect.poll(() => seen.error ?? seen.kinds().at(-1)).toBe(kind),
     equalsFreshList: (): Promise<void> =>
-      eventually(async () =>
-        expect(seen.error ?? rows).toEqual((await readRows(source, query)).rows),
-      ),
+      expect
+        .poll(async () => {
+          // Both sides can still change.
+          expect(seen.error ?? rows).toEqual((await readRows(source, query)).rows);
+          return true;
+        })
+        .toBe(true),
   };
   const ended = followList(
     source,

@@ -1,10 +1,7 @@
 /** Writes a tree of kustomizations, and lints it. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
+import { tempFolder } from './tempFolder';
 
 /** Texts by path. */
 export type Files = Readonly<Record<string, string>>;
@@ -16,21 +13,8 @@ export interface LintResult {
   readonly hidden: { readonly selectors: number; readonly commands: string[] };
 }
 
-/** Returns the folder, which is removed after the test. */
-export function write(files: Files): string {
-  const root = mkdtempSync(join(tmpdir(), 'overlays-'));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true });
-  });
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  return root;
-}
-
 export async function lint(files: Files): Promise<LintResult> {
-  const { stdout } = await runCommand(['lint', '-o', 'json', write(files)]);
+  const { stdout } = await runCommand(['lint', '-o', 'json', tempFolder(files)]);
   return JSON.parse(stdout) as LintResult;
 }
 

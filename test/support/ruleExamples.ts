@@ -6,7 +6,8 @@ import { parseAllDocuments } from 'yaml';
 import type { PlacedDiagnostic } from '#cli/lint/report';
 import { runCommand } from '../cli/inProcess';
 import { namespace, startFakeCluster, type KubeJson } from './fakeCluster';
-import { write, type Files } from './overlayTrees';
+import { type Files } from './overlayTrees';
+import { tempFolder } from './tempFolder';
 
 export const STORED = 'in the cluster';
 
@@ -73,7 +74,7 @@ export async function checkExample(
     const { [STORED]: stored, ...files }: Record<string, string> = all;
     if (helmFolder) files['Chart.yaml'] = 'apiVersion: v2\nname: web\nversion: 1.0.0\n';
     const flags = helmFolder ? ['--helm'] : stored ? await clusterFlags(stored) : [];
-    const argv = ['lint', '-ojson', '--severity=hint', ...flags, write(files)];
+    const argv = ['lint', '-ojson', '--severity=hint', ...flags, tempFolder(files)];
     const { stdout } = await runCommand(argv, { env: { PATH: helmFolder ?? '' } });
     return (JSON.parse(stdout) as { findings: PlacedDiagnostic[] }).findings;
   };

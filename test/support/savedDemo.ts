@@ -1,16 +1,15 @@
 /** An empty demo etcd that can be saved as a data file, so that a test can read both. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { boltFile, revisionKey, writeElement, type StoredWrite } from './boltWriter';
+import { tempFolder } from './tempFolder';
 
 /** Returns the path of a file that is deleted after the test. */
 export function temporaryFile(bytes: Uint8Array): string {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-saved-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = tempFolder();
   const path = join(folder, 'saved.db');
   writeFileSync(path, bytes);
   return path;

@@ -1,18 +1,15 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { digests, wholeText } from '../bench/answers';
 import { measureGroups, resultRow, withBaseline } from '../bench/main';
 import { measure, TIME, type Side } from '../bench/measure';
 import { programs } from '../support/programs';
 import { requireOrSkip } from '../support/requireOrSkip';
+import { tempFolder } from '../support/tempFolder';
 
-const dir = mkdtempSync(join(tmpdir(), 'etcd-list-bench-'));
-afterAll(() => {
-  rmSync(dir, { recursive: true });
-});
+const dir = tempFolder();
 
 const side = (name: string, script: string): Side => ({
   name,

@@ -1,12 +1,12 @@
 /** A user who may read only the namespace of their context, on the command line and in the editor. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { CodeLens } from 'vscode-languageserver/node';
 import { runCommand } from '../cli/inProcess';
 import { listOnAnySource, useServer, type Client } from '../lsp/client';
 import { startFakeApiServer, type FakeApiServer, type Handler } from '../support/fakeApiServer';
+import { tempFolder } from '../support/tempFolder';
 
 const pod = (name: string, app: string) => ({
   metadata: { name, namespace: 'shop', resourceVersion: '5', labels: { app } },
@@ -46,7 +46,7 @@ let kubeconfig = '';
 
 beforeEach(async () => {
   api = await startFakeApiServer(answer);
-  folder = mkdtempSync(join(tmpdir(), 'etcd-list-namespace-'));
+  folder = tempFolder();
   kubeconfig = join(folder, 'config');
   const contexts = [
     { name: 'team', context: { cluster: 'c', namespace: 'shop' } },
@@ -58,7 +58,6 @@ beforeEach(async () => {
 
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
 
 describe('the command line', () => {

@@ -1,22 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { tempFolder } from '../support/tempFolder';
 
-const box = realpathSync(mkdtempSync(join(tmpdir(), 'etcd-list-setup-')));
-
-afterAll(() => {
-  rmSync(box, { recursive: true });
-});
+const box = realpathSync(tempFolder());
 
 it('setup.mjs installs the packages when it is called through a symbolic link too', () => {
   const project = join(box, 'project');

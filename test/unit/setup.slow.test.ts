@@ -1,23 +1,11 @@
 /** `setup.mjs` as the entry points call it, with small programs in place of npm and esbuild. */
 import { execFileSync } from 'node:child_process';
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, realpathSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { tempFolder } from '../support/tempFolder';
 
-const box = realpathSync(mkdtempSync(join(tmpdir(), 'etcd-list-setup-')));
-
-afterAll(() => {
-  rmSync(box, { recursive: true });
-});
+const box = realpathSync(tempFolder());
 
 describe('--build', () => {
   const project = join(box, 'built');

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { replaceResults, secondTries, unexpectedSkips } from '../support/reports.mjs';
+import { tempFolder } from '../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-reports-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = tempFolder();
 
 /** Writes a report in which each file has one test with this status. */
 function report(name: string, statuses: Record<string, string>): string {

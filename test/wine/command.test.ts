@@ -1,10 +1,9 @@
 /** The installed command on Windows, started by cmd.exe through the `.cmd` file that npm writes. */
 import { exec } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CliResult } from '../cli/process';
 import { makeCertificates } from '../support/certificates';
 import { EtcdWriter } from '../support/etcdWriter';
@@ -13,10 +12,11 @@ import { longDialTimeout } from '../support/longDialTimeout';
 import { connectMcp } from '../support/mcpClient';
 import { saveSnapshot } from '../support/saveSnapshot';
 import { line } from '../unit/diagnosis/audit/log/support';
+import { tempFolder } from '../support/tempFolder';
 
 /** A real etcd on Linux, which `run.mjs` starts. */
 const etcd = process.env['WINE_ETCD_URL']!;
-const folder = mkdtempSync(join(tmpdir(), 'Zoë at work '));
+const folder = tempFolder({}, 'Zoë at work ');
 
 const pod = (name: string, app: string) => ({
   apiVersion: 'v1',
@@ -69,10 +69,6 @@ beforeAll(async () => {
       '  selector: {app: cart}',
     ),
   );
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, maxRetries: 10 });
 });
 
 describe('get', () => {

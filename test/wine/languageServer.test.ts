@@ -1,19 +1,15 @@
 /** The built language server on Windows, with URIs as editors write them there. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { CompletionList, PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { encodeTokenFields } from '#selectors/language/explainContinueToken';
 import { useServer } from '../lsp/client';
+import { tempFolder } from '../support/tempFolder';
 
 const server = useServer();
-const folder = mkdtempSync(join(tmpdir(), 'Zoë at work '));
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, maxRetries: 10 });
-});
+const folder = tempFolder({}, 'Zoë at work ');
 
 const service = (selector: string): string =>
   `apiVersion: v1\r\nkind: Service\r\nmetadata: {name: cart}\r\nspec:\r\n  selector: {${selector}}\r\n`;

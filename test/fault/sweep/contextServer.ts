@@ -1,15 +1,15 @@
 /** An API server whose replies can fail. Its connections are in memory, so no byte is ever on its way. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { Agent, createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { afterAll, beforeAll } from 'vitest';
 import { kubeconfigText } from '../../support/fakeApiServer';
 import { ContextCluster, refusal, type Reply } from './contextCluster';
 import type { Fault, Requests } from './sweep';
+import { tempFolder } from '../../support/tempFolder';
 
 /** The `timeoutSeconds` of our watches. */
 const WATCH_MS = 300_000;
@@ -123,7 +123,7 @@ export interface ContextServer {
 
 /** Lasts for the tests of the file. Its port is bound only to keep other servers off it. */
 export function useContextServer(): ContextServer {
-  const folder = mkdtempSync(join(tmpdir(), 'sweep-'));
+  const folder = tempFolder();
   const kubeconfig = join(folder, 'config');
   const server = createServer({ keepAliveTimeout: 0 });
   const sockets: MemorySocket[] = [];
@@ -144,7 +144,6 @@ export function useContextServer(): ContextServer {
   afterAll(() => {
     Object.assign(Agent.prototype, { createConnection });
     server.close();
-    rmSync(folder, { recursive: true });
   });
   const serveWith: ContextServer['serveWith'] = (listener) => {
     server.removeAllListeners('request').on('request', listener);

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 const event = (more: object = {}) => ({
   kind: 'Event',
@@ -24,10 +24,7 @@ const event = (more: object = {}) => ({
 });
 
 describe('etcd-list audit', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-audit-'));
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const log = [
     ...Array.from({ length: 30 }, (_, i) =>
       event({ auditID: `e${i}`, requestURI: '/api/v1/events' }),

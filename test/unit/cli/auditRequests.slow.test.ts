@@ -1,17 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import type { ListedRequest } from '#diagnosis/audit/requests/listRequests';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 const START = Date.UTC(2026, 2, 9, 10);
 const SHOP = '/api/v1/namespaces/shop';
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-requests-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = tempFolder();
 
 const timeAt = (ms: number): string => new Date(START + ms).toISOString().replace('Z', '250Z');
 const answer = (code: number, message = '') => ({
@@ -134,7 +133,7 @@ describe('audit --requests', () => {
     const { kept, done } = start(['-', '--requests', '-o', 'csv'], stdin);
     const some = (name: string) => Array.from({ length: 500 }, (_, i) => event(`${name}${i}`, i));
     stdin.write(linesOf(some('early')));
-    await vi.waitFor(() => expect(kept.rows.join('')).toContain('early0'), { timeout: 60_000 });
+    await expect.poll(() => kept.rows.join('')).toContain('early0');
     stdin.end(linesOf(some('late')));
     expect(await done).toBe(0);
     expect(kept.rows.join('').trimEnd().split('\r\n')).toHaveLength(1001);

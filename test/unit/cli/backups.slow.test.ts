@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runApp } from '#cli/app';
 import { StoppedError } from '#cli/exit';
 import { systemClock } from '#common/clock';
@@ -15,13 +14,11 @@ import { openEtcd } from '../../support/followedList';
 import { shopSnapshot } from '../../support/shopSnapshot';
 import { serve } from '../serve/smallServer';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 /** The snapshot of the guides. Its ConfigMap `settings` was changed at the revisions 33 and 34. */
 const shop = shopSnapshot();
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-backups-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = tempFolder();
 
 function save(name: string, bytes: Uint8Array | string): string {
   writeFileSync(join(folder, name), bytes);

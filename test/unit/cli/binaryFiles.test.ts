@@ -1,18 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { whyNotText } from '#common/decodedText';
 import { loadEncryptionFile } from '#lsp/connections/connectionConfig';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-binary-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 describe.each([
   ['gzip', gzipSync('kind: Pod\n')],

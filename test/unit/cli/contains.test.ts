@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { utf8 } from '#common/bytes';
@@ -14,6 +13,7 @@ import { encodeEnvelope } from '../../support/encode';
 import { startFakeCluster } from '../../support/fakeCluster';
 import { storedPods } from '../../support/storedPods';
 import { PATIENT, runningWatch } from './runningWatch';
+import { tempFolder } from '../../support/tempFolder';
 
 const HOST = 'db.example.com';
 const ENCRYPTED = `k8s:enc:aescbc:v1:key1:${HOST}`;
@@ -172,8 +172,7 @@ describe('get --contains', () => {
     ['resource: pods\ncontains:', 'a.etcdlist.yaml'],
   ])('runs no query file with an empty text: %j', async (text, name) => {
     const { env } = await cluster();
-    const dir = mkdtempSync(join(tmpdir(), 'contains-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const dir = tempFolder();
     writeFileSync(join(dir, name), `${text}\n`);
     const result = await runCommand([
       'run',

@@ -1,18 +1,15 @@
 /** `--context` with a shell script in place of kubectl. */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { CONFIG_VIEW } from '../../support/fakeKubectl';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 /** Runs a command with this script as kubectl. */
 async function run(script: string, ...argv: string[]) {

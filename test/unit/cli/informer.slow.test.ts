@@ -1,17 +1,14 @@
 /** What `explain` and `audit` say of an informer's memory. `test/referee/heap.test.ts` checks the figures. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import type { CheaperWay, InformerHeap } from '#explain/cost/model';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-informer-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 function written(name: string, lines: readonly string[]): string {
   writeFileSync(join(folder, name), `${lines.join('\n')}\n`);

@@ -1,14 +1,14 @@
 /** `lint` on symbolic links, and on a name that Linux finds too long. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { findFiles } from '#cli/lint/files';
 import { UnreadableFileError } from '#cli/readText';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const dir = mkdtempSync(join(tmpdir(), 'lint-'));
+const dir = tempFolder();
 const at = (name: string): string => join(dir, name);
 
 beforeAll(() => {
@@ -17,10 +17,6 @@ beforeAll(() => {
   symlinkSync(at('outside.yaml'), at('tree/link.yaml'));
   symlinkSync(at('tree'), at('tree/loop'));
   symlinkSync(at('round.yaml'), at('round.yaml'));
-});
-
-afterAll(() => {
-  rmSync(dir, { recursive: true });
 });
 
 async function found(path: string): Promise<string[]> {

@@ -1,10 +1,9 @@
 /** `lint` in this process: files, output formats and exit codes. */
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { StoppedError } from '#cli/exit';
 import { findFiles } from '#cli/lint/files';
@@ -12,6 +11,7 @@ import { MAX_TEXT_BYTES, readText, UnreadableFileError } from '#cli/readText';
 import { DIAGNOSTICS } from '#selectors/language/rules';
 import { sarifFaults } from '../../support/sarif';
 import { keptContext, type KeptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 const BAD_VALUE = `apiVersion: v1
 kind: Pod
@@ -26,11 +26,10 @@ const VALUE_TEXT = `"x y" is not a valid label value: it contains a space. metad
 const CONTRADICTION = "kubectl get pods -A -l 'a=1,a=2'\n";
 const GOOD = 'apiVersion: v1\nkind: Pod\nmetadata: {labels: {app: web}}\n';
 
-let dir: string;
+const dir = tempFolder();
 const at = (...names: string[]): string => join(dir, ...names);
 
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'lint-'));
   for (const folder of [
     'tree/b/deep',
     'tree/a',
@@ -56,10 +55,6 @@ beforeAll(() => {
   writeFileSync(at('large', 'a.yaml'), '');
   truncateSync(at('large', 'a.yaml'), MAX_TEXT_BYTES + 1);
   writeFileSync(at('large', 'b.yaml'), BAD_VALUE);
-});
-
-afterAll(() => {
-  rmSync(dir, { recursive: true });
 });
 
 interface Ran extends KeptContext {

@@ -3,14 +3,8 @@ import { symlinkSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../cli/inProcess';
-import {
-  codes,
-  lint,
-  withOverlay,
-  write,
-  type Files,
-  type LintResult,
-} from '../../support/overlayTrees';
+import { codes, lint, withOverlay, type Files, type LintResult } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 import { deployment, object, service } from '../selectors/language/across/support';
 
 const REFUSED = deployment('oven', 'app: oven', 'app: stove');
@@ -31,29 +25,29 @@ describe('lint of an overlay alone', () => {
 
   it('checks the listed files of each base once', async () => {
     const more = { 'eu/kustomization.yaml': 'resources: [../prod]', 'base/old.yaml': REFUSED };
-    const root = write(withOverlay(REFUSED, '', more));
+    const root = tempFolder(withOverlay(REFUSED, '', more));
     expect(await found(root, 'eu')).toEqual(ERROR);
     expect(await found(root, 'eu', 'prod', 'base/all.yaml')).toEqual(ERROR);
   });
 
   it('leaves out an error that only another overlay keeps', async () => {
     const more = { '.git/HEAD': '', 'test/kustomization.yaml': 'resources: [../base]' };
-    const root = write(withOverlay(REFUSED, repair('oven'), more));
+    const root = tempFolder(withOverlay(REFUSED, repair('oven'), more));
     expect([await found(root, 'prod'), await found(root, 'test')]).toEqual([[], ERROR]);
   });
 
   it('ends although bases are missing or form a circle', async () => {
     const more = { 'base/kustomization.yaml': 'resources: [., ../prod, ../gone/a, all.yaml]' };
-    expect(await found(write(withOverlay(REFUSED, '', more)), 'prod')).toHaveLength(1);
+    expect(await found(tempFolder(withOverlay(REFUSED, '', more)), 'prod')).toHaveLength(1);
   });
 
   it('passes over a missing base that is thousands of folders deep', async () => {
     const more = { 'base/kustomization.yaml': `resources: [${'a/'.repeat(20_000)}, all.yaml]` };
-    expect(await found(write(withOverlay(REFUSED, '', more)), 'prod')).toEqual(ERROR);
+    expect(await found(tempFolder(withOverlay(REFUSED, '', more)), 'prod')).toEqual(ERROR);
   });
 
   it('stays in its repository', async () => {
-    const root = write(withOverlay(REFUSED, '', { 'prod/.git/HEAD': '' }));
+    const root = tempFolder(withOverlay(REFUSED, '', { 'prod/.git/HEAD': '' }));
     expect(await found(root, 'prod')).toEqual([]);
   });
 
@@ -62,13 +56,18 @@ describe('lint of an overlay alone', () => {
       'prod/kustomization.yaml': 'resources: [../base/all.yaml]',
       'base/all.yaml': REFUSED,
     };
-    expect(await found(write(files), 'prod')).toEqual([]);
-    expect(await found(write({ ...files, '.git/HEAD': '' }), 'prod')).toEqual(ERROR);
+    expect(await found(tempFolder(files), 'prod')).toEqual([]);
+    expect(await found(tempFolder({ ...files, '.git/HEAD': '' }), 'prod')).toEqual(ERROR);
   });
 
   it.each(['link', 'link/base', 'link/base/all.yaml'])('follows no link in ../%s', async (path) => {
-    const root = write({ '.git/HEAD': '', 'prod/kustomization.yaml': `resources: [../${path}]` });
-    const outside = write(withOverlay(REFUSED, '', { 'kustomization.yaml': 'resources: [base]' }));
+    const root = tempFolder({
+      '.git/HEAD': '',
+      'prod/kustomization.yaml': `resources: [../${path}]`,
+    });
+    const outside = tempFolder(
+      withOverlay(REFUSED, '', { 'kustomization.yaml': 'resources: [base]' }),
+    );
     symlinkSync(outside, join(root, 'link'), 'junction');
     const { stderr } = await runCommand(['lint', join(root, 'prod')]);
     expect(stderr).toContain('1 file, 0 selectors');

@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, write, type Files } from '../../support/overlayTrees';
+import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 const object = (kind: string, metadata: string, spec = '', version = 'monitoring.coreos.com/v1') =>
   `---\napiVersion: ${version}\nkind: ${kind}\nmetadata: {name: ${metadata}}\nspec: {${spec}}\n`;
@@ -30,7 +31,7 @@ const TYPO = 'labels: [{pairs: {team: bakres}}]';
 const MOVE = 'namespace: b';
 
 async function printed(files: Files, folder = ''): Promise<string> {
-  const { stdout, stderr } = await runCommand(['lint', join(write(files), folder)]);
+  const { stdout, stderr } = await runCommand(['lint', join(tempFolder(files), folder)]);
   return stdout + stderr;
 }
 

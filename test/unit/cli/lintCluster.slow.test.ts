@@ -16,7 +16,7 @@ import {
   startFakeCluster,
   type KubeJson,
 } from '../../support/fakeCluster';
-import { write } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 interface Options {
   readonly files?: Record<string, KubeJson[] | string>;
@@ -35,7 +35,7 @@ async function lint(stored: KubeJson[], { files, args = [], failures, only = '' 
   const texts = Object.entries(files ?? {}).map(
     ([name, each]) => [name, typeof each === 'string' ? each : yaml(each)] as const,
   );
-  const paths = files ? [join(write(Object.fromEntries(texts)), only)] : ['-n', 'shop'];
+  const paths = files ? [join(tempFolder(Object.fromEntries(texts)), only)] : ['-n', 'shop'];
   const argv = ['lint', '--kubeconfig', cluster.kubeconfig, '-ojson', ...paths, ...args];
   const { code, stdout, stderr } = await runCommand(argv);
   const report = JSON.parse(stdout || '{}') as {
@@ -376,7 +376,7 @@ describe('a file', () => {
 describe('without a flag for a cluster', () => {
   it('lint contacts nothing, whatever the environment holds', async () => {
     const { kubeconfig, requests } = await startFakeCluster([cart]);
-    const argv = ['lint', write({ 'a.yaml': yaml([cart]) })];
+    const argv = ['lint', tempFolder({ 'a.yaml': yaml([cart]) })];
     const { code } = await runCommand(argv, { env: { KUBECONFIG: kubeconfig } });
     expect([code, requests]).toEqual([0, []]);
   });

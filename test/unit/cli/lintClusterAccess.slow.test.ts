@@ -12,7 +12,7 @@ import {
   startFakeCluster,
   type Override,
 } from '../../support/fakeCluster';
-import { write } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 it('fails if it may list Namespaces, but nothing in them', async () => {
   const failures = { services: 403, deployments: 403 };
@@ -124,7 +124,7 @@ it.each([
 });
 
 const fileWith = (...objects: object[]): string =>
-  write({ 'all.yaml': objects.map((each) => stringify(each)).join('---\n') });
+  tempFolder({ 'all.yaml': objects.map((each) => stringify(each)).join('---\n') });
 
 it.each([
   ['/deployments', 403, 'Deployment', 'deployments.apps, since you may not list them'],

@@ -16,7 +16,7 @@ import {
   startFakeCluster,
   type KubeJson,
 } from '../../support/fakeCluster';
-import { write } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 async function lint(stored: KubeJson[], written: KubeJson[], failures = {}, store = applied) {
   const namespaces = [namespace('shop', { team: 'sales' }), namespace('ops')];
@@ -24,7 +24,7 @@ async function lint(stored: KubeJson[], written: KubeJson[], failures = {}, stor
     [...namespaces, ...stored.map(store)],
     failures,
   );
-  const folder = write({ 'next.yaml': written.map((each) => stringify(each)).join('---\n') });
+  const folder = tempFolder({ 'next.yaml': written.map((each) => stringify(each)).join('---\n') });
   const { stdout } = await runCommand(['lint', '--kubeconfig', kubeconfig, '-ojson', folder]);
   const { findings } = JSON.parse(stdout) as { findings: PlacedDiagnostic[] };
   const warnings = findings.filter(({ severity }) => severity === 'warning');

@@ -15,7 +15,7 @@ import {
   startFakeCluster,
   type KubeJson,
 } from '../../support/fakeCluster';
-import { write } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 interface Report {
   selectors: number;
@@ -62,11 +62,11 @@ describe('in files', () => {
       '2 notChecked, template',
     ],
   ])('counts %s', async (_, text, states) => {
-    expect((await lint(write({ 'a.yaml': text }))).states).toBe(states);
+    expect((await lint(tempFolder({ 'a.yaml': text }))).states).toBe(states);
   });
 
   it('lists with --verbose each selector that the last line does not count as matching', async () => {
-    const folder = write({
+    const folder = tempFolder({
       'a.yaml': yaml(oven, typo, onNode),
     });
     const plain = await runCommand(['lint', folder]);
@@ -80,7 +80,10 @@ describe('in files', () => {
   });
 
   it('counts an ignored miss as unmatched, and names its place', async () => {
-    const { stderr } = await lint(write({ 'a.yaml': yaml(typo, oven) }), '--ignore=selects-no-pod');
+    const { stderr } = await lint(
+      tempFolder({ 'a.yaml': yaml(typo, oven) }),
+      '--ignore=selects-no-pod',
+    );
     expect(stderr).toContain('a.yaml:7:3: nothing here matches app=bakerry\n');
     expect(stderr).toContain('0 warnings. 1 of 2 selectors matches\n');
   });
@@ -100,7 +103,7 @@ describe('in files', () => {
     ],
     ['runs a transformer', right, { transformers: ['plugin.yaml'] }, '2 notChecked, overlay'],
   ])('counts by the build of an overlay that %s', async (_, written, overlay, states) => {
-    const root = write({
+    const root = tempFolder({
       'base/kustomization.yaml': 'resources: [a.yaml]',
       'base/a.yaml': yaml(oven, written),
       'prod/kustomization.yaml': yaml({ resources: ['../base'], ...overlay }),
@@ -114,7 +117,7 @@ describe('in files', () => {
     ['commonLabels: {env: a}', 'commonLabels: {env: a}', '2 matched'],
     ['commonLabels: {env: a}', 'commonLabels: {env: b}', '1 matched, 1 unmatched'],
   ])('counts a Service built with %s, and Pods built with %s', async (own, other, states) => {
-    const root = write({
+    const root = tempFolder({
       'service/kustomization.yaml': `resources: [a.yaml]\n${own}`,
       'service/a.yaml': yaml(right),
       'pods/kustomization.yaml': `resources: [a.yaml]\n${other}`,
@@ -132,7 +135,7 @@ describe('in files', () => {
       ingress: [{ from: [{ podSelector: { matchLabels: { team: 'flour' } } }] }],
     });
     const relabel = patch('Deployment', '/spec/template/metadata/labels/app', 'bakery');
-    const root = write({
+    const root = tempFolder({
       'oven/kustomization.yaml': yaml({ resources: ['a.yaml'], ...relabel }),
       'oven/a.yaml': yaml(oven, policy),
       'silo/kustomization.yaml': 'resources: [a.yaml]',
@@ -147,14 +150,14 @@ describe('in files', () => {
   ])('counts selectors if Flux patches %s', async (path, states) => {
     const spec = { path: './', ...patch('Service', path, 'other') };
     const flux = object('kustomize.toolkit.fluxcd.io/v1 Kustomization', 'shop', spec);
-    const root = write({ 'a.yaml': yaml(oven, right), 'flux.yaml': yaml(flux) });
+    const root = tempFolder({ 'a.yaml': yaml(oven, right), 'flux.yaml': yaml(flux) });
     expect((await lint(root)).states).toBe(states);
   });
 
   it("does not count another workload's Pods as a workload's match", async () => {
     const wrong = deployment('mill', { app: 'bakery' }, { app: 'flour' });
     const ignored = ['--ignore=template-labels', '--ignore=overlapping-workloads'];
-    const { states } = await lint(write({ 'a.yaml': yaml(oven, wrong) }), ...ignored);
+    const { states } = await lint(tempFolder({ 'a.yaml': yaml(oven, wrong) }), ...ignored);
     expect(states).toBe('1 matched, 1 unmatched');
   });
 
@@ -163,12 +166,14 @@ describe('in files', () => {
       [`${name}/Chart.yaml`, `name: ${name}`],
       [`${name}/templates/a.yaml`, templated],
     ]);
-    const { stderr } = await lint(write(Object.fromEntries(files)));
+    const { stderr } = await lint(tempFolder(Object.fromEntries(files)));
     expect(stderr.match(/helm template/g)).toHaveLength(3);
   });
 
   it.each(['json', 'sarif'])('escapes control characters in %s', async (format) => {
-    const root = write({ 'a.yaml': yaml({ ...oven, metadata: { name: 'oven\u202e' } }, typo) });
+    const root = tempFolder({
+      'a.yaml': yaml({ ...oven, metadata: { name: 'oven\u202e' } }, typo),
+    });
     const { stdout } = await runCommand(['lint', '-o', format, root]);
     expect(stdout).not.toContain('\u202e');
     expect(JSON.stringify(JSON.parse(stdout))).toContain('\u202e');
@@ -195,7 +200,9 @@ describe('in a cluster', () => {
   });
 
   it('compares the selectors of files with stored objects', async () => {
-    expect(await lintCluster([oven], {}, write({ 'a.yaml': yaml(right, stray) }))).toMatchObject({
+    expect(
+      await lintCluster([oven], {}, tempFolder({ 'a.yaml': yaml(right, stray) })),
+    ).toMatchObject({
       states: '1 matched, 1 withFinding',
       found: ['information selects-nothing'],
     });

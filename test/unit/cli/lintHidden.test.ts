@@ -1,11 +1,11 @@
 /** What `lint` says about the selectors that templates and overlays hide. */
-import { existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { existsSync, linkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { programWord } from '#common/shellWord';
 import { runCommand, useFolder } from '../../cli/inProcess';
 import { sarifFaults } from '../../support/sarif';
+import { tempFolder } from '../../support/tempFolder';
 
 const workload = (selector: string): string => `apiVersion: apps/v1
 kind: DaemonSet
@@ -18,8 +18,7 @@ const TEMPLATED = workload('\n    matchLabels:\n      app: {{ .Release.Name }}')
 const pod = (name: string, app: string): string =>
   `apiVersion: v1\nkind: Pod\nmetadata: {name: ${name}, namespace: town, labels: {app: ${app}}}`;
 
-const root = mkdtempSync(join(tmpdir(), 'hidden-'));
-for (const [name, text] of Object.entries({
+const root = tempFolder({
   'my chart/Chart.yaml': 'name: oven',
   'my chart/templates/oven.yaml': TEMPLATED,
   'team/.etcd-list.yaml': 'charts: {oven: {values: [my prod.yaml], release: hot, namespace: town}}',
@@ -49,12 +48,6 @@ spec: {podSelector: {matchLabels: {app: bakerry}}}`,
   'added/z/kustomization.yaml': 'resources: [pod.yaml]\nlabels: [{pairs: {app: bakerry}}]',
   'case/kustomization.yaml': 'patches: [{path: Oven.yaml}]',
   'case/oven.yaml': workload('{}'),
-})) {
-  mkdirSync(dirname(join(root, name)), { recursive: true });
-  writeFileSync(join(root, name), text);
-}
-afterAll(() => {
-  rmSync(root, { recursive: true });
 });
 
 describe('lint', () => {

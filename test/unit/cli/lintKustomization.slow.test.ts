@@ -1,7 +1,8 @@
 /** `lint` reads a kustomization as Kustomize does, and advises a build only where one may show more. */
 import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, write } from '../../support/overlayTrees';
+import { codes, lint, withOverlay } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 const workload = (kind: string, label = 'bakery', pod = ''): string => `apiVersion: apps/v1
 kind: ${kind}
@@ -86,14 +87,14 @@ describe('commonLabels', () => {
       'lint',
       '--severity',
       'hint',
-      write({ Kustomization: TEXT }),
+      tempFolder({ Kustomization: TEXT }),
     ]);
     expect(stdout).toMatch(/hint: .*\[common-labels\]/);
   });
 
   it.each(['deprecated', 'common-labels'])('is ignored as %s', async (code) => {
     const lintWith = async (text: string, ...flags: string[]): Promise<string> =>
-      (await runCommand(['lint', ...flags, write({ Kustomization: text })])).stderr;
+      (await runCommand(['lint', ...flags, tempFolder({ Kustomization: text })])).stderr;
     const quiet = '1 file, 0 selectors: 0 errors, 0 warnings\n';
     expect(await lintWith(TEXT, '--ignore', code)).toBe(quiet);
     expect(await lintWith(`# etcd-list-ignore ${code}\n${TEXT}`)).toBe(quiet);

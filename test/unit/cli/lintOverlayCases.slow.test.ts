@@ -8,7 +8,8 @@ import {
   RESET_PEER,
   service,
 } from '../../support/overlayCases';
-import { codes, lint, withOverlay, write } from '../../support/overlayTrees';
+import { codes, lint, withOverlay } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 it.each(BUILD_CASES)('checks and counts %s', async (_, files, expected, count) => {
   const { findings, selectors } = await lint(files);
@@ -46,14 +47,14 @@ it.each([
   ['generators: [oven.yaml]', ''],
   ["components: ['https://example.com/oven']", ''],
 ])('names the build that may have the Pods of a Service: %s', async (overlay, flags) => {
-  const root = write(withOverlay(service('selector: {app: oven}'), overlay));
+  const root = tempFolder(withOverlay(service('selector: {app: oven}'), overlay));
   const { stdout, stderr } = await runCommand(['lint', '--verbose', root]);
   expect(stdout + stderr).toContain('not checked, since an overlay');
   expect(stdout + stderr).toContain(`kubectl kustomize ${flags}`);
 });
 
 it('says that nothing matches if it has read the whole build', async () => {
-  const root = write(withOverlay(service('selector: {app: oven}'), ADD_HEAT));
+  const root = tempFolder(withOverlay(service('selector: {app: oven}'), ADD_HEAT));
   const { stdout, stderr } = await runCommand(['lint', '--verbose', root]);
   expect(stdout + stderr).toContain('nothing here matches');
 });

@@ -9,11 +9,12 @@ import { offeredLabels } from '#selectors/language/across/offeredLabels';
 import { openDocument } from '#selectors/language/openDocument';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { runCommand } from '../../cli/inProcess';
-import { codes, lint, withOverlay, write, type Files } from '../../support/overlayTrees';
+import { codes, lint, withOverlay, type Files } from '../../support/overlayTrees';
+import { tempFolder } from '../../support/tempFolder';
 
 /** Opens one of the files in a workspace of all of them. */
 function inEditor(files: Files, name: string) {
-  const root = write(files);
+  const root = tempFolder(files);
   const open = (at: string) =>
     openDocument({
       uri: pathToFileURL(join(root, at)).href,
@@ -100,7 +101,7 @@ describe('an invalid operator in a base', () => {
   );
 
   it('is a warning that --ignore operator silences', async () => {
-    const root = write(withOverlay(BASE, 'transformers: [t.yaml]'));
+    const root = tempFolder(withOverlay(BASE, 'transformers: [t.yaml]'));
     const { stdout, stderr } = await runCommand([
       'lint',
       '--ignore',

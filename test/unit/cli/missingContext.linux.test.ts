@@ -1,17 +1,14 @@
 /** `--context` if the kubeconfig or the context is missing. The machine's own kubectl is never on PATH. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { event } from '../diagnosis/audit/log/support';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const home = mkdtempSync(join(tmpdir(), 'etcd-list-no-context-'));
-afterAll(() => {
-  rmSync(home, { recursive: true });
-});
+const home = tempFolder();
 
 function write(name: string, content: string): string {
   writeFileSync(join(home, name), content, { mode: 0o755 });

@@ -1,9 +1,8 @@
 /** `overview` and `metrics --context`, on API servers behind a load balancer. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { StoppedError } from '#cli/exit';
 import { rowOutput } from '#cli/outputStreams';
@@ -16,11 +15,9 @@ import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer'
 import { readyzText } from '../../support/readyzText';
 import { requestDump } from '../../support/requestDump';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-overview-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 interface Cluster {
   /** The start time of the server that answers the nth connection with a scrape. */

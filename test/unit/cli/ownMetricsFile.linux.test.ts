@@ -1,12 +1,12 @@
 /** How `--metrics` replaces its file. */
 import * as fs from 'node:fs';
 import { open } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { withMetricsFile } from '#cli/ownMetricsFile';
 import { replaceFile } from '#cli/replaceFile';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { tempFolder } from '../../support/tempFolder';
 
 const old = fs.readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 const metrics = createStoreMetrics();
@@ -19,11 +19,8 @@ const writeTo = (path: string): Promise<void> =>
   withMetricsFile(path, metrics, () => Promise.resolve());
 
 beforeEach(() => {
-  folder = fs.mkdtempSync(join(tmpdir(), 'etcd-list-metrics-'));
+  folder = tempFolder();
   fs.writeFileSync(at('own'), old);
-});
-afterEach(() => {
-  fs.rmSync(folder, { recursive: true });
 });
 
 it('keeps the mode and a symbolic link, and leaves no other file', async () => {

@@ -1,17 +1,16 @@
 /** `--metrics` loses no file of the user. */
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { withMetricsFile } from '#cli/ownMetricsFile';
 import { createStoreMetrics } from '#engine/ownMetrics/storeMetrics';
+import { tempFolder } from '../../support/tempFolder';
 
 const own = fs.readFileSync('test/compat/samples/own-metrics.txt', 'utf8');
 const metrics = createStoreMetrics();
 
 function fileWith(text: string) {
-  const folder = fs.mkdtempSync(join(tmpdir(), 'etcd-list-metrics-'));
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const path = join(folder, 'metrics.txt');
   fs.writeFileSync(path, text);
   return { folder, path, read: () => fs.readFileSync(path, 'utf8') };

@@ -1,8 +1,7 @@
 /** Lists through a proxy that refuses metadata, adds warnings, or sends odd tokens. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import type { McpPlan } from '#cli/args/plan';
 import { ToolCall } from '#cli/mcp/toolCall';
@@ -11,6 +10,7 @@ import { runCommand } from '../../cli/inProcess';
 import { listOnAnySource, useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 interface Proxy {
   /** The status of a list of Pods, by its form and page. */
@@ -31,10 +31,7 @@ async function startProxy({ status = () => 200, token = 'next' }: Proxy = {}) {
     response.writeHead(status(form, isLater), { Warning: '299 - "v1 Pod is old"' });
     response.end(JSON.stringify({ apiVersion: 'v1', kind: 'PodList', metadata, items }));
   });
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-proxy-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const kubeconfig = join(folder, 'config');
   writeFileSync(kubeconfig, kubeconfigText({ server: url }));
   const run = (line: string) => runCommand([...line.split(' '), `--kubeconfig=${kubeconfig}`]);

@@ -1,17 +1,13 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { readText, UnreadableFileError } from '#cli/readText';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 it('waits for the writer of a named pipe', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'read-text-'));
-  onTestFinished(() => {
-    rmSync(dir, { recursive: true });
-  });
+  const dir = tempFolder();
   const pipe = join(dir, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const reading = readText(pipe, keptContext().context);

@@ -1,16 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { shellWord } from '#common/shellWord';
 import { listSurprises } from '#engine/notices/listSurprises';
 import { runCommand } from '../../cli/inProcess';
 import { tarOf, zipOf } from '../diagnosis/audit/log/support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'recognize-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = tempFolder();
 
 function save(name: string, content: string | Buffer): string {
   const path = join(folder, name);

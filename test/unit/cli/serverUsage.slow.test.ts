@@ -1,13 +1,13 @@
 /** `usage --metrics` and `usage --context`. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 const NOW_S = 1_800_000_000;
 
@@ -335,10 +335,7 @@ describe('through a context', () => {
         typeof reply === 'string' ? reply : JSON.stringify(reply ?? { kind: 'Status', code: 403 }),
       );
     });
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-usage-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
+    const folder = tempFolder();
     writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
     const result = await run('', '--kubeconfig', join(folder, 'config'));
     return { ...result, folder, lists: requests.filter((each) => each.url?.includes('?')) };

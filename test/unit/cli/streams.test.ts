@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { StoppedError } from '#cli/exit';
 import { messageOutput, rowOutput, type Writable } from '#cli/outputStreams';
 import { askSecret, type SecretInput } from '#cli/prompt';
@@ -57,7 +57,7 @@ describe('standard output', () => {
     const out = rowOutput(stream, new AbortController(), nothing);
     const bytes = Buffer.from('row');
     for (const each of [Buffer.alloc(0), bytes]) void out.writeBytes?.(each);
-    await vi.waitFor(() => expect(stream.written).toEqual([bytes]), { timeout: 60_000 });
+    await expect.poll(() => stream.written).toEqual([bytes]);
   });
 
   it.each(['EPIPE', 'ERR_STREAM_DESTROYED'])('turns %s into a stop', async (code) => {

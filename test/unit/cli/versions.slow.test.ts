@@ -1,9 +1,8 @@
 /** What the reports say about Kubernetes 1.38, and about servers that are newer than we know. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { flagGates } from '#cli/args/gates';
 import { systemClock } from '#common/clock';
@@ -18,11 +17,9 @@ import { range } from '../../support/shards';
 import { shardShare } from '#explain/ways/shards';
 import { describeManifest } from '#engine/sources/describe/describeManifest';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-versions-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 function saved(name: string, text: string): string {
   writeFileSync(join(folder, name), text);

@@ -1,9 +1,8 @@
 /** A JSON Web Token, pasted wherever a continue token can go. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runApp } from '#cli/app';
 import { messageOutput } from '#cli/outputStreams';
 import { hasWebToken, replaceWebTokens, WEB_TOKEN_WARNING } from '#common/webTokens';
@@ -12,6 +11,7 @@ import { pastedToken } from '#selectors/language/continueTokens';
 import { explainToken } from '#selectors/language/explainContinueToken';
 import { emptyToken, reduceToken } from '../../../webview/panel/tokens/tokenState';
 import { keptContext } from './support';
+import { tempFolder } from '../../support/tempFolder';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 const encodedAgain = (text: string): string => Buffer.from(text).toString('base64');
@@ -21,10 +21,7 @@ const signature = 'bWFkZS11cC1zaWduYXR1cmU';
 const jwt = `${header}.${payload}.${signature}`;
 const continueToken = encode({ v: 'meta.k8s.io/v1', rv: 7, start: 'web/"sub":\0' });
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-tokens-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 function expectHidden(output: string): void {
   expect(output).toContain('JSON Web Token');

@@ -1,13 +1,13 @@
 /** Arguments as the shells of Windows pass them on. `test/install/windows.test.ts` runs PowerShell itself. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseArgs, type Parsed } from '#cli/args/parse';
 import { scriptWord, shellWord } from '#common/shellWord';
 import { whyUnreadable } from '#engine/notices/unreadableFile';
 import { runCommand } from '../../cli/inProcess';
+import { tempFolder } from '../../support/tempFolder';
 
 const parse = (line: string): Parsed =>
   parseArgs(line.split(' '), { env: {}, version: '0', width: 100 });
@@ -59,7 +59,7 @@ describe('commas', () => {
 });
 
 describe('wildcards', () => {
-  const box = mkdtempSync(join(tmpdir(), 'etcd-list-wildcards-'));
+  const box = tempFolder();
   const folder = join(box, 'logs [old] (2)');
   mkdirSync(folder);
   const event = (auditID: string): string =>
@@ -80,9 +80,6 @@ describe('wildcards', () => {
     writeFileSync(join(folder, `${name}.log`), `${event(name)}\n`);
     writeFileSync(join(folder, `${name}.etcdlist`), 'list pods -n web -l app=web\n');
   }
-  afterAll(() => {
-    rmSync(box, { recursive: true });
-  });
 
   it.each([
     ['audit', '/*.log', { requests: 2 }],

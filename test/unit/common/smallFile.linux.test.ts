@@ -1,34 +1,21 @@
 /** `readSmallFile` on symbolic links, named pipes, devices and files without a size. */
 import { execFileSync, spawn } from 'node:child_process';
-import {
-  closeSync,
-  mkdtempSync,
-  openSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { closeSync, openSync, symlinkSync, writeFileSync, writeSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { isEncryptedKey } from '#client/connections/keyFile';
 import { MAX_FILE_BYTES, readSmallFile } from '#common/smallFile';
+import { tempFolder } from '../../support/tempFolder';
 
-let dir: string;
+const dir = tempFolder();
 const at = (name: string): string => resolve(dir, name);
 const never = new AbortController().signal;
 
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'small-file-'));
   execFileSync('mkfifo', [at('pipe')]);
   writeFileSync(at('key'), 'ENCRYPTED');
   writeFileSync(at('full'), Buffer.alloc(MAX_FILE_BYTES, 1));
   symlinkSync(at('pipe'), at('linkToPipe'));
-});
-
-afterAll(() => {
-  rmSync(dir, { recursive: true });
 });
 
 describe('readSmallFile', () => {

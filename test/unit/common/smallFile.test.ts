@@ -1,27 +1,22 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { isEncryptedKey } from '#client/connections/keyFile';
 import { MAX_FILE_BYTES, readPieces, readSmallFile } from '#common/smallFile';
+import { tempFolder } from '../../support/tempFolder';
 
-let dir: string;
+const dir = tempFolder();
 const at = (name: string): string => join(dir, name);
 const never = new AbortController().signal;
 
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'small-file-'));
   mkdirSync(at('folder'));
   writeFileSync(at('key'), 'ENCRYPTED');
   writeFileSync(at('empty'), '');
   writeFileSync(at('full'), Buffer.alloc(MAX_FILE_BYTES, 1));
   writeFileSync(at('over'), Buffer.alloc(MAX_FILE_BYTES + 1, 1));
-});
-
-afterAll(() => {
-  rmSync(dir, { recursive: true });
 });
 
 describe('readPieces', () => {

@@ -1,23 +1,19 @@
 /** Runs quoted words in the shell that every system has: cmd.exe on Windows, and sh elsewhere. */
 import { execSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { makeShim } from '#client/terminal/shim';
 import { programWord } from '#common/shellWord';
 import { hostileWords, ordinaryWords } from '../../support/shellWords';
+import { tempFolder } from '../../support/tempFolder';
 
 const shell = process.platform === 'win32' ? 'cmd' : 'posix';
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-system-shell-'));
+const folder = tempFolder();
 const main = join(folder, 'main.js');
 const shim = makeShim(process.platform, process.execPath, main);
 writeFileSync(main, 'console.log(JSON.stringify(process.argv.slice(2)))');
 writeFileSync(join(folder, shim.fileName), shim.content, { mode: 0o755 });
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
 
 describe.each([
   ['a program', [process.execPath, main]],

@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import explainedReports from '../../corpus/explained.json';
 import { judge, type Explained } from '../../corpus/explained';
 import { lintModule } from '../../corpus/lintModule';
@@ -9,15 +8,12 @@ import { yamlFilesOf } from '../../corpus/moduleFiles';
 import leftOut from '../../corpus/leftOut.json';
 import { pinnedModules } from '../../corpus/modules.mjs';
 import { isLeftOut, missingPlaces } from '../../corpus/schemas';
+import { tempFolder } from '../../support/tempFolder';
 
 let folder = '';
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'corpus-'));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  folder = tempFolder();
 });
 
 const WRONG = 'apiVersion: v1\nkind: Pod\nmetadata:\n  labels: {a: b c}\n';

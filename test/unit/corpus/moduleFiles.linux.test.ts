@@ -1,14 +1,11 @@
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { yamlFilesOf } from '../../corpus/moduleFiles';
+import { tempFolder } from '../../support/tempFolder';
 
 it('lists the files of a module without following links', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'corpus-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   writeFileSync(join(folder, 'b.yaml'), '');
   symlinkSync(join(folder, 'b.yaml'), join(folder, 'link.yaml'));
   symlinkSync(folder, join(folder, 'round'));

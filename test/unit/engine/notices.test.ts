@@ -1,13 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { thirdPartyNotices } from '../../../generate/notices.mjs';
+import { tempFolder } from '../../support/tempFolder';
 
-const root = mkdtempSync(join(tmpdir(), 'etcd-list-notices-'));
-afterAll(() => {
-  rmSync(root, { recursive: true });
-});
+const root = tempFolder();
 
 /** Installs a package, and returns the path of a source file in it. */
 function install(path: string, manifest: object, files: Record<string, string> = {}): string {

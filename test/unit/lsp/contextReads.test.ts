@@ -147,7 +147,9 @@ describe('a sample', () => {
   it("is not taken for a custom resource's field, but the resource is looked up", async () => {
     const { look, complete, lists, requests } = await connect(many('Book', 1, 'example.com/v1'));
     await look('kubectl get books --field-selector spec.color=red');
-    await waitFor(() => requests.find(({ url }) => url === '/apis/example.com/v1'));
+    await expect
+      .poll(() => requests.find(({ url }) => url === '/apis/example.com/v1'))
+      .toBeTruthy();
     await complete('books.example.com', 'fieldSelector', 'spec.color=');
     expect(lists).toEqual([]);
   });

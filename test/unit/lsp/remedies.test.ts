@@ -1,17 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { list, refusalOf, useServer } from '../../lsp/client';
+import { tempFolder } from '../../support/tempFolder';
 
 const server = useServer();
 
 it('advises no setting of an etcd connection for a snapshot', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
-  server.after(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const path = join(folder, 'small.db');
   const packed = readFileSync(join(import.meta.dirname, '../engine/sources/snapshot/small.db.gz'));
   // Only a snapshot without any known root gets the general advice.

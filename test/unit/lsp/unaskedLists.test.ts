@@ -1,8 +1,7 @@
 /** The lists that a report or a guard must not send to an API server by itself. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { NOT_COUNTED } from '#protocol/usage';
@@ -11,12 +10,12 @@ import { callTool } from '../../fault/sweep/command';
 import { auditPage, SELECTOR_LOG } from '../../fault/sweep/editorJobs';
 import { useServer } from '../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../support/fakeApiServer';
+import { tempFolder } from '../../support/tempFolder';
 
 const server = useServer();
 
 function tempFile(text: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'unasked-lists-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'file'), text);
   return join(folder, 'file');
 }

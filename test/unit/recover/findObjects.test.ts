@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
@@ -14,6 +13,7 @@ import { encodeEnvelope, encodeObjectMeta } from '../../support/encode';
 import { overriding } from '../../support/readerOverride';
 import { stagedCluster, states, testRecoveryStates } from '../../support/recoveryStates';
 import { damagedShop } from '../../support/shopSnapshot';
+import { tempFolder } from '../../support/tempFolder';
 
 async function startEtcd() {
   const etcd = await startDemoEtcd();
@@ -139,8 +139,7 @@ it.each([
 });
 
 it('reports a damaged snapshot, and its time', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-recover-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = tempFolder();
   const path = join(folder, 'damaged.db');
   writeFileSync(path, damagedShop());
   const { signal } = new AbortController();

@@ -10,7 +10,6 @@ import type { ClientList, ServeOptions } from '#serve/model';
 import { startServer } from '#serve/startServer';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { etcdSource } from '#engine/sources/etcdSource';
-import { eventually } from '../../support/eventually';
 import { openEtcd } from '../../support/followedList';
 import { overriding } from '../../support/readerOverride';
 
@@ -103,7 +102,7 @@ export async function serve(options: Partial<ServeOptions> = {}) {
       .on('line', (line) => events.push(JSON.parse(line) as never))
       .on('error', () => undefined);
     const shows = (...types: string[]) =>
-      eventually(() => expect(events.map(({ type }) => type)).toEqual(types));
+      expect.poll(() => events.map(({ type }) => type)).toEqual(types);
     return { events, shows, leave: () => input.destroy() };
   };
   return { etcd, server, gate, put, putMap, lists, warnings, open, get, watch };

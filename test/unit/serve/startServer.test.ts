@@ -2,7 +2,6 @@ import { text as readText } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '#common/bytes';
 import * as limits from '#serve/limits';
-import { eventually } from '../../support/eventually';
 import { storedPods } from '../../support/storedPods';
 import { METADATA, names, secret, serve, TABLE } from './smallServer';
 
@@ -170,11 +169,11 @@ describe('gets and lists', () => {
     const left = Promise.allSettled(
       Array.from({ length: limits.MAX_LISTS + 2 }, () => get(MAPS, {}, { signal: leave.signal })),
     );
-    await eventually(() => expect(gate.signals).toHaveLength(limits.MAX_LISTS));
+    await expect.poll(() => gate.signals).toHaveLength(limits.MAX_LISTS);
     await get('/api');
     leave.abort();
     await left;
-    await eventually(() => expect(gate.signals.every(({ aborted }) => aborted)).toBe(true));
+    await expect.poll(() => gate.signals.every(({ aborted }) => aborted)).toBe(true);
     expect(gate.signals).toHaveLength(limits.MAX_LISTS);
     release();
     expect((await get(MAPS)).code).toBe(200);
@@ -270,7 +269,7 @@ describe('watches', () => {
       metadata: { resourceVersion: '5', annotations: { 'k8s.io/initial-events-end': 'true' } },
     });
     leave();
-    await eventually(() => expect(etcd.watches()).toEqual([]));
+    await expect.poll(() => etcd.watches()).toEqual([]);
   });
 
   it('sends only changes with sendInitialEvents=false, and the columns once', async () => {
@@ -299,7 +298,7 @@ describe('watches', () => {
     const { watch, etcd } = await serve();
     const start = () => watch(`${MAPS}?watch=1&resourceVersion=5`);
     const running = await start();
-    await eventually(() => expect(etcd.watches()).toHaveLength(1));
+    await expect.poll(() => etcd.watches()).toHaveLength(1);
     await etcd.stop();
     for (const { events, shows } of [running, await start()]) {
       await shows('ERROR');
@@ -313,7 +312,7 @@ describe('watches', () => {
     const running = await Promise.all(Array.from({ length: limits.MAX_WATCHES }, start));
     expect((await start()).statusCode).toBe(429);
     running[0]?.destroy();
-    await eventually(async () => expect((await start()).statusCode).toBe(200));
+    await expect.poll(async () => (await start()).statusCode).toBe(200);
   });
 });
 

@@ -1,12 +1,12 @@
 /** An exported page in Chromium. Any message or request of the page is a fault. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
 import { readPageFiles, savedPageHtml, type PageData, type PageKind } from '#common/savedPage';
 import { root } from './browser';
+import { tempFolder } from '../../support/tempFolder';
 
 export async function openSavedPage(
   browser: Browser,
@@ -14,13 +14,12 @@ export async function openSavedPage(
   data: PageData,
   answer: string,
 ): Promise<{ page: Page; faults: string[] }> {
-  const folder = mkdtempSync(join(tmpdir(), 'saved-page-'));
+  const folder = tempFolder();
   const file = join(folder, 'page.html');
   writeFileSync(file, savedPageHtml(data, answer, await readPageFiles(join(root, 'dist'), kind)));
   const page = await browser.newPage({ locale: 'en-US' });
   onTestFinished(async () => {
     await page.close();
-    rmSync(folder, { recursive: true });
   });
   const faults: string[] = [];
   page.on('pageerror', ({ message }) => faults.push(message));

@@ -6,7 +6,6 @@ import { refused } from '#client/lsp/failure';
 import { FailureError, type Failure } from '#protocol/errors';
 import type { ConnectParams } from '#protocol/model';
 import { defaultSettings, type ConnectionSetting } from '#protocol/settings';
-import { eventually } from '../../../support/eventually';
 import { connected, FakeMemory, FakeServer } from '../support';
 
 const plain = { name: 'dev', endpoints: ['a:1'] };
@@ -178,9 +177,7 @@ describe('Connections', () => {
   it('asks for a password once, and stores it if the user agrees', async () => {
     const { service, ask, sent, kept, remember } = setup(() => connected, ['hunter2']);
     await service.open(etcd('prod'));
-    await eventually(() => {
-      expect([...kept.values()]).toEqual(['hunter2']);
-    });
+    await expect.poll(() => [...kept.values()]).toEqual(['hunter2']);
     await service.open(etcd('prod'));
     expect(ask).toHaveBeenCalledTimes(1);
     expect(remember).toHaveBeenCalledTimes(1);
@@ -220,9 +217,7 @@ describe('Connections', () => {
     }, ['one', 'two']);
     storage.broken = true;
     await service.open(etcd('prod'));
-    await eventually(() => {
-      expect(notRemembered).toHaveBeenCalledTimes(1);
-    });
+    await expect.poll(() => notRemembered).toHaveBeenCalledTimes(1);
     await service.open(etcd('prod'));
     expect(ask).toHaveBeenCalledTimes(2);
     expect(sent().map(({ password }) => password)).toEqual(['one', 'two', 'two']);
@@ -238,16 +233,12 @@ describe('Connections', () => {
       ['first', 'second'],
     );
     await service.open(etcd('prod'));
-    await eventually(() => {
-      expect([...kept.values()]).toEqual(['first']);
-    });
+    await expect.poll(() => [...kept.values()]).toEqual(['first']);
     right = 'second';
     await service.open(etcd('prod'));
     expect(ask.mock.calls.map(([, , again]) => again)).toEqual([false, true]);
     expect(sent().map(({ password }) => password)).toEqual(['first', 'first', 'second']);
-    await eventually(() => {
-      expect([...kept.values()]).toEqual(['second']);
-    });
+    await expect.poll(() => [...kept.values()]).toEqual(['second']);
   });
 
   it('asks for password and passphrase, and repeats only the wrong one', async () => {
@@ -289,9 +280,7 @@ describe('Connections', () => {
     await secrets.remember(withUser, 'password', 'old');
     await service.open(etcd('prod'));
     expect(sent().map(({ password }) => password)).toEqual(['old', 'new']);
-    await eventually(() => {
-      expect([...kept.values()]).toEqual(['new']);
-    });
+    await expect.poll(() => [...kept.values()]).toEqual(['new']);
   });
 
   it('asks for the passphrase of an encrypted key', async () => {
@@ -366,9 +355,9 @@ describe('Connections', () => {
       endpoints.mockResolvedValueOnce('x:1').mockResolvedValueOnce(undefined);
       keepAnyway.mockResolvedValueOnce(keep);
       await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
-      await eventually(() => {
-        expect(connections.slice(3)).toEqual(keep ? [{ name: 'new', endpoints: ['x:1'] }] : []);
-      });
+      await expect
+        .poll(() => connections.slice(3))
+        .toEqual(keep ? [{ name: 'new', endpoints: ['x:1'] }] : []);
     }
     endpoints.mockResolvedValueOnce(undefined);
     await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
@@ -378,9 +367,7 @@ describe('Connections', () => {
     endpoints.mockResolvedValueOnce('x:1').mockResolvedValueOnce(undefined);
     keepAnyway.mockResolvedValueOnce(true);
     await expect(service.add()).rejects.toMatchObject({ failure: { code: 'cancelled' } });
-    await eventually(() => {
-      expect(notKept.mock.calls).toEqual([['Mend settings.json.']]);
-    });
+    await expect.poll(() => notKept.mock.calls).toEqual([['Mend settings.json.']]);
   });
 
   it('renames and removes a connection, and closes it only if it is open', async () => {

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Connections, type ConnectionsSetup } from '#client/connections/connections';
 import { DEMO, recordedSource, sourceIn } from '#client/connections/knownSource';
 import { KubeconfigFiles } from '#client/connections/kubeconfigFiles';
@@ -11,6 +10,7 @@ import { FailureError } from '#protocol/errors';
 import { defaultSettings, type Settings } from '#protocol/settings';
 import { contextSource, type SourceId } from '#protocol/sources';
 import { connected, FakeMemory, FakeServer } from '../support';
+import { tempFolder } from '../../../support/tempFolder';
 
 const etcd = { kind: 'etcd', id: 'prod' } as const;
 const context = { kind: 'context', id: 'prod' } as const;
@@ -226,10 +226,7 @@ describe('kubeconfig contexts', () => {
   });
 
   it('notices a change in any file of KUBECONFIG', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubeconfig-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
+    const folder = tempFolder();
     const files = new KubeconfigFiles({
       KUBECONFIG: [join(folder, 'a'), join(folder, 'b')].join(delimiter),
     });

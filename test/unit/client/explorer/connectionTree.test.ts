@@ -6,7 +6,6 @@ import { Emitter } from '#client/common/emitter';
 import type { StatusFacts } from '#client/status/statusText';
 import type { StoredResource } from '#protocol/explorer';
 import type { ConnectionStatus } from '#protocol/status';
-import { eventually } from '../../../support/eventually';
 import { connected, FakeServer } from '../support';
 
 vi.mock('vscode', () => import('../../../support/vscode/fake'));
@@ -114,9 +113,7 @@ it('expands only the open connection, and once it is shown reads counts, sizes a
   expect(lsp.asked).toEqual([]);
 
   const resource = await first(tree, prod);
-  await eventually(() => {
-    expect(shown).toContain(resource);
-  });
+  await expect.poll(() => shown).toContain(resource);
   expect(tree.getTreeItem(resource)).toMatchObject({
     label: 'pods',
     description: '7 · ~2.0 MB',

@@ -4,7 +4,6 @@ import { ObjectDocuments } from '#client/objects/objectDocuments';
 import { FailureError } from '#protocol/errors';
 import { defaultQuery } from '#protocol/model';
 import { commands, fire, Range, window, workspace } from '../../../support/vscode/fake';
-import { eventually } from '../../../support/eventually';
 import { connected, FakeServer, FakeSource, handle } from '../support';
 
 vi.mock('vscode', () => import('../../../support/vscode/fake'));
@@ -87,9 +86,7 @@ describe('ObjectDocuments', () => {
     });
     const waiting = setup(() => new Promise(() => undefined));
     void waiting.open();
-    await eventually(() => {
-      expect(busy).toEqual(['Opening the stored object…']);
-    });
+    await expect.poll(() => busy).toEqual(['Opening the stored object…']);
     busy.splice(0);
     const refusal = new FailureError({ code: 'etcd', sentence: 'Not reached.' });
     await expect(setup(() => Promise.reject(refusal)).open()).rejects.toThrow('Not reached.');
@@ -127,9 +124,7 @@ describe('ObjectDocuments', () => {
     });
     window.showInformationMessage.mockImplementation((_, action) => Promise.resolve(action));
     await open();
-    await eventually(() => {
-      expect(window.showErrorMessage).toHaveBeenCalledTimes(1);
-    });
+    await expect.poll(() => window.showErrorMessage).toHaveBeenCalledTimes(1);
     expect(asked).toEqual([params, { ...params, reveal: true }]);
     const said = [window.showInformationMessage, window.showErrorMessage].map(
       ({ mock }) => mock.calls[0]?.[0],
@@ -299,12 +294,12 @@ describe('comparing two revisions', () => {
         .match(/are masked/g),
     ).toHaveLength(2);
     choose('Reveal values');
-    await eventually(() => {
-      expect(
+    await expect
+      .poll(() =>
         texts()
           .join('')
           .match(/are revealed/g),
-      ).toHaveLength(2);
-    });
+      )
+      .toHaveLength(2);
   });
 });

@@ -5,7 +5,6 @@ import type { Message } from '#protocol/panelRpc';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import type { HistoryEntry, ListEvent, RequestEntry, ListRow } from '#protocol/model';
 import { FailureError } from '#protocol/errors';
-import { eventually } from '../../../support/eventually';
 import { connected, FakeServer, query, total, type FakeSource, handle } from '../support';
 import { openPage, setup, surroundings, untilCancelled } from './setup';
 
@@ -48,9 +47,7 @@ function cancellable(): { server: FakeServer; cancelled: () => boolean[] } {
 
 /** Waits until `count` requests have reached the server. */
 const reached = (server: FakeServer, count: number) =>
-  eventually(() => {
-    expect(server.asked).toHaveLength(count);
-  });
+  expect.poll(() => server.asked).toHaveLength(count);
 
 const prod = { source: { kind: 'etcd', id: 'prod' }, name: 'prod', detail: 'a:1' };
 
@@ -79,17 +76,15 @@ describe('Bridge', () => {
       columnChoices: {},
     });
     expect(page.told).toEqual([]);
-    await eventually(() => {
-      expect(page.told).toEqual([['inspectToken', { text: 'eyJ2' }]]);
-    });
+    await expect.poll(() => page.told).toEqual([['inspectToken', { text: 'eyJ2' }]]);
     bridge.inspectToken({ text: 'eyJ3' });
     bridge.explainAnew();
-    await eventually(() => {
-      expect(page.told.slice(1)).toEqual([
+    await expect
+      .poll(() => page.told.slice(1))
+      .toEqual([
         ['inspectToken', { text: 'eyJ3' }],
         ['explainAnew', null],
       ]);
-    });
   });
 
   it('sends a query to the page, and reports each end of that list only', async () => {
@@ -105,9 +100,7 @@ describe('Bridge', () => {
     const onEnd = vi.fn();
     bridge.runQuery({ handle, query, follow: true, onEnd });
     bridge.runQuery({ handle, query, follow: false, onEnd });
-    await eventually(() => {
-      expect(named('runQuery').at(-1)).toEqual({ handle, query, follow: false });
-    });
+    await expect.poll(() => named('runQuery').at(-1)).toEqual({ handle, query, follow: false });
     await ask('list', list('a'));
     await ask('list', list('b'));
     await expect(ask('list', list('c'))).rejects.toMatchObject({ data: failure });
@@ -155,9 +148,7 @@ describe('Bridge', () => {
     const { lsp, named } = await setup(new FakeServer({}));
     const soFar = [{ name: 'pods', kind: 'Pod', namespaced: true, stored: true }];
     lsp.resourcesSoFar.fire(soFar);
-    await eventually(() => {
-      expect(named('resourcesSoFar')).toEqual([soFar]);
-    });
+    await expect.poll(() => named('resourcesSoFar')).toEqual([soFar]);
   });
 
   it('forwards requests to the server, and returns failures unchanged', async () => {
@@ -176,9 +167,7 @@ describe('Bridge', () => {
   it('notifies the page when the configured connections change', async () => {
     const { common, bridge, named } = await setup(new FakeServer({}));
     common.connections.noteSettings();
-    await eventually(() => {
-      expect(named('connections')).toEqual([[prod]]);
-    });
+    await expect.poll(() => named('connections')).toEqual([[prod]]);
     bridge.dispose();
     expect(common.connections.changed.size).toBe(0);
   });
@@ -211,9 +200,7 @@ describe('Bridge', () => {
     status.set({ status: connected });
     await ask('list', list('mine'));
     lsp.listEvents.fire([requestEvent('mine', 2)]);
-    await eventually(() => {
-      expect(named('history')).toHaveLength(1);
-    });
+    await expect.poll(() => named('history')).toHaveLength(1);
     expect(named('listEvents')).toMatchObject([
       [{ listId: 'mine', seq: 0 }],
       [{ listId: 'mine', seq: 1 }],
@@ -257,9 +244,7 @@ describe('Bridge', () => {
     ];
     for (const each of unanswered) each.catch(() => undefined);
     await reached(server, 2);
-    await eventually(() => {
-      expect(signals).toHaveLength(1);
-    });
+    await expect.poll(() => signals).toHaveLength(1);
     const sizes = () => [lsp.listEvents, lsp.serverGone, status.changed].map(({ size }) => size);
     expect(sizes()).toEqual([1, 2, 1]);
     bridge.dispose();
@@ -325,9 +310,7 @@ describe('Bridge', () => {
     expect(await page.client.call('ready', null)).toMatchObject({ interrupted: true });
     expect(cancelled()).toEqual([true, true]);
     // The history has the receipt that the page links to.
-    await eventually(() => {
-      expect(history.entries()).toMatchObject([{ failure: { code: 'cancelled' } }]);
-    });
+    await expect.poll(() => history.entries()).toMatchObject([{ failure: { code: 'cancelled' } }]);
     expect(posted.filter((message) => 'id' in message)).toHaveLength(1);
   });
 
@@ -335,9 +318,7 @@ describe('Bridge', () => {
     const { lsp, status, named } = await setup(new FakeServer({}));
     status.set({ status: connected });
     lsp.serverGone.fire({ recovered: false });
-    await eventually(() => {
-      expect(named('serverGone')).toEqual([{ recovered: false }]);
-    });
+    await expect.poll(() => named('serverGone')).toEqual([{ recovered: false }]);
     expect(named('status')).toMatchObject([{ state: 'connected' }, { state: 'disconnected' }]);
     expect(named('trusted')).toEqual([true, true]);
   });
@@ -348,9 +329,9 @@ describe('Bridge', () => {
       throw new Error('Webview is disposed');
     });
     bridge.receive({ jsonrpc: '2.0', id: 1, method: 'ready', params: [null] });
-    await eventually(() => {
-      expect(log).toHaveBeenCalledWith(expect.stringContaining('Webview is disposed'));
-    });
+    await expect
+      .poll(() => log)
+      .toHaveBeenCalledWith(expect.stringContaining('Webview is disposed'));
   });
 });
 

@@ -3,7 +3,6 @@ import type { Uri, WebviewPanel } from 'vscode';
 import { Emitter } from '#client/common/emitter';
 import { ListPanel } from '#client/panel/listPanel';
 import { commands, window } from '../../../support/vscode/fake';
-import { eventually } from '../../../support/eventually';
 import { FakeServer, query, type FakeSource, handle } from '../support';
 import { surroundings, untilCancelled } from './setup';
 
@@ -102,20 +101,14 @@ describe('ListPanel', () => {
     };
     const server = new FakeServer({ 'etcdList/list': answer, 'etcdList/namespaces': answer });
     const { panel, sizes, before } = open(server);
-    await eventually(() => {
-      expect(sizes()).not.toEqual(before);
-    });
+    await expect.poll(() => sizes()).not.toEqual(before);
     expect(panel.listeners).toBe(3);
     panel.ask(0, 'ready', null);
     panel.ask(1, 'list', list);
     panel.ask(2, 'namespaces', null);
-    await eventually(() => {
-      expect(server.asked).toHaveLength(2);
-    });
+    await expect.poll(() => server.asked).toHaveLength(2);
     panel.dispose();
-    await eventually(() => {
-      expect(sizes()).toEqual(before);
-    });
+    await expect.poll(() => sizes()).toEqual(before);
     expect(tokens.map((token) => token.isCancellationRequested)).toEqual([true, true]);
     expect(panel.listeners).toBe(0);
     expect(sizes()).toEqual(before);
@@ -137,32 +130,24 @@ describe('ListPanel', () => {
     const { panel } = open(new FakeServer({}));
     panel.ask(0, 'ready', null);
     panel.ask(1, 'confirmUnlimited', { text: '?' });
-    await eventually(() => {
-      expect(panel.posted).toHaveLength(2);
-    });
+    await expect.poll(() => panel.posted).toHaveLength(2);
     expect(panel.reveal.mock.calls).toEqual([[undefined, false]]);
     panel.active = false;
     panel.ask(2, 'confirmUnlimited', { text: '?' });
-    await eventually(() => {
-      expect(panel.posted).toHaveLength(3);
-    });
+    await expect.poll(() => panel.posted).toHaveLength(3);
     expect(panel.reveal).toHaveBeenCalledOnce();
   });
 
   it('tells the page when it comes back into view, but not when only the focus moves', async () => {
     const { panel } = open(new FakeServer({}));
     panel.ask(0, 'ready', null);
-    await eventually(() => {
-      expect(panel.posted).toHaveLength(1);
-    });
+    await expect.poll(() => panel.posted).toHaveLength(1);
     for (const visible of [true, false, true, true]) {
       panel.visible = visible;
       panel.viewState.fire(undefined);
     }
     panel.ask(1, 'confirmUnlimited', { text: '?' });
-    await eventually(() => {
-      expect(panel.posted.at(-1)).toMatchObject({ id: 1 });
-    });
+    await expect.poll(() => panel.posted.at(-1)).toMatchObject({ id: 1 });
     expect(panel.posted).toMatchObject([{ id: 0 }, { method: 'shown' }, { id: 1 }]);
   });
 
@@ -177,13 +162,13 @@ describe('ListPanel', () => {
     expect(places).toEqual([-1, { viewColumn: -2, preserveFocus: true }]);
     const [, anew] = panels;
     anew?.ask(0, 'ready', null);
-    await eventually(() => {
-      expect(anew?.posted).toContainEqual({
+    await expect
+      .poll(() => anew?.posted)
+      .toContainEqual({
         jsonrpc: '2.0',
         method: 'runQuery',
         params: { handle, query, follow: false },
       });
-    });
   });
 
   it('moves to the side if it would cover the query file, and is no preview tab there', async () => {
@@ -198,9 +183,7 @@ describe('ListPanel', () => {
     expect(steps).toEqual([]);
     panel.active = true;
     panel.viewState.fire(undefined);
-    await eventually(() => {
-      expect(steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
-    });
+    await expect.poll(() => steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
     window.activeTextEditor = { viewColumn: 2 };
     listPanel.runQuery(given);
     expect(panel.reveal.mock.calls).toEqual([[-2], [undefined, true]]);
@@ -209,17 +192,13 @@ describe('ListPanel', () => {
   it('runs a query, which may ask for a password, only after the focus has returned', async () => {
     const { listPanel, panel } = open(new FakeServer({}));
     panel.ask(0, 'ready', null);
-    await eventually(() => {
-      expect(panel.posted).toHaveLength(1);
-    });
+    await expect.poll(() => panel.posted).toHaveLength(1);
     window.activeTextEditor = { viewColumn: 1 };
     listPanel.runQuery({ handle, query, follow: false, onEnd: () => undefined });
     await vi.advanceTimersByTimeAsync(1000);
     expect(panel.posted).toHaveLength(1);
     panel.viewState.fire(undefined);
-    await eventually(() => {
-      expect(panel.posted.at(-1)).toMatchObject({ method: 'runQuery' });
-    });
+    await expect.poll(() => panel.posted.at(-1)).toMatchObject({ method: 'runQuery' });
     expect(steps).toEqual(['workbench.action.keepEditor', 'editor 1']);
   });
 

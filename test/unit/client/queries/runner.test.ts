@@ -12,7 +12,6 @@ import type { SourceId } from '#protocol/sources';
 import type { ConnectionStatus } from '#protocol/status';
 import type { ListEvent, ListParams } from '#protocol/model';
 import { FailureError } from '#protocol/errors';
-import { eventually } from '../../../support/eventually';
 import { untilCancelled } from '../panel/setup';
 import { connected, FakeSource, query, total } from '../support';
 import { done, fileOf, ListingServer, request, row, uri } from './support';
@@ -272,9 +271,7 @@ describe('a query with results beside', () => {
       const { runner, server, bar, runs, marks, pages } = started;
       const file = fileOf(request());
       const first = runner.beside({ file, index: 0 });
-      await eventually(() => {
-        expect(server.lists).toHaveLength(1);
-      });
+      await expect.poll(() => server.lists).toHaveLength(1);
       if (stop === 'bar') bar.cancel();
       if (stop === 'dispose') runner.dispose();
       const newer = stop === 'newer' ? runner.beside({ file, index: 0 }) : undefined;

@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { SettingsReader } from '#client/settings/settings';
 import { window, workspace } from '../../../support/vscode/fake';
-import { eventually } from '../../../support/eventually';
 
 vi.mock('vscode', () => import('../../../support/vscode/fake'));
 
@@ -36,9 +35,7 @@ it('shows the first invalid setting and logs all of them, once', async () => {
   expect(window.showWarningMessage.mock.calls).toEqual([
     [expect.stringContaining('(2 more in the log'), 'Open setting', 'Show log'],
   ]);
-  await eventually(() => {
-    expect(log.show).toHaveBeenCalledTimes(1);
-  });
+  await expect.poll(() => log.show).toHaveBeenCalledTimes(1);
 });
 
 it('warns again when a later error changes and the first stays the same', () => {

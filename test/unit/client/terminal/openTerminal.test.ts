@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { ExtensionContext } from 'vscode';
 import { openTerminal } from '#client/terminal/openTerminal';
 import { env as vscodeEnv, window } from '../../../support/vscode/fake';
 import { connected, FakeServer } from '../support';
+import { tempFolder } from '../../../support/tempFolder';
 
 const sendText = vi.fn();
 
@@ -21,10 +21,7 @@ async function opened(
   extension = '',
   status = connected,
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-terminal-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder({}, 'etcd-list-terminal-');
   const context = {
     globalStorageUri: { fsPath: folder },
     asAbsolutePath: (path: string) => extension + path,

@@ -1,15 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { makeShim } from '#client/terminal/shim';
+import { tempFolder } from '../../../support/tempFolder';
 
 it('runs the program with its arguments untouched', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'etcd-list-shim-'));
-  onTestFinished(() => {
-    rmSync(dir, { recursive: true });
-  });
+  const dir = tempFolder();
   const odd = join(dir, `it's "odd" $HOME\``);
   mkdirSync(odd);
   const node = join(odd, 'node');

@@ -1,20 +1,19 @@
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { cacheFile, CompileCache } from '#common/launch/compileCache';
+import { tempFolder } from '../../../support/tempFolder';
 
 let home: string;
 let file: string;
 
 beforeEach(() => {
-  home = fs.mkdtempSync(join(tmpdir(), 'compile-cache-'));
+  home = tempFolder();
   file = join(home, '.cache', 'etcd-list', 'get');
 });
 afterEach(() => {
   delete process.versions['electron'];
   vi.restoreAllMocks();
-  fs.rmSync(home, { recursive: true });
 });
 
 /** One run of a program. Returns which of its scripts came from the cache. */

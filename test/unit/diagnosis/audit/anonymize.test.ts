@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Anonymizer } from '#diagnosis/audit/anonymize';
 import { runApp } from '#cli/app';
 import { keptContext } from '../../cli/support';
+import { tempFolder } from '../../../support/tempFolder';
 
 describe('Anonymizer', () => {
   it.each([
@@ -75,10 +75,7 @@ describe('Anonymizer', () => {
 });
 
 describe('audit --anonymize', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-acme-'));
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder({}, 'etcd-list-acme-');
   const events = [
     '/api/v1/namespaces/acme/events?fieldSelector=involvedObject.namespace%3Dacme',
     '/api/v1/namespaces/acme/secrets/acme',

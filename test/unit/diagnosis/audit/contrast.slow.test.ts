@@ -1,8 +1,7 @@
 /** What sets the suffering requests apart from the others, and the titles that follow from it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
 import { KeptRequests } from '#diagnosis/audit/count/keptRequests';
 import { TallyRow } from '#diagnosis/audit/count/row';
@@ -12,6 +11,7 @@ import { reasonOfAnswer, reasonOfStep } from '#diagnosis/reasons/findReason';
 import { runCommand } from '../../../cli/inProcess';
 import { line, read } from './log/support';
 import { atRest, auditHabits, START, traffic, type Habit } from './traffic';
+import { tempFolder } from '../../../support/tempFolder';
 
 const END = 300;
 const [FROM, TO] = [120, 180];
@@ -212,10 +212,7 @@ describe('slow requests', () => {
   });
 
   it('are those of one API server if each has its own log', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'contrast-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
+    const folder = tempFolder();
     const files = [4, slow].map((ms, i) => {
       const lines = cluster(undefined, ms)
         .flatMap(traffic)

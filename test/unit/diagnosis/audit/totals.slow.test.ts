@@ -1,19 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
 import { countingQuery } from '#diagnosis/audit/query/countingQuery';
 import { encodeSource, TOTALS_COLUMNS } from '#diagnosis/audit/query/totals';
 import { runCommand } from '../../../cli/inProcess';
+import { tempFolder } from '../../../support/tempFolder';
 
 type Row = Record<string, string | number>;
 
 const START = Date.UTC(2026, 2, 4);
-const folder = mkdtempSync(join(tmpdir(), 'totals-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 /** A day whose load wavers, with `change` from 02:10 to 02:12. */
 const day = (change: Row = {}, source = encodeSource('insights')): Row[] =>

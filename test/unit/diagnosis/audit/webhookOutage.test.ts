@@ -1,10 +1,10 @@
 /** The API server's own log has a webhook's error in one line, and the request's status in another. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { AuditReport } from '#protocol/audit';
 import { runCommand } from '../../../cli/inProcess';
+import { tempFolder } from '../../../support/tempFolder';
 
 const WEBHOOK = 'defaults.example.com';
 
@@ -18,10 +18,7 @@ async function auditOutage(policy: string, verb: string): Promise<AuditReport> {
     const error = `W${header} dispatcher.go:225] Failed calling webhook, failing ${policy} ${WEBHOOK}: failed calling webhook "${WEBHOOK}": connection refused`;
     return isDown ? `${error}\n${request}` : request;
   });
-  const folder = mkdtempSync(join(tmpdir(), 'outage-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const file = join(folder, 'apiserver.log');
   writeFileSync(file, lines.join('\n'));
   return JSON.parse((await runCommand(['audit', file, '-o', 'json'])).stdout) as AuditReport;

@@ -1,21 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { DescFile } from '@bufbuild/protobuf';
 import { build } from 'esbuild';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { decodedDescriptors } from '../../../../server/engine/etcd/rpc/descriptorPlugin.mjs';
 import { file_rpc } from '#engine/etcd/rpc/generated/rpc_pb';
+import { tempFolder } from '../../../support/tempFolder';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const generated = 'server/engine/etcd/rpc/generated';
 const require = createRequire(import.meta.url);
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-generated-'));
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 /** Omits links to other descriptors, and the JSON names, which we do not use. */
 const fieldsOf = (file: DescFile): object[] =>

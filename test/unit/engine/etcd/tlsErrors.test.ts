@@ -1,10 +1,9 @@
 /** TLS with the libraries of Node.js and of Electron. Only OpenSSL runs here; BoringSSL's texts are recorded. */
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import tls from 'node:tls';
@@ -21,6 +20,7 @@ import { examineConnection } from '#engine/sources/doctor/examineConnection';
 import type { DiagnosedConnection } from '#engine/sources/doctor/model';
 import { kubeconfigText, listen } from '../../../support/fakeApiServer';
 import { issueCertificate } from '../../../support/x509';
+import { tempFolder } from '../../../support/tempFolder';
 
 afterEach(() => {
   delete process.versions['electron'];
@@ -58,7 +58,7 @@ async function diagnose(endpoint: string, usesTls = true): Promise<string> {
 
 /** The reply or the error of a context, without kubectl. */
 function readContext(address: string): Promise<string> {
-  const home = mkdtempSync(join(tmpdir(), 'etcd-list-tls-'));
+  const home = tempFolder();
   const cluster = { server: `https://${address}`, 'insecure-skip-tls-verify': true };
   writeFileSync(join(home, 'config'), kubeconfigText(cluster));
   const limit = { value: 60_000, text: '', advice: '' };
@@ -73,7 +73,6 @@ function readContext(address: string): Promise<string> {
   });
   onTestFinished(() => {
     client.close();
-    rmSync(home, { recursive: true });
   });
   return text(client.get('/api', {})).catch(String);
 }

@@ -6,7 +6,6 @@ import { connect, type ConnectionConfig } from '#engine/etcd/connect';
 import type { EtcdReader, WatchBatch } from '#engine/etcd/interfaces';
 import type * as m from '#engine/etcd/rpc/messages';
 import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
-import { waitFor } from '../../../support/waitFor';
 import {
   etcdRefusals,
   startFakeEtcd,
@@ -105,7 +104,7 @@ describe('watch', () => {
     expect(batch!.revision).toBe(10n);
     expect(batch!.events.map(({ type }) => type)).toEqual(['put', 'delete']);
     expect(batch!.events.map(({ prevKv }) => prevKv !== undefined)).toEqual([false, true]);
-    await waitFor(() => server.seen[0]!.cancelled);
+    await expect.poll(() => server.seen[0]!.cancelled).toBeTruthy();
   });
 
   it('yields the fragments of a response that the server split', async () => {
@@ -128,7 +127,7 @@ describe('watch', () => {
     const { endpoint } = server;
     expect(await stream.opened).toEqual({ revision: 9n, clusterId: 0n, endpoint });
     stream.cancel();
-    await waitFor(() => server.seen[0]!.cancelled);
+    await expect.poll(() => server.seen[0]!.cancelled).toBeTruthy();
   });
 
   it('rejects a message over the byte budget', async () => {
@@ -171,21 +170,21 @@ describe('watch', () => {
     const { server, reader } = await setUp(acknowledging(() => undefined));
     const waiting = reader.watch(request);
     const done = take(waiting, 1);
-    await waitFor(() => server.seen.length === 1);
+    await expect.poll(() => server.seen.length).toBe(1);
     waiting.cancel();
     expect(await done).toEqual([]);
     const early = reader.watch(request);
     early.cancel();
     early.cancel();
     expect(await take(early, 1)).toEqual([]);
-    await waitFor(() => server.seen.every(({ cancelled }) => cancelled));
+    await expect.poll(() => server.seen.every(({ cancelled }) => cancelled)).toBeTruthy();
   });
 
   it("fails with the caller's abort and leaves no listener on its signal", async () => {
     const { server, reader } = await setUp(acknowledging(() => undefined));
     const stop = new AbortController();
     const done = take(reader.watch(request, { signal: stop.signal }), 1);
-    await waitFor(() => server.seen.length === 1);
+    await expect.poll(() => server.seen.length).toBe(1);
     stop.abort();
     await expect(done).rejects.toMatchObject({ code: 'cancelled' });
     const other = new AbortController();
@@ -194,7 +193,7 @@ describe('watch', () => {
       stream.cancel();
       await take(stream, 1);
     }
-    await waitFor(() => getEventListeners(other.signal, 'abort').length === 0);
+    await expect.poll(() => getEventListeners(other.signal, 'abort').length).toBe(0);
   });
 
   it.each([

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { follow, openEtcd, openForTest } from '../../../support/followedList';
-import { eventually } from '../../../support/eventually';
 import { object } from '../../../support/kubeObjects';
 import { startSavedDemo } from '../../../support/savedDemo';
 
@@ -20,10 +19,10 @@ it('follows a selector, and one object by its name', async () => {
   const named = await follow(source, { namespace: 'shop', name: 'a' });
   for (const app of ['db', 'web', 'web', 'db']) put(keyOf('ab'), configMap('ab', app));
   remove(keyOf('a'));
-  await eventually(() => {
-    expect(selected.events()).toEqual(['ADDED ab', 'MODIFIED ab', 'DELETED ab', 'DELETED a']);
-    expect(named.events()).toEqual(['DELETED a']);
-  });
+  await expect
+    .poll(() => selected.events())
+    .toEqual(['ADDED ab', 'MODIFIED ab', 'DELETED ab', 'DELETED a']);
+  await expect.poll(() => named.events()).toEqual(['DELETED a']);
   expect(selected.cost).toMatchObject({ read: 5, matched: 4 });
 });
 
@@ -33,10 +32,8 @@ it('ends at an unreadable object, or counts it as absent if asked to skip it', a
   const skipping = await follow(source, { skipUnreadable: true });
   put(keyOf('a'), 'k8s\0broken');
   put(keyOf('a'), configMap('a'));
-  await eventually(() => {
-    expect(strict.error).toMatchObject({ code: 'undecodable' });
-    expect(skipping.events()).toEqual(['DELETED a', 'ADDED a']);
-  });
+  await expect.poll(() => strict.error).toMatchObject({ code: 'undecodable' });
+  await expect.poll(() => skipping.events()).toEqual(['DELETED a', 'ADDED a']);
   expect(skipping.skipped).toEqual([keyOf('a')]);
 });
 
@@ -45,9 +42,9 @@ it('lists again if its revision is compacted', async () => {
   put(keyOf('b'), configMap('b'));
   compact(put(keyOf('c'), configMap('c')));
   const seen = await follow(source, {}, { revision: 2n });
-  await eventually(() =>
-    expect(seen.kinds().slice(-4)).toEqual(['expired', 'listing', 'listed', 'watching']),
-  );
+  await expect
+    .poll(() => seen.kinds().slice(-4))
+    .toEqual(['expired', 'listing', 'listed', 'watching']);
   await seen.equalsFreshList();
 });
 
@@ -61,6 +58,6 @@ it('stays quiet on a snapshot', async () => {
     signal: new AbortController().signal,
   });
   const seen = await follow(source, {}, { revision: 0n });
-  await eventually(() => expect(seen.kinds()).toEqual(['listing', 'listed', 'watching']));
+  await expect.poll(() => seen.kinds()).toEqual(['listing', 'listed', 'watching']);
   await seen.equalsFreshList();
 });

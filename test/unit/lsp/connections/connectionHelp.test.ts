@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
@@ -8,6 +7,7 @@ import type { ImportParams } from '#protocol/connections';
 import { makeCertificates } from '../../../support/certificates';
 import { deadEndpoint } from '../../../support/ports';
 import { refusalOf, useServer } from '../../../lsp/client';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
 
@@ -35,8 +35,7 @@ it('imports an etcdctl command and diagnoses its etcd', async () => {
 });
 
 it('imports a manifest with an unset variable, and adds a note', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'etcd-list-import-'));
-  server.after(() => rm(folder, { recursive: true }));
+  const folder = tempFolder();
   const path = join(folder, 'pod.yaml');
   await writeFile(path, 'spec: { containers: [args: ["--etcd-servers=http://$(HOST):2379"]] }');
   const client = await server.start();

@@ -1,12 +1,12 @@
 /** The status of an open context, against a scripted API server. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { decodeContinue, encodeContinue } from '#engine/store/tokens/continueToken';
 import { listOnAnySource, query, refusalOf, statusWhere, useServer } from '../../../lsp/client';
 import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServer';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
 
@@ -41,12 +41,11 @@ async function connect(metrics: string | number) {
     else if (typeof metrics === 'string') response.end(metrics);
     else response.writeHead(metrics).end('{}');
   });
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-context-'));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
   vi.stubEnv('KUBECONFIG', join(folder, 'config'));
   onTestFinished(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   });
   const client = await server.start();
   await client.request('etcdList/connectContext', { context: 'prod', name: 'Production' });

@@ -1,6 +1,5 @@
 /** Kubeconfig contexts in the language server, with a scripted kubectl. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
@@ -11,6 +10,7 @@ import { kubeconfigText, startFakeApiServer } from '../../../support/fakeApiServ
 import { writeFakeKubectl } from '../../../support/fakeKubectl';
 import { hasEnded } from '../../../support/processes';
 import { waitFor } from '../../../support/waitFor';
+import { tempFolder } from '../../../support/tempFolder';
 
 const prod = { context: 'prod' };
 const query = { resource: 'secrets', namespace: 'web', labelSelector: 'a=b', limit: '1' };
@@ -21,12 +21,11 @@ describe('a context', () => {
   const server = useServer();
   let folder = '';
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'etcd-list-kubectl-'));
+    folder = tempFolder();
     vi.stubEnv('PATH', [folder, process.env['PATH']].join(delimiter));
   });
   afterEach(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   });
 
   /** Resolves once the metrics have been read for the status. */
@@ -258,7 +257,7 @@ describe('a context', () => {
     const { notes } = await client.request('etcdList/usage', usage);
     expect([notes[0], calls()]).toEqual(['Total: at least 12 objects.', []]);
     await client.request('etcdList/disconnect', null);
-    await waitFor(() => [...sockets].every(({ destroyed }) => destroyed));
+    await expect.poll(() => [...sockets].every(({ destroyed }) => destroyed)).toBeTruthy();
   });
 
   it('never runs kubectl or a login plugin in an untrusted workspace', async () => {
@@ -334,7 +333,7 @@ describe('a context', () => {
       { ...shown, hasEnded: false },
       { ...shown, hasEnded: true },
     ]);
-    await waitFor(() => hasEnded(Number(calls()[1])));
+    await expect.poll(() => hasEnded(Number(calls()[1]))).toBeTruthy();
   });
 
   it.each(['cancel', 'shutdown'])('ends kubectl on %s', async (how) => {
@@ -346,6 +345,6 @@ describe('a context', () => {
     if (how === 'cancel') source.cancel();
     else await client.rpc.sendRequest('shutdown');
     expect((await refusal).failure.code).toBe('cancelled');
-    await waitFor(() => hasEnded(pid));
+    await expect.poll(() => hasEnded(pid)).toBeTruthy();
   });
 });

@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { damagedShop, shopDataFile, shopSnapshot } from '../../../support/shopSnapshot';
 import { list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 function save(name: string, bytes: Uint8Array): string {
   writeFileSync(join(folder, name), bytes);

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { demoStarter } from '#lsp/connections/demoProcess';
+import { tempFolder } from '../../../support/tempFolder';
 
 /** Runs this script in place of the demo cluster. */
 function start(script: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-demo-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'demo.cjs'), script);
   return demoStarter(join(folder, 'demo.cjs'))(7, new AbortController().signal);
 }

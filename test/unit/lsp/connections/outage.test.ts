@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { takeHandle } from '#protocol/handle';
-import { waitFor } from '../../../support/waitFor';
 import { list, rowsOf, useServer } from '../../../lsp/client';
 import { isBack, isDown, outageRig, takeDown, until, wasDown } from '../../../lsp/outageRig';
 
@@ -75,7 +74,7 @@ describe('another etcd with the same cluster ID and version', () => {
     proxy.stall();
     const { accepted } = proxy;
     proxy.cut();
-    await waitFor(() => proxy.accepted > accepted);
+    await expect.poll(() => proxy.accepted).toBeGreaterThan(accepted);
     const next = list(client, { ...query, continueToken: total.continue });
     await client.request('etcdList/status', null);
     await proxy.heal();
@@ -95,11 +94,11 @@ describe('another etcd with the same cluster ID and version', () => {
     let caches: readonly unknown[] = [];
     client.rpc.onNotification('etcdList/watchCaches', (infos: unknown[]) => void (caches = infos));
     await list(client, { serveFrom: 'watchCache' }, { confirmed: true });
-    await waitFor(() => caches.length === 1);
+    await expect.poll(() => caches.length).toBe(1);
     proxy.pointAt(other.endpoint);
     proxy.cut();
     await until(client, ({ replaced }) => replaced);
-    await waitFor(() => caches.length === 0);
+    await expect.poll(() => caches.length).toBe(0);
     expect(other.calls.filter(({ method }) => /watch/i.test(method))).toEqual([]);
   });
 

@@ -1,22 +1,19 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { list, refusalOf, rowsOf, useServer } from '../../../lsp/client';
 import { boltFile } from '../../../support/boltWriter';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 const path = join(folder, 'small.db');
 writeFileSync(
   path,
   gunzipSync(readFileSync(join(import.meta.dirname, '../../engine/sources/snapshot/small.db.gz'))),
 );
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
 
 it('lists and measures a snapshot, and claims nothing about RangeStream', async () => {
   const client = await server.start();

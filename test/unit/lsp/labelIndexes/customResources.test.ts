@@ -3,7 +3,6 @@ import { describe, expect, it, vi } from 'vitest';
 import { utf8 } from '#common/bytes';
 import { EtcdError } from '#engine/etcd/errors';
 import { readDefinitionNames } from '#lsp/resources';
-import { waitFor } from '../../../support/waitFor';
 import { never, ready, rig, type FakeEtcd } from './support';
 
 const DEFINITIONS = '/registry/apiextensions.k8s.io/customresourcedefinitions/';
@@ -55,14 +54,14 @@ describe('custom resources', () => {
     const first = await store.whenCustomResources(never, 20_000);
     clock.pass(60_000);
     expect(await store.whenCustomResources(never, 20_000)).toBe(first);
-    await waitFor(() => etcd.requests.length === 2);
+    await expect.poll(() => etcd.requests.length).toBe(2);
     await settle();
     // An unchanged list keeps its identity, so no document is analyzed again.
     expect(store.customResources).toBe(first);
     define(etcd, 'gadgets.example.com');
     clock.pass(60_000);
     await store.whenCustomResources(never, 20_000);
-    await waitFor(() => store.customResources.length === 2);
+    await expect.poll(() => store.customResources.length).toBe(2);
   });
 
   it('are not read again when the panel has read them', async () => {
@@ -149,13 +148,13 @@ describe('a word that may be a custom resource', () => {
     const changed = vi.fn();
     store.onChanged(changed);
     expect(store.requestIndex('gadgets', undefined, document)).toBeUndefined();
-    await waitFor(() => changed.mock.calls.length === 1);
+    await expect.poll(() => changed.mock.calls.length).toBe(1);
     clock.pass(60_000);
     store.requestIndex('gadgets', undefined, { ...document, version: 2 });
     await settle();
     expect(etcd.requests).toHaveLength(1);
     store.requestIndex('gadgets', undefined, { ...document, version: 3, selector: 'gadgets a=b' });
-    await waitFor(() => changed.mock.calls.length === 2);
+    await expect.poll(() => changed.mock.calls.length).toBe(2);
     expect(etcd.requests).toHaveLength(2);
   });
 

@@ -3,7 +3,6 @@ import { EtcdError } from '#engine/etcd/errors';
 import { parseLabelSelector } from '#engine/kube/selectors/index';
 import type { LabelIndex } from '#engine/labelIndex/labelIndex';
 import { scriptedError } from '../../../support/scriptedEtcd';
-import { waitFor } from '../../../support/waitFor';
 import { never, putPods, ready, rig } from './support';
 
 const settle = () => new Promise((resolve) => setTimeout(resolve, 20));
@@ -62,7 +61,7 @@ describe('when reading is not allowed', () => {
     await ready(made, 'pods', 'web');
     made.etcd.hold();
     const waiting = ready(made, 'pods', 'api');
-    await waitFor(() => made.etcd.waiting === 1);
+    await expect.poll(() => made.etcd.waiting).toBe(1);
     made.set({ enabled: false });
     expect(await waiting).toBeUndefined();
     expect(made.etcd.cancelled).toBe(1);
@@ -102,7 +101,7 @@ describe('a requested index', () => {
     expect(store.state('pods', 'web')).toEqual({ state: 'idle' });
     expect(store.requestIndex('pods', 'web', document)).toBeUndefined();
     expect(store.state('pods', 'web')).toEqual({ state: 'reading' });
-    await waitFor(() => changed.mock.calls.length > 0);
+    await expect.poll(() => changed.mock.calls.length).toBeGreaterThan(0);
     const index = store.index('pods', 'web');
     expect(index?.isExact).toBe(true);
     expect(matches(index, 'app=nginx')).toBe(12);
@@ -113,7 +112,7 @@ describe('a requested index', () => {
     expect(etcd.requests.map(({ limit }) => limit)).toEqual([8n, 52n]);
     stop();
     store.requestIndex('pods', 'api', document);
-    await waitFor(() => store.index('pods', 'api'));
+    await expect.poll(() => store.index('pods', 'api')).toBeTruthy();
     expect(changed).toHaveBeenCalledTimes(1);
   });
 
@@ -143,11 +142,13 @@ describe('a requested index', () => {
     for (const namespace of namespaces) putPods(etcd, namespace, 40);
     etcd.hold();
     for (const namespace of [...namespaces, 'b']) store.requestIndex('pods', namespace, edited());
-    await waitFor(() => etcd.waiting === 1);
+    await expect.poll(() => etcd.waiting).toBe(1);
     await settle();
     expect(etcd.requests).toHaveLength(1);
     etcd.release();
-    await waitFor(() => namespaces.every((namespace) => store.index('pods', namespace)));
+    await expect
+      .poll(() => namespaces.every((namespace) => store.index('pods', namespace)))
+      .toBeTruthy();
     expect(etcd.most).toBe(1);
     expect(etcd.lists).toEqual(['a', 'b', 'd', 'c'].map((each) => `/registry/pods/${each}/`));
   });
@@ -158,7 +159,7 @@ describe('a requested index', () => {
     etcd.hold();
     expect(await store.whenReady('pods', 'web', never, 1)).toBeUndefined();
     etcd.release();
-    await waitFor(() => store.index('pods', 'web'));
+    await expect.poll(() => store.index('pods', 'web')).toBeTruthy();
     expect(etcd.requests).toHaveLength(1);
   });
 });
@@ -170,10 +171,12 @@ describe('stopping', () => {
     etcd.hold();
     const stop = new AbortController();
     const waiting = store.whenReady('pods', 'web', stop.signal, 20_000);
-    await waitFor(() => etcd.waiting === 1);
+    await expect.poll(() => etcd.waiting).toBe(1);
     stop.abort();
     expect(await waiting).toBeUndefined();
-    await waitFor(() => etcd.cancelled > 0 && store.state('pods', 'web').state === 'idle');
+    await expect
+      .poll(() => etcd.cancelled > 0 && store.state('pods', 'web').state === 'idle')
+      .toBeTruthy();
     await settle();
     expect(etcd.cancelled).toBe(1);
     expect(store.state('pods', 'web')).toEqual({ state: 'idle' });
@@ -186,7 +189,7 @@ describe('stopping', () => {
     const stop = new AbortController();
     const one = store.whenReady('pods', 'web', stop.signal, 20_000);
     const other = store.whenReady('pods', 'web', never, 20_000);
-    await waitFor(() => etcd.waiting === 1);
+    await expect.poll(() => etcd.waiting).toBe(1);
     stop.abort();
     expect(await one).toBeUndefined();
     etcd.release();
@@ -207,14 +210,14 @@ describe('a change of connection', () => {
     store.onChanged(changed);
     etcd.hold();
     const waiting = ready(made, 'pods', 'api');
-    await waitFor(() => etcd.waiting === 1);
+    await expect.poll(() => etcd.waiting).toBe(1);
     store.requestIndex('pods', 'c', document);
     holder.disconnect();
     expect(changed).toHaveBeenCalledTimes(1);
     expect(await waiting).toBeUndefined();
     expect(store.index('pods', 'web')).toBeUndefined();
     expect(store.keysRead).toBe(0);
-    await waitFor(() => etcd.cancelled > 0);
+    await expect.poll(() => etcd.cancelled).toBeGreaterThan(0);
     await settle();
     expect(etcd.cancelled).toBe(1);
     const before = etcd.requests.length;
@@ -231,7 +234,7 @@ describe('a change of connection', () => {
     const old = await ready(made, 'pods', 'web');
     etcd.hold();
     store.requestIndex('pods', 'api', document);
-    await waitFor(() => etcd.waiting === 1);
+    await expect.poll(() => etcd.waiting).toBe(1);
     await made.connect();
     expect(store.index('pods', 'web')).toBeUndefined();
     etcd.release();
@@ -250,7 +253,7 @@ describe('a change of connection', () => {
     store.onChanged(() => store.requestIndex('pods', 'web', document));
     await made.connect();
     store.connectionChanged();
-    await waitFor(() => store.index('pods', 'web'));
+    await expect.poll(() => store.index('pods', 'web')).toBeTruthy();
     store.connectionChanged();
     await settle();
     expect(etcd.requests).toHaveLength(2);
@@ -272,26 +275,26 @@ describe('indexes that a document requests', () => {
       look();
     });
     look();
-    await waitFor(() => names.every((name) => store.index('pods', name)));
+    await expect.poll(() => names.every((name) => store.index('pods', name))).toBeTruthy();
     await settle();
     expect(etcd.requests).toHaveLength(70);
     // The last request was read first, so its index is the oldest.
     store.requestIndex('pods', 'ns-69', edited());
-    await waitFor(() => etcd.requests.length === 71);
+    await expect.poll(() => etcd.requests.length).toBe(71);
   });
 
   it('are read again when the document is closed and reopened', async () => {
     const { store, etcd, clock } = await rig({ maxAgeSeconds: 60 });
     putPods(etcd, 'web', 2);
     store.requestIndex('pods', 'web', document);
-    await waitFor(() => store.index('pods', 'web'));
+    await expect.poll(() => store.index('pods', 'web')).toBeTruthy();
     clock.pass(60_000);
     store.requestIndex('pods', 'web', document);
     await settle();
     expect(etcd.requests).toHaveLength(1);
     store.forget(document.uri);
     store.requestIndex('pods', 'web', document);
-    await waitFor(() => etcd.requests.length === 2);
+    await expect.poll(() => etcd.requests.length).toBe(2);
   });
 
   it('do not include Secrets until a caller waits for them', async () => {
@@ -332,7 +335,7 @@ describe('age', () => {
     expect(etcd.requests).toHaveLength(1);
     // The stale index is returned at once while the new one is read.
     expect(await ready(made, 'pods', 'web')).toBe(first);
-    await waitFor(() => store.index('pods', 'web')?.coverage.objects === 5);
+    await expect.poll(() => store.index('pods', 'web')?.coverage.objects).toBe(5);
     expect(etcd.requests).toHaveLength(2);
   });
 
@@ -367,7 +370,7 @@ describe('the key limit', () => {
     expect((await ready(made, 'pods', 'b'))?.coverage.objects).toBe(400);
     clock.pass(60_000);
     store.requestIndex('pods', 'c', document);
-    await waitFor(() => store.index('pods', 'c'));
+    await expect.poll(() => store.index('pods', 'c')).toBeTruthy();
   });
 
   it('evicts at once when the limit is lowered', async () => {
@@ -521,7 +524,7 @@ describe('namespaces', () => {
     expect(await store.whenNamespaces(never, 20_000)).toHaveLength(1);
     clock.pass(60_000);
     expect(await store.whenNamespaces(never, 20_000)).toHaveLength(1);
-    await waitFor(async () => (await store.whenNamespaces(never, 20_000))?.length === 2);
+    await expect.poll(async () => (await store.whenNamespaces(never, 20_000))?.length).toBe(2);
   });
 });
 
@@ -557,7 +560,7 @@ describe('a custom resource', () => {
     expect(store.keysRead).toBe(2);
     clock.pass(60_000);
     await ready(made, 'widgets', 'web');
-    await waitFor(() => etcd.requests.length === 3);
+    await expect.poll(() => etcd.requests.length).toBe(3);
     await settle();
     expect(etcd.requests).toHaveLength(3);
   });

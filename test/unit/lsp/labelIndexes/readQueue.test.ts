@@ -123,7 +123,7 @@ describe('ReadQueue', () => {
     await settle();
     expect([began, begun]).toEqual([1, []]);
     end();
-    await waitFor(() => begun.length === 1);
+    await expect.poll(() => begun.length).toBe(1);
     expect(begun).toEqual(['b']);
   });
 
@@ -136,7 +136,7 @@ describe('ReadQueue', () => {
     expect(queue.has('0')).toBe(false);
     expect(queue.has('1')).toBe(true);
     await finish('running');
-    await waitFor(() => begun.length === 2);
+    await expect.poll(() => begun.length).toBe(2);
     expect(begun[1]).toBe('100');
   });
 });

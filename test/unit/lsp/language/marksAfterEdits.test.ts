@@ -1,8 +1,7 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { MAX_KEYS } from '#selectors/language/across/readers';
 import { bySize } from '../../../support/testSize';
 import {
@@ -17,9 +16,9 @@ import {
   type Step,
 } from './drawnWorkspace';
 import { EditorSession, writeFile } from './editorSession';
+import { tempFolder } from '../../../support/tempFolder';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'marks-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = realpathSync(tempFolder());
 
 async function start(files: Record<string, string>): Promise<EditorSession> {
   const root = mkdtempSync(join(scratch, 'repository-'));

@@ -1,9 +1,8 @@
 /** The search of the workspace serves the open files first. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { checkFile } from '#selectors/checks/checkFile';
 import { openDocument } from '#selectors/language/openDocument';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
@@ -11,6 +10,7 @@ import { neededFirst } from '#lsp/language/neededFirst';
 import { WorkspaceFiles } from '#lsp/language/workspaceFiles';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { EMPTY_ANALYSIS, type DocumentAnalysis } from '#selectors/language/documentAnalysis';
+import { tempFolder } from '../../../support/tempFolder';
 
 const SERVICE =
   'apiVersion: v1\nkind: Service\nmetadata: {name: cart}\nspec: {selector: {app: crat}}\n';
@@ -23,10 +23,7 @@ const analyze = (uri: string, text: string): DocumentAnalysis =>
 
 /** Opens `shop/service.yaml` after so many files. Returns its diagnostics at each file and at the end. */
 async function search(more: Record<string, string>, openAfter = 0): Promise<string[]> {
-  const root = mkdtempSync(join(tmpdir(), 'workspace-'));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true });
-  });
+  const root = tempFolder();
   const others = Object.fromEntries(['a', 'b', 'c', 'd'].map((n) => [`${n}/p.yaml`, pod(n, n)]));
   for (const [name, text] of Object.entries({ ...others, ...more })) {
     mkdirSync(dirname(join(root, name)), { recursive: true });

@@ -1,18 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { FromWorker } from '#selectors/language/worker/messages';
 import type { StartThread, ThreadEnd } from '#lsp/language/documentWorker';
 import { startEarly, workerStarter } from '#lsp/language/workerThread';
+import { tempFolder } from '../../../support/tempFolder';
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'worker-'));
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = tempFolder();
 
 function program(name: string, text: string): string {
   const path = join(folder, name);

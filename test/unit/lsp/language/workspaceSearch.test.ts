@@ -6,12 +6,12 @@ import { describe, expect, it, vi } from 'vitest';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { OpenCharts, type ChartParts } from '#lsp/language/openCharts';
 import { WorkspaceFiles, type WorkspaceFilesParts } from '#lsp/language/workspaceFiles';
-import { write } from '../../../support/overlayTrees';
+import { tempFolder } from '../../../support/tempFolder';
 
 const POD = 'apiVersion: v1\nkind: Pod\n';
 
 async function search(texts: Record<string, string>, limits: WorkspaceFilesParts['limits'] = {}) {
-  const root = write(texts);
+  const root = tempFolder(texts);
   const files = new WorkspaceFiles({
     limits,
     summarize: () => Promise.resolve(undefined),
@@ -59,7 +59,7 @@ describe('the limits of a search', () => {
 
   it('is finished again when a new folder that was too large is gone', async () => {
     const { root, files, changed } = await search({}, { files: 1 });
-    renameSync(write({ 'out/a.json': '{}', 'out/b.json': '{}' }) + '/out', join(root, 'out'));
+    renameSync(tempFolder({ 'out/a.json': '{}', 'out/b.json': '{}' }) + '/out', join(root, 'out'));
     await changed('out');
     expect([...files.unfinished]).toEqual([join(root, 'out')]);
     rmSync(join(root, 'out'), { recursive: true });
@@ -109,7 +109,7 @@ describe('a file event', () => {
 describe('a file event among three charts', () => {
   function openCharts() {
     const names = ['v1.2/Oven', 'v1.2/stove', 'grill'].map((name) => `${name}/Chart.yaml`);
-    const root = write(Object.fromEntries(names.map((name) => [name, ''])));
+    const root = tempFolder(Object.fromEntries(names.map((name) => [name, ''])));
     const after = vi.fn(() => () => undefined);
     const settings = () => ({ 'helm.valuesFiles': ['../shared.yaml'] });
     const charts = new OpenCharts({ after, settings } as unknown as ChartParts);

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ListEventSender } from '#lsp/lists/listEventSender';
 import type { ListEvent, RequestEntry, ListRow } from '#protocol/model';
-import { eventually } from '../../../support/eventually';
 
 const clock = { now: () => Date.now(), monotonic: () => Date.now() };
 const request = (n: number): RequestEntry => ({ n, operation: 'list' }) as RequestEntry;
@@ -106,15 +105,11 @@ describe('ListEventSender', () => {
     };
     const events = new ListEventSender('l', send, clock, stop.signal);
     const sending = events.rows(rows(5000));
-    await eventually(() => {
-      expect(batches).toHaveLength(4);
-    });
+    await expect.poll(() => batches).toHaveLength(4);
     await new Promise(setImmediate);
     expect(batches).toHaveLength(4);
     events.acknowledge(1);
-    await eventually(() => {
-      expect(batches).toHaveLength(6);
-    });
+    await expect.poll(() => batches).toHaveLength(6);
     await new Promise(setImmediate);
     expect(batches).toHaveLength(6);
     stop.abort();

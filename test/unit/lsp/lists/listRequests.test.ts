@@ -154,7 +154,7 @@ describe('a list', () => {
     const done = await running;
     expect(done.failure).toEqual({ code: 'cancelled', sentence: 'Stopped.' });
     expect(done.total).toMatchObject({ requests: 1, error: { code: 'cancelled' } });
-    await waitFor(() => call.cancelled);
+    await expect.poll(() => call.cancelled).toBeTruthy();
   });
 
   it('is cancelled when the connection is switched', async () => {
@@ -172,7 +172,7 @@ describe('a list', () => {
       code: 'cancelled',
       sentence: 'The connection was closed while the list ran: run it again.',
     });
-    await waitFor(() => call.cancelled);
+    await expect.poll(() => call.cancelled).toBeTruthy();
     expect(status).toMatchObject({ state: 'connected', name: 'other' });
     await other.stop();
     gate.letGo();

@@ -1,18 +1,18 @@
 /** Copies the query of a file, as the extension does. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { copyText, type CopyForm } from '#client/queries/copies';
 import { shellWord } from '#common/shellWord';
 import { takeHandle } from '#protocol/handle';
 import { useServer, type Client } from '../../../lsp/client';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
 let kubeconfig = '';
 
 beforeEach(() => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-copy-'));
+  const folder = tempFolder();
   kubeconfig = join(folder, 'config');
   const contexts = [
     { name: 'east', context: { namespace: 'shop' } },
@@ -22,7 +22,6 @@ beforeEach(() => {
   vi.stubEnv('KUBECONFIG', kubeconfig);
   return () => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   };
 });
 

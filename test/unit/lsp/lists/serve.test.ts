@@ -1,10 +1,9 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-jsonrpc/node';
 import { takeHandle } from '#protocol/handle';
 import { HistoryEntry } from '#protocol/model';
@@ -14,6 +13,7 @@ import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { damagedShop } from '../../../support/shopSnapshot';
 import { waitFor } from '../../../support/waitFor';
 import { connectTo, refusalOf, useServer, type Client } from '../../../lsp/client';
+import { tempFolder } from '../../../support/tempFolder';
 
 const server = useServer();
 
@@ -122,8 +122,7 @@ it('refuses an untrusted workspace, and a choice made for another connection', a
 });
 
 it('warns the terminal and kubectl of a damaged snapshot, and says how old it is', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const path = join(folder, 'torn.db');
   writeFileSync(path, damagedShop());
   const client = await server.start();

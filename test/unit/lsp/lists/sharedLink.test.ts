@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import { seedCluster } from '#engine/sources/demo/seed';
 import { connectTo, query, useServer } from '../../../lsp/client';
-import { waitFor } from '../../../support/waitFor';
 
 const server = useServer();
 
@@ -29,7 +28,7 @@ it("marks a list's requests only while completion reads labels", async () => {
 
   state.holds = true;
   const checked = client.request('etcdList/checkMatches', query({ labelSelector: 'app=web' }));
-  await waitFor(() => held.length > 0);
+  await expect.poll(() => held.length).toBeGreaterThan(0);
   state.holds = false;
   expect(await isShared()).toBe(true);
 

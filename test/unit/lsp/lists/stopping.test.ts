@@ -32,7 +32,7 @@ it('cancels the etcd call when a stalled measure is cancelled', async () => {
   const call = await next();
   expect(call.cancelled).toBe(false);
   source.cancel();
-  await waitFor(() => call.cancelled);
+  await expect.poll(() => call.cancelled).toBeTruthy();
   expect((await answer).failure.code).toBe('cancelled');
 });
 
@@ -59,7 +59,7 @@ it.each([
   const answer = refusalOf(ask(client));
   const call = await next();
   await client.request('etcdList/disconnect', null);
-  await waitFor(() => call.cancelled);
+  await expect.poll(() => call.cancelled).toBeTruthy();
   expect((await answer).failure).toEqual({
     code: 'notConnected',
     sentence: 'The connection was closed.',

@@ -13,13 +13,13 @@ import {
   startFakeCluster,
   type KubeJson,
 } from '../../../support/fakeCluster';
-import { write } from '../../../support/overlayTrees';
+import { tempFolder } from '../../../support/tempFolder';
 
 const yaml = (all: KubeJson[]) => all.map((each) => stringify(each)).join('---\n');
 
 async function lint(stored: KubeJson[], written: KubeJson[], appliers: KubeJson[] = []) {
   const { kubeconfig } = await startFakeCluster([namespace('shop'), ...stored]);
-  const root = write({
+  const root = tempFolder({
     '.git/HEAD': '',
     'cart/a.yaml': yaml(written),
     'sync/a.yaml': yaml(appliers),

@@ -1,16 +1,16 @@
 /** What needs no Helm: finding it, the flags, and the changes to a template's copy. */
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { findHelm, rootOf } from '#selectors/helm/find';
 import { allowMissing, rewrite } from '#selectors/helm/rewrite';
 import { valuesFile } from '#selectors/helm/switches';
 import { parseTemplate } from '#selectors/helm/template';
 import { runCommand, useFolder } from '../../../cli/inProcess';
 import { OVEN } from '../../../helm/charts';
+import { tempFolder } from '../../../support/tempFolder';
 
-const root = mkdtempSync(join(tmpdir(), 'no-helm-'));
+const root = tempFolder();
 const [workspace, tools] = [join(root, 'workspace'), join(root, 'tools')];
 for (const folder of [workspace, tools]) {
   mkdirSync(join(folder, 'templates'), { recursive: true });
@@ -20,7 +20,6 @@ for (const folder of [workspace, tools]) {
   }
 }
 for (const [name, text] of Object.entries(OVEN)) writeFileSync(join(workspace, name), text);
-afterAll(() => rmSync(root, { recursive: true }));
 
 describe('without Helm', () => {
   useFolder(workspace);

@@ -22,7 +22,8 @@ import { MatchCounts } from '#lsp/language/matchCounts';
 import { WorkspaceObjects } from '#lsp/language/workspaceObjects';
 import { runCommand } from '../../../cli/inProcess';
 import { randomBuild } from '../../../cluster/randomBuilds';
-import { type Files, write } from '../../../support/overlayTrees';
+import { type Files } from '../../../support/overlayTrees';
+import { tempFolder } from '../../../support/tempFolder';
 import { clusterFlags, examples, STORED } from '../../../support/ruleExamples';
 import { bySize } from '../../../support/testSize';
 import { inProcessWorker, storedIn } from '../../lsp/language/support';
@@ -171,7 +172,7 @@ const positionOf = ({ line, column }: PlacedDiagnostic['start']): Position => ({
 
 /** Returns the titles of the actions that it ran. */
 async function runActions({ [STORED]: stored, ...files }: Files): Promise<string[]> {
-  const root = write(files);
+  const root = tempFolder(files);
   const titles: string[] = [];
   for (const [name, text] of Object.entries(files)) {
     const all = [

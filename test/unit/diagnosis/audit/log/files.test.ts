@@ -1,18 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { MAX_ARCHIVE_DEPTH } from '#diagnosis/audit/log/limits';
 import { logWarnings } from '#diagnosis/audit/log/logWarnings';
 import type { LogProgress } from '#diagnosis/audit/log/readLogs';
 import { ReportBuilder } from '#diagnosis/audit/log/reportBuilder';
 import { line, read, readPaths, tarOf, zipOf, type Read } from './support';
+import { tempFolder } from '../../../../support/tempFolder';
 
-const root = mkdtempSync(join(tmpdir(), 'etcd-list-logs-'));
-afterAll(() => {
-  rmSync(root, { recursive: true });
-});
+const root = tempFolder();
 
 function write(name: string, content: string | Buffer): string {
   const path = join(root, name);

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../cli/inProcess';
 import { event, line, read, request } from './support';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const KEY = { requestURI: '/api/v1/pods', verb: 'list', userAgent: 'scanner/v1' };
 const NAMES = Object.keys(KEY);
@@ -24,10 +24,7 @@ const counts = async (input: string) =>
   ]);
 
 async function audit(...inputs: string[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'results-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const files = inputs.map((_, i) => join(folder, `${i}.txt`));
   files.forEach((file, i) => {
     writeFileSync(file, inputs[i]!);

@@ -1,6 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -14,6 +13,7 @@ import { kubeconfigText, startFakeApiServer } from '../../../../support/fakeApiS
 import { follow, limit, openContext } from '../../../../support/followedList';
 import { object } from '../../../../support/kubeObjects';
 import { waitFor } from '../../../../support/waitFor';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const configMap = (revision: number) =>
   object('v1 ConfigMap', 'a', undefined, { resourceVersion: `${revision}` });
@@ -40,8 +40,7 @@ async function serve(...replies: Reply[]) {
     } else if (pathname === '/version') response.destroy();
     else response.end(JSON.stringify(pathname.endsWith('/a') ? configMap(3) : list));
   });
-  const folder = mkdtempSync(join(tmpdir(), 'watch-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'config'), kubeconfigText({ server: url }));
   return {
     source: await openContext(join(folder, 'config'), { byteBudget: limit(1000) }),

@@ -136,13 +136,13 @@ describe('RangeStream of the embedded etcd', () => {
     const record = await waitFor(() =>
       etcd.calls.find((one) => one.method === methods.rangeStream),
     );
-    await waitFor(() => record.messages > 0);
+    await expect.poll(() => record.messages).toBeGreaterThan(0);
     const settled = await unchanged(() => record.messages);
     expect(settled).toBeLessThan(100);
     expect(record.endedAt).toBeUndefined();
     call.cancel();
     await failed;
-    await waitFor(() => record.cancelled);
+    await expect.poll(() => record.cancelled).toBeTruthy();
     // Without backpressure it would have sent more than twice as many.
     expect(record.messages).toBeLessThan(100);
     expect(record.endedAt).toBeGreaterThanOrEqual(record.startedAt);

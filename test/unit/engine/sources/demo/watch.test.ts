@@ -8,7 +8,6 @@ import { Event_EventType as EventType } from '#engine/etcd/rpc/generated/kv_pb';
 import { WatchCreateRequest_FilterType as FilterType } from '#engine/etcd/rpc/generated/rpc_pb';
 import { RawEtcd } from '../../../../support/rawEtcd';
 import type { RawWatch } from '../../../../support/rawEtcd';
-import { waitFor } from '../../../../support/waitFor';
 
 let etcd: DemoEtcd;
 let client: RawEtcd;
@@ -161,7 +160,7 @@ describe('watches of the embedded etcd', () => {
       messages: 1,
     });
     watch.cancel();
-    await waitFor(() => record?.cancelled);
+    await expect.poll(() => record?.cancelled).toBeTruthy();
     put('w/a');
     expect(record?.messages).toBe(1);
   });

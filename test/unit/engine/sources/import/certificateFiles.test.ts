@@ -1,18 +1,17 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { connectionFromFolder } from '#engine/sources/import/fromFolder';
 import { connectionFromPath, fileExists } from '#engine/sources/import/fromPath';
 import { apiServerManifest, etcdManifest } from './manifests';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const pair = (name: string): string => `${name}.crt ${name}.key`;
 const pem = (name: string): string => `${name}.pem ${name}-key.pem`;
 
 /** Writes the files, imports `chosen`, and returns the files of the connection. */
 async function imported(files: string, chosen: string, text = ''): Promise<string> {
-  const root = await mkdtemp(join(tmpdir(), 'etcd-list-import-'));
-  onTestFinished(() => rm(root, { recursive: true }));
+  const root = tempFolder();
   for (const file of files.split(' ')) {
     await mkdir(dirname(join(root, file)), { recursive: true });
     await writeFile(join(root, file), text);

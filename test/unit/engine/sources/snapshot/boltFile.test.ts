@@ -1,10 +1,10 @@
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { BoltFile } from '#engine/sources/snapshot/boltFile';
 import { boltFile, fnv1a, PAGE } from '../../../../support/boltWriter';
 import { shopDataFile } from '../../../../support/shopSnapshot';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const HEADER = 16;
 /** Offsets in a meta page. */
@@ -26,12 +26,11 @@ function setMeta(bytes: Buffer, page: number, field: number, value: number): voi
 }
 
 function open(bytes: Buffer): BoltFile {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-list-bolt-'));
+  const folder = tempFolder();
   writeFileSync(join(folder, 'db'), bytes);
   const fd = openSync(join(folder, 'db'), 'r');
   onTestFinished(() => {
     closeSync(fd);
-    rmSync(folder, { recursive: true });
   });
   return new BoltFile(fd, bytes.length);
 }

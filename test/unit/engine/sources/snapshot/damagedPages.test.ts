@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { systemClock } from '#common/clock';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import {
@@ -17,16 +16,14 @@ import {
   withoutHash,
 } from '../../../../support/snapshotDamage';
 import { runs } from '../../../../support/testSize';
+import { tempFolder } from '../../../../support/tempFolder';
 
 /** Recorded by `test/store/snapshotDamage.test.ts`. The first has revisions 2 to 800. */
 const snapshots = readRecording('3.6');
 const [plain, , , compactedAt600] = snapshots as [Buffer, Buffer, Buffer, Buffer];
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 const file = join(folder, 'snapshot.db');
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 /** A data file to damage. Pages are given by their offsets. */
 function dataFile(snapshot: Buffer) {

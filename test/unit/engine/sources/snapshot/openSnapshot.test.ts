@@ -1,9 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runApp } from '#cli/app';
 import { prefixEnd, utf8, utf8Lossy } from '#common/bytes';
 import { systemClock } from '#common/clock';
@@ -16,6 +15,7 @@ import { SnapshotFileError } from '#engine/sources/snapshot/errors';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { runs } from '../../../../support/testSize';
 import { keptContext } from '../../../cli/support';
+import { tempFolder } from '../../../../support/tempFolder';
 
 /**
  * A snapshot of etcd 3.6: Pods a, b and c in the namespace web, of which a was written again and b was
@@ -23,12 +23,9 @@ import { keptContext } from '../../../cli/support';
  */
 const small = gunzipSync(readFileSync(join(import.meta.dirname, 'small.db.gz')));
 
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 const file = join(folder, 'small.db');
 writeFileSync(file, small);
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 const { signal } = new AbortController();
 const open = (path: string) =>

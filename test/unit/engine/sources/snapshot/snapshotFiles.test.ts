@@ -1,24 +1,21 @@
 import { closeSync, fstatSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { crc32, gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { runApp } from '#cli/app';
 import { systemClock } from '#common/clock';
 import { openSnapshot } from '#engine/sources/snapshot/openSnapshot';
 import { writeTemporaryFile } from '#engine/sources/snapshot/temporaryFile';
 import { keptContext } from '../../../cli/support';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const fixture = (name: string): Buffer =>
   gunzipSync(readFileSync(join(import.meta.dirname, '.', name)));
 const small = fixture('small.db.gz');
-const folder = mkdtempSync(join(tmpdir(), 'etcd-list-snapshot-'));
+const folder = tempFolder();
 afterEach(() => vi.unstubAllEnvs());
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 function save(name: string, bytes: Uint8Array | string): string {
   const path = join(folder, name);

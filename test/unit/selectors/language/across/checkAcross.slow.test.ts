@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { withoutFilledIn } from '#selectors/language/kustomize/kustomizeContext';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { Overlays } from '#selectors/language/kustomize/overlays';
@@ -13,6 +12,7 @@ import { applyEdits } from '#common/sourceText/mappedText';
 import { someOf } from '../../../../support/testSize';
 import { runRules } from '#selectors/language/across/runRules';
 import { Builds } from '#selectors/language/kustomize/builds';
+import { tempFolder } from '../../../../support/tempFolder';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -830,10 +830,7 @@ describe('a selector that matches the wrong thing', () => {
       ['flux.yaml', 'apps', 'apps/module', ['.git', 'apps/module/.git'], 0],
       ['fleet/flux.yaml', 'apps', 'cart/apps', ['fleet/.git', 'cart/.git'], 0],
     ])('resolves the path in %s, %s, for %s with %j', (applier, path, folder, gits, warnings) => {
-      const top = mkdtempSync(resolve(tmpdir(), 'checkout-'));
-      onTestFinished(() => {
-        rmSync(top, { recursive: true });
-      });
+      const top = tempFolder();
       for (const git of gits) mkdirSync(resolve(top, checkout, git), { recursive: true });
       const files = {
         [resolve(top, checkout, applier)]: flux(`path: ./${path}, targetNamespace: prod`),

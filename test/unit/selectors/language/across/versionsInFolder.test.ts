@@ -1,18 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../cli/inProcess';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const labels = (version: string): string => `{app: web, app.kubernetes.io/version: ${version}}`;
 const pod = (name: string, version: string): string =>
   `apiVersion: v1\nkind: Pod\nmetadata: {name: ${name}, labels: ${labels(version)}}\n`;
 
 it('lint accepts the version in a Service once another file runs a second version', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'versions-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = tempFolder();
   const service = `apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: ${labels('2.0.0')}}\n`;
   writeFileSync(join(folder, 'service.yaml'), service);
   writeFileSync(join(folder, 'new.yaml'), pod('new', '2.0.0'));
@@ -45,14 +42,7 @@ describe('a version in the labels of a kustomization', () => {
 
   /** The warnings about versions, from a run on `target`. */
   async function warnings(files: Record<string, string>, target = ''): Promise<string[]> {
-    const folder = mkdtempSync(join(tmpdir(), 'versions-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
-    for (const [name, text] of Object.entries({ ...FILES, ...files })) {
-      mkdirSync(dirname(join(folder, name)), { recursive: true });
-      writeFileSync(join(folder, name), text);
-    }
+    const folder = tempFolder({ ...FILES, ...files });
     const { stdout } = await runCommand(['lint', join(folder, target)]);
     return stdout.split('\n').filter((line) => line.endsWith('[version-in-selector]'));
   }

@@ -1,13 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { ObjectIndex } from '#selectors/language/across/objectIndex';
 import { parseKustomization } from '#selectors/language/kustomize/kustomization';
 import { KustomizeContext } from '#selectors/language/kustomize/kustomizeContext';
 import { summarizeFile } from '#selectors/language/manifest/summarizeFile';
-import { write } from '../../../../support/overlayTrees';
 import { analyseYaml, marks } from './support';
+import { tempFolder } from '../../../../support/tempFolder';
 
 const deployment = (selector: string, labels = '{}'): string => `apiVersion: apps/v1
 kind: Deployment
@@ -18,14 +18,7 @@ spec:
 
 /** The codes for `apps/patches/web.yaml`, checked alone in a repository with these other files. */
 async function codes(text: string, files: Record<string, string>, git = '.git'): Promise<string[]> {
-  const root = mkdtempSync(join(tmpdir(), 'kustomize-'));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true });
-  });
-  for (const [name, content] of Object.entries({ ...files, [git]: '' })) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), content);
-  }
+  const root = tempFolder({ ...files, [git]: '' });
   const place = { index: new ObjectIndex(), path: join(root, 'apps/patches/web.yaml') };
   const { diagnostics } = await new KustomizeContext().apply(analyseYaml(text), place);
   return diagnostics.map(({ code }) => code);
@@ -181,7 +174,7 @@ it('reads the namespace and templated labels of a kustomization, and its inline 
 });
 
 it('joins the index with outer kustomizations once, until either differs', async () => {
-  const root = write({
+  const root = tempFolder({
     'a/.git': '',
     'a/kustomization.yaml': 'namespace: a',
     'b/.git': '',
@@ -199,7 +192,7 @@ it('joins the index with outer kustomizations once, until either differs', async
 
 it('reads a saved kustomization only when the index lacks it, and only once', async () => {
   const fileName = 'kustomization.yaml';
-  const folder = write({ '.git': '', [fileName]: 'namespace: first' });
+  const folder = tempFolder({ '.git': '', [fileName]: 'namespace: first' });
   const [context, index, path] = [
     new KustomizeContext(),
     new ObjectIndex(),

@@ -1,15 +1,14 @@
 /** Both transports of a context, with a fake API server, login plugin and kubectl. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, createServer as createTcpServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   ContextClient,
   findContexts,
@@ -34,13 +33,11 @@ import {
 } from '../../../../../support/fakeApiServer';
 import { CONFIG_VIEW } from '../../../../../support/fakeKubectl';
 import { waitFor } from '../../../../../support/waitFor';
+import { tempFolder } from '../../../../../support/tempFolder';
 
 let home = '';
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'etcd-list-home-'));
-});
-afterEach(() => {
-  rmSync(home, { recursive: true });
+  home = tempFolder();
 });
 
 function write(name: string, content: string): string {
