@@ -17,6 +17,7 @@ import { interruptible } from '../interruptible';
 import { warnIfNotReady, writeAnswer } from '../liveServer';
 import { readScrapeFile } from '../readScrapeFile';
 import { shownName, streamText } from '../readText';
+import { repeatVerdict } from '../repeatVerdict';
 import { sameSourceCommand } from '../sameSourceCommand';
 import { noteUsageCommand } from '../noteUsageCommand';
 import type { ContextPlan } from '../args/connection';
@@ -54,8 +55,11 @@ export async function runMetrics(plan: MetricsPlan, context: Context): Promise<E
     const width = lineWidth(context.rows);
     return printReport(described, { isVerbose, width, showMore: '--top=0 shows all' });
   };
-  await writeAnswer(await interruptible(print, signal), context);
+  const output = await interruptible(print, signal);
+  await writeAnswer(output, context);
   if (plan.context) noteUsageCommand(report.verdict.findings, context);
+  if (plan.output !== 'json')
+    repeatVerdict(output, [describeMetrics(report, { top: 1, isVerbose: false })], context);
   return ExitCode.done;
 }
 

@@ -5,12 +5,14 @@ import { sampleLogStream } from '#engine/sources/demo/sampleAuditLog';
 import { runCommand } from '../../cli/inProcess';
 
 const snapshot = `--snapshot=${join(import.meta.dirname, '../../../samples/shop.db')}`;
+const scrape = join(import.meta.dirname, '../../../samples/after.txt');
 const terminal = (rows: number) => ({ isTTY: true, columns: 80, rows });
 const log = await text(sampleLogStream());
 
 describe.each([
   ['audit', ['audit', '-'], log, /^[✕⚠] .* lists all Pods/],
   ['compare', ['compare', 'pods', '-A', '--limit=1', '--yes', snapshot], '', /ways returned/],
+  ['metrics', ['metrics', scrape], '', /^[✕⚠] .*Pods/],
   ['usage', ['usage', snapshot], '', /largest part is pods/],
   ['usage --metrics', ['usage', '--metrics=-'], '120 pods\n30 secrets\n', /pods/],
   ['overview', ['overview', snapshot], '', /largest part is pods/],
