@@ -7,6 +7,7 @@ import { cheaperWays, isSmallList } from '#explain/cost/cheaperWays';
 import { estimateCost } from '#explain/cost/estimateCost';
 import type { CheaperWay, KnownObjects, RequestCost, InformerHeap } from '#explain/cost/model';
 import { planRequest, type CostedPlan } from '#explain/cost/plan';
+import { mayMissLargeObjects } from '#explain/cost/sizes';
 import {
   answerText,
   cacheFillNotes,
@@ -109,6 +110,7 @@ export function summarize(subject: Subject): Summary {
   // One small page says nothing about the pages after it.
   const isSmall =
     failure === '' &&
+    !mayMissLargeObjects(plan.list.resource, known) &&
     isSmallList(cost) &&
     isSmallList(estimateCost({ ...asked, toEnd: true }, facts, known));
   const lines = informer ? [...costs, informer.line] : costs;

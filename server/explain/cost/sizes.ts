@@ -47,6 +47,13 @@ export function sentSizes(resource: ListedResource, known: KnownObjects): Sizes 
   return sizesOf(resource, resource.isCustom || holdsData(resource.name) ? {} : known);
 }
 
+/** Whether a sample left some of the sent objects unread, and their kind holds any amount of data. */
+export function mayMissLargeObjects(resource: ListedResource, known: KnownObjects): boolean {
+  const { jsonBytes } = typeof known.matchSizes === 'object' ? known.matchSizes : known;
+  const isSampled = jsonBytes !== undefined && jsonBytes.low < jsonBytes.high;
+  return isSampled && (resource.isCustom || holdsData(resource.name));
+}
+
 type MeanSizes = Pick<Sizes, 'plain' | 'json'>;
 
 /** A namespace with a smaller share of the objects is not described by their mean size. */

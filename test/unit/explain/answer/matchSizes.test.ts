@@ -96,11 +96,17 @@ describe('a sample', () => {
     ['matches that it has read', 'configmaps -l az', 2],
     ['no match', 'configmaps -l x', 2],
     ['no matching Secret', 'secrets -l x', 1],
-    ['small matches', 'configmaps -l c', 5],
+    ['a sample of small Pods', 'pods -l c', 5],
   ])('calls a list small with %s', async (_, list, reads) => {
     const { answer, wholeReads } = await measure(`list ${list} -n shop`);
     expect(answer).toContain('is small');
     expect(wholeReads).toHaveLength(reads);
+  });
+
+  it.each(['', '-l c'])('does not call ConfigMaps small if some are unread: %j', async (flag) => {
+    const { answer, cost } = await measure(`list configmaps -n shop ${flag}`);
+    expect(cost?.sent.json?.high).toBeLessThan(100_000);
+    expect(answer).not.toContain('is small');
   });
 
   it.each([
@@ -144,6 +150,15 @@ describe("the resource's mean size", () => {
     expect(cost?.sent.json !== undefined).toBe(isSized);
     expect(answer.includes('is small')).toBe(isSized);
     expect(advisesLargerPages(summaryOf(`${query} --chunk-size=2`, counted, facts))).toBe(isSized);
+  });
+
+  it.each([
+    [500, true],
+    [600, false],
+  ])('calls custom objects of 500 to %i bytes small: %s', (high, isSmall) => {
+    const stored = { ...counted, jsonBytes: { likely: 500, low: 500, high } };
+    const { answer } = summaryOf('list carts.example.com -A', stored);
+    expect(answer.includes('is small')).toBe(isSmall);
   });
 
   it('gives way to the size that a run received', () => {
