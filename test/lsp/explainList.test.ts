@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { startDemoEtcd } from '#engine/sources/demo/demoEtcd';
 import type { ExplainParams } from '#protocol/explain';
+import type { ServedTotal } from '#protocol/served';
 import { startRecordingProxy } from '../support/recordingProxy';
 import { connectTo, query, refusalOf, useServer } from './client';
 
@@ -65,6 +66,32 @@ it('reports invalid input in one sentence', async () => {
   );
   expect(refused).toMatchObject({ way: 'refused', alternatives: [] });
   expect(refused.estimate).toBeUndefined();
+});
+
+it.each([
+  [{ message: 'access denied' }, /^Another server probably answers .*: access denied\.$/],
+  [{}, /^The API server does not read nests.birds.example from etcd/],
+])('says how sure it is that another server answered a run with %j', async (doubt, sentence) => {
+  const client = await server.start();
+  const served: ServedTotal = {
+    servedBy: 'apiServer',
+    requests: 1,
+    returned: 2,
+    bytes: 900,
+    durationMs: 1,
+    resourceVersion: '7',
+    continue: '',
+    remainingItemCount: null,
+    workedOut: { why: 'otherServer', ...doubt, ownRequests: [] },
+  };
+  const nests = query({ resource: 'nests.birds.example' });
+  const { failure } = await refusalOf(
+    client.request(
+      'etcdList/explainList',
+      params({ query: nests, run: { isWalk: false, served } }),
+    ),
+  );
+  expect(failure.sentence).toMatch(sentence);
 });
 
 it('reads nothing by default, and only a bounded sample when asked to measure', async () => {

@@ -163,7 +163,7 @@ export async function explainQueries(
           ...explainer(known),
           name: query.name ?? '',
           isMeasured,
-          mayHaveFailed: isPaste && !isExplained && !startsLikeQuery(text),
+          mayHaveFailed: isPaste && !isExplained && mayHaveFailed(query, text),
         });
       }
       if (isExplained || !isQuery) return [];
@@ -182,6 +182,16 @@ export async function explainQueries(
     queries: await mapInTurns(explainers, (explainer) => explainer(known), context),
     paste,
   };
+}
+
+/** The status of an answered request, as access logs put it after the URL. */
+const SUCCESS_AFTER_URL = /^(?: HTTP\/[\d.]+")? 200\b/;
+const CURL_COMMAND = /^[ \t]*(?:sudo )?curl /m;
+
+/** Whether a query comes from a log line that does not say that it was answered. */
+function mayHaveFailed({ anchor }: Query, text: string): boolean {
+  if (startsLikeQuery(text) || CURL_COMMAND.test(text)) return false;
+  return !SUCCESS_AFTER_URL.test(text.slice(anchor.end));
 }
 
 function warnIfFileName({ resource, name = '' }: ListRequest, context: Context): void {

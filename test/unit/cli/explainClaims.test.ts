@@ -56,6 +56,14 @@ it.each([
 
 it.each([
   ['heron gave up on url: /api/v1/pods (no luck)', true],
+  ['heron "GET /api/v1/pods?limit=5 HTTP/1.1" 200 310', false],
+  ['heron sent GET https://192.0.2.1/api/v1/pods 200 OK', false],
+  ['heron "GET /api/v1/pods HTTP/1.1" - 200', true],
+  ['heron "GET /version HTTP/1.1" 200 9\nheron gave up on url: /api/v1/pods', true],
+  ['heron gave up on url: /api/v1/pods\nheron "GET /version HTTP/1.1" 200 9', true],
+  ['sudo curl https://192.0.2.1/api/v1/pods', false],
+  ['set -e\ncurl https://192.0.2.1/api/v1/pods', false],
+  ['heron ran curl https://192.0.2.1/api/v1/pods in vain', true],
   ['GET /api/v1/pods', false],
   ['$ kubectl get pods\nNAME READY\nweb 1/1', false],
   ['curl https://192.0.2.1/api/v1/pods', false],
@@ -69,6 +77,24 @@ it.each([
     expect(answer.indexOf('This request may have failed')).toBe(doubts ? 0 : -1);
     expect(answer).toContain('watch cache');
   }
+});
+
+it.each([403, 429, 500])('states the status %i of an access log line', async (status) => {
+  const { stdout } = await runCommand(['explain', `heron "GET /api/v1/pods HTTP/1.1" ${status} 9`]);
+  expect(stdout).toMatch(new RegExp(`^A list of Pods in all namespaces got status ${status}`));
+  expect(stdout).not.toContain('may have failed');
+});
+
+it("says that a read in etcd's log may be the API server's own", async () => {
+  const line = JSON.stringify({
+    msg: 'apply request took too long',
+    took: '640ms',
+    prefix: 'read-only range ',
+    request: 'key:"/registry/pods/" range_end:"/registry/pods0" limit:10000 ',
+    response: 'range_response_count:10000 size:50000000',
+  });
+  const { stdout } = await runCommand(['explain', line]);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('may have read for itself');
 });
 
 it('says that an expired list can go on, and at what price', async () => {
