@@ -185,7 +185,7 @@ export async function explainQueries(
 }
 
 /** The status of an answered request, as access logs put it after the URL. */
-const SUCCESS_AFTER_URL = /^(?: HTTP\/[\d.]+")? 200\b/;
+const SUCCESS_AFTER_URL = /^(?: "?HTTP\/[\d.]+"?)? 200\b/;
 const CURL_COMMAND = /^[ \t]*(?:sudo )?curl /m;
 
 /** Whether a query comes from a log line that does not say that it was answered. */

@@ -264,7 +264,7 @@ function fromServer(text: string): Measurement | undefined {
 
 /** In the exceptions of the clients for Python, Java, JavaScript and .NET, client-go's retries, and access logs. */
 const THROWN_STATUS =
-  /(?:Exception: \(|ResponseError: |\bcode=|HTTP-Code: |statusCode"?: ?|retry-reason: | HTTP\/[\d.]{1,3}" )([45]\d\d)\b/;
+  /(?:Exception: \(|ResponseError: |\bcode=|HTTP-Code: |statusCode"?: ?|retry-reason: | "?HTTP\/[\d.]{1,3}"? )([45]\d\d)\b/;
 const DISCOVERY = /round_trippers.*https?:\/\/[^\s/]+(\/(?:apis?|openapi|version)\b[\w./-]{0,200})/;
 
 /** Reads a request's time or status from a client's log line or exception. `sent` is the last line with a URL. */

@@ -57,6 +57,7 @@ it.each([
 it.each([
   ['heron gave up on url: /api/v1/pods (no luck)', true],
   ['heron "GET /api/v1/pods?limit=5 HTTP/1.1" 200 310', false],
+  ['heron sent GET https://192.0.2.1/api/v1/pods "HTTP/1.1 200 OK"', false],
   ['heron sent GET https://192.0.2.1/api/v1/pods 200 OK', false],
   ['heron "GET /api/v1/pods HTTP/1.1" - 200', true],
   ['heron "GET /version HTTP/1.1" 200 9\nheron gave up on url: /api/v1/pods', true],
@@ -79,8 +80,12 @@ it.each([
   }
 });
 
-it.each([403, 429, 500])('states the status %i of an access log line', async (status) => {
-  const { stdout } = await runCommand(['explain', `heron "GET /api/v1/pods HTTP/1.1" ${status} 9`]);
+it.each([
+  [403, 'https://192.0.2.1:443 "GET /api/v1/pods HTTP/1.1" 403 9'],
+  [429, 'heron sent GET https://192.0.2.1/api/v1/pods "HTTP/1.1 429"'],
+  [500, 'heron "GET /api/v1/pods HTTP/2.0" 500 9'],
+])('states the status %i of the log line %s', async (status, line) => {
+  const { stdout } = await runCommand(['explain', line]);
   expect(stdout).toMatch(new RegExp(`^A list of Pods in all namespaces got status ${status}`));
   expect(stdout).not.toContain('may have failed');
 });

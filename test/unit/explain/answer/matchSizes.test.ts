@@ -14,11 +14,11 @@ import { summarize, type Summary } from '#explain/answer/summary';
 import type { StoredKeys } from '#explain/cost/estimateModel';
 import { gatherFacts } from '#explain/facts/gatherFacts';
 import { explainRequestOfQuery } from '#explain/ways/explainRequest';
-import { request } from '../../selectors/language/query/support';
+import { open } from '../../selectors/language/query/support';
 
 const origin = { kind: 'context' } as const;
 const server = gatherFacts([{ origin, version: 'v1.34.3' }]);
-const parse = (query: string) => explainRequestOfQuery(request(query)!);
+const parse = (query: string) => explainRequestOfQuery(open(query).queries().at(-1)!.request!);
 
 function summaryOf(query: string, stored: StoredKeys | undefined, facts = server): Summary {
   const asked = parse(query);
@@ -90,6 +90,12 @@ describe('a sample', () => {
     const whole = await measure(`${url}&resourceVersion=0`);
     expect(sentMegabytes(whole)).toBeGreaterThan(1.5);
     expect(whole.informer?.bytes?.likely).toBeGreaterThan(1e6);
+  });
+
+  it("sizes all matches for a page after another query's token", async () => {
+    const first = 'list configmaps -n shop -l ab --limit=3';
+    const file = `# @name first\n${first}\n###\n${first} --continue={{first.continue}}`;
+    expect(sentMegabytes(await measure(file))).toBeGreaterThan(0.1);
   });
 
   it.each([
