@@ -17,7 +17,7 @@ import { estimateCost } from './estimateCost';
 import { resourceKeysOf } from './knownWork';
 import type { CheaperWay, Format, KnownObjects, RequestCost } from './model';
 import { hidesOptions, isWatch, planRequest, type CostedPlan } from './plan';
-import { sentSizes, sizesOf } from './sizes';
+import { sentSizes, sizesOf, variesWidely } from './sizes';
 
 /** The request that the others are compared with. */
 interface Baseline {
@@ -195,7 +195,11 @@ function resourceVersion0(from: Baseline): CheaperWay | undefined {
   return (whole.cost.sent.objects?.low ?? 0) > maxRead(from.cost) ? undefined : whole;
 }
 
-function bytesPerMatch({ list, isFiltered }: CostedPlan, known: KnownObjects): number | undefined {
+function bytesPerMatch(plan: CostedPlan, known: KnownObjects): number | undefined {
+  const { list, isFiltered, limit } = plan;
+  // A larger page also sends the matches after this one, which were not measured.
+  const isFullPage = typeof known.matchSizes === 'object' && known.matchSizes.keys === limit;
+  if (isFullPage && variesWidely(list.resource)) return undefined;
   // The mean of all Secrets says little about those of a selector, such as Helm's large ones.
   const isSized = list.resource.name !== 'secrets' || !isFiltered || known.jsonBytes;
   const [read, sent] = [sizesOf(list.resource, known).json, sentSizes(list.resource, known).json];

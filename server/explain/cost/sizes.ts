@@ -39,19 +39,22 @@ export function sizesOf(resource: ListedResource, known: KnownObjects): Sizes {
   };
 }
 
+/** Whether a kind holds any amount of data, so that some objects say nothing about the size of others. */
+export const variesWidely = ({ isCustom, name }: ListedResource): boolean =>
+  isCustom || holdsData(name);
+
 /** The mean size of the objects that a list sends. `sizesOf` gives that of the objects that it reads. */
 export function sentSizes(resource: ListedResource, known: KnownObjects): Sizes {
   const { matchSizes } = known;
   if (matchSizes !== 'unknown') return sizesOf(resource, { ...known, ...matchSizes });
-  // These kinds hold any amount of data, so the other objects say nothing about the matches.
-  return sizesOf(resource, resource.isCustom || holdsData(resource.name) ? {} : known);
+  return sizesOf(resource, variesWidely(resource) ? {} : known);
 }
 
 /** Whether a sample left some of the sent objects unread, and their kind holds any amount of data. */
 export function mayMissLargeObjects(resource: ListedResource, known: KnownObjects): boolean {
   const { jsonBytes } = typeof known.matchSizes === 'object' ? known.matchSizes : known;
   const isSampled = jsonBytes !== undefined && jsonBytes.low < jsonBytes.high;
-  return isSampled && (resource.isCustom || holdsData(resource.name));
+  return isSampled && variesWidely(resource);
 }
 
 type MeanSizes = Pick<Sizes, 'plain' | 'json'>;

@@ -92,6 +92,14 @@ describe('a sample', () => {
     expect(whole.informer?.bytes?.likely).toBeGreaterThan(1e6);
   });
 
+  it.each([
+    ['configmaps?labelSelector=ab&limit=2', false],
+    ['configmaps?limit=2', true],
+    ['pods?labelSelector=c&limit=2', true],
+  ])('allows larger pages after measuring one page of %s: %s', async (url, isSafe) => {
+    expect(advisesLargerPages(await measure(`GET /api/v1/namespaces/shop/${url}`))).toBe(isSafe);
+  });
+
   it("sizes all matches for a page after another query's token", async () => {
     const first = 'list configmaps -n shop -l ab --limit=3';
     const file = `# @name first\n${first}\n###\n${first} --continue={{first.continue}}`;
